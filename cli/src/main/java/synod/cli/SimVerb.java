@@ -21,6 +21,7 @@ import synod.sim.run.SimMain.Subject;
             "  paxos        single-decree Paxos: all states of two proposers and three",
             "               acceptors",
             "  log          the replicated log",
+            "  members      the replicated log while its members change",
             "  replica      complete servers with disks, sessions and clients",
             "  multipaxos   log and replica",
             "  zab          ZAB, the protocol between ZooKeeper servers",
@@ -36,7 +37,7 @@ import synod.sim.run.SimMain.Subject;
             "  synod sim commit --seeds 1700             100,000 runs of each protocol"
         })
 final class SimVerb implements Callable<Integer> {
-    @Parameters(paramLabel = "SUBJECT", description = "paxos, log, replica, multipaxos, zab or commit.")
+    @Parameters(paramLabel = "SUBJECT", description = "paxos, log, members, replica, multipaxos, zab or commit.")
     private String subject = "";
 
     @Option(
@@ -84,6 +85,6 @@ final class SimVerb implements Callable<Integer> {
             }
         }
         throw new UserErrorException(
-                "\"" + word + "\" cannot be simulated: choose paxos, log, replica, multipaxos, zab or commit");
+                "\"" + word + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab or commit");
     }
 }

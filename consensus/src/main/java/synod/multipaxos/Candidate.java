@@ -21,6 +21,7 @@ final class Candidate {
     private final Ballot ballot;
     private final Ballot released;
     private final long from;
+    private final long membershipSlot;
 
     /** First slot of the next page of each voter, by index. */
     private final long[] nextSlots;
@@ -57,6 +58,7 @@ final class Candidate {
         this.ballot = ballot;
         this.released = released;
         this.from = from;
+        this.membershipSlot = members.slot();
         this.nextSlots = new long[members.voters().size()];
         this.chosen = new long[members.voters().size()];
         java.util.Arrays.fill(nextSlots, from);
@@ -167,6 +169,7 @@ final class Candidate {
      */
     @Nullable
     List<Value> valuesToPropose(long chosenUpTo, Effects<Message, Record, Value> out) {
+        MembershipRule.NEW_PROMISES.require(members.slot() == membershipSlot, members.slot());
         // The voters of this membership decide only about slots after it.
         boolean isBehind = highestChosen() > chosenUpTo || members.slot() > chosenUpTo;
         if (isBehind || !members.quorums().isPrepareQuorum(answered)) {

@@ -116,11 +116,12 @@ final class Follower {
                         learner.chosenUpTo(),
                         identityStore.generations(),
                         members.isVoter() ? 0 : identityStore.identity().diskId(),
-                        storedMembershipSlot));
+                        isVoting ? storedMembershipSlot : 0));
     }
 
     /** Notes that a membership and all slots up to it are durable on this node. */
     void onMembershipStored(long slot) {
+        MembershipRule.COMPLETE_WHEN_STORED.require(learner.chosenUpTo() >= slot, slot);
         storedMembershipSlot = Math.max(storedMembershipSlot, slot);
     }
 

@@ -3,7 +3,10 @@ package synod.multipaxos;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
+import synod.kernel.Member;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.paxos.Ballot;
 
@@ -90,8 +93,34 @@ final class Heartbeats {
         return confirmedSentAt;
     }
 
-    long progressOf(NodeId voter) {
-        return progress[members.indexOf(voter)];
+    /** Returns the last slot that a member has reported as chosen. */
+    long progressOf(NodeId member) {
+        if (members.isVoter(member)) {
+            return progress[members.indexOf(member)];
+        }
+        ObserverAck last = observers.get(member);
+        return last == null ? 0 : last.ack.chosenUpTo();
+    }
+
+    /**
+     * Returns the most suitable next leader among the voters of a membership, or null. It must answer heartbeats; then the
+     * priority decides, then the number of known slots.
+     */
+    @Nullable
+    NodeId bestSuccessor(long now, Membership membership) {
+        Member best = null;
+        for (Member voter : membership.voters()) {
+            if (isAnswering(now, voter.id()) && (best == null || isBetter(voter, best))) {
+                best = voter;
+            }
+        }
+        return best == null ? null : best.id();
+    }
+
+    private boolean isBetter(Member voter, Member than) {
+        return voter.priority() != than.priority()
+                ? voter.priority() > than.priority()
+                : progressOf(voter.id()) > progressOf(than.id());
     }
 
     /**
@@ -115,15 +144,21 @@ final class Heartbeats {
      */
     long readyDiskId(long now, NodeId observer, long chosenUpTo) {
         ObserverAck last = observers.get(observer);
-        if (last == null || now - last.at >= settings.electionTimeoutNanos()) {
+        if (last == null || !isAnswering(now, observer)) {
             return 0;
         }
-        return last.ack.chosenUpTo() < chosenUpTo - settings.windowSlots() ? 0 : last.ack.diskId();
+        // In a short log, an observer without any data would be within the window.
+        long needed = Math.max(members.slot() + 1, chosenUpTo - settings.windowSlots());
+        return last.ack.chosenUpTo() < needed ? 0 : last.ack.diskId();
     }
 
-    /** Returns true if the voter has answered a heartbeat of the last election timeout. */
-    boolean isAnswering(long now, NodeId voter) {
-        long sentAt = answeredSentAt(voter);
+    /** Returns true if another member has answered a heartbeat of the last election timeout. */
+    boolean isAnswering(long now, NodeId member) {
+        if (!members.isVoter(member)) {
+            ObserverAck last = observers.get(member);
+            return last != null && now - last.at < settings.electionTimeoutNanos();
+        }
+        long sentAt = answeredSentAt(member);
         return sentAt != Long.MIN_VALUE && now - sentAt < settings.electionTimeoutNanos();
     }
 

@@ -26,6 +26,9 @@ final class Leader {
     private final ProposalWindow window;
     private final Ballot ballot;
 
+    /** Slot of the membership whose voters have elected this leader. */
+    private final long membershipSlot;
+
     /** Slot of the first value that this leadership proposed for itself. */
     private long leadSlot = Long.MAX_VALUE;
 
@@ -85,22 +88,9 @@ final class Leader {
         this.ownWaitingSince = now;
         this.tickedAt = now;
         this.resumedAt = now;
-        requireCurrentMembership();
-    }
-
-    private void requireCurrentMembership() {
-        ChosenMembership membership = members.chosen();
-        if (membership == null) {
-            return;
-        }
-        if (learner.chosenUpTo() < membership.slot()) {
-            throw MembershipRule.ONE_MEMBERSHIP_PER_SLOT.broken(
-                    "the voters of slot " + membership.slot() + " would decide about slot " + window.next());
-        }
-        if (!ballot.isAbove(membership.ballot())) {
-            throw MembershipRule.HIGHER_BALLOT.broken(
-                    "would lead under " + ballot + " after a membership of " + membership.ballot());
-        }
+        this.membershipSlot = members.slot();
+        MembershipRule.ONE_MEMBERSHIP_PER_SLOT.require(learner.chosenUpTo() >= membershipSlot, membershipSlot);
+        MembershipRule.HIGHER_BALLOT.require(ballot.isAbove(members.ballot()), membershipSlot);
     }
 
     Ballot ballot() {
@@ -112,6 +102,7 @@ final class Leader {
     }
 
     boolean isLeaseValid(long now) {
+        MembershipRule.LEASE_ENDS.require(members.slot() == membershipSlot, members.slot());
         return isEstablished && heartbeats.isLeaseValid(now);
     }
 
@@ -164,9 +155,8 @@ final class Leader {
         if (!isEstablished) {
             throw LogRule.ESTABLISHED_FIRST.broken("would propose before slot " + leadSlot + " is chosen");
         }
-        if (isMembershipProposed) {
-            throw MembershipRule.NOTHING_ABOVE_PROPOSAL.broken("would propose slot " + window.next());
-        }
+        MembershipRule.NOTHING_ABOVE_PROPOSAL.require(!isMembershipProposed, window.next());
+        MembershipRule.ROLES_END.require(members.slot() == membershipSlot, window.next());
         if (window.size() >= settings.windowSlots()) {
             throw LogRule.WINDOW_BOUNDED.broken("would propose with " + window.size() + " slots open");
         }
@@ -199,21 +189,45 @@ final class Leader {
             return ChangeRefusal.IN_PROGRESS;
         }
         ProposedMembership proposed = ProposedMembership.of(
-                event.membership(), members, heartbeats, diskIds, filter.known(), now, learner.chosenUpTo());
+                event.membership(),
+                members,
+                heartbeats,
+                diskIds,
+                filter.known(),
+                now,
+                learner.chosenUpTo(),
+                window.next());
         if (proposed.value() != null && !event.isCheck()) {
-            propose(now, proposed.value(), out);
-            isMembershipProposed = true;
+            proposeMembership(now, proposed.value(), out);
         }
         return proposed.refusal();
     }
 
-    /** Tells all members of the old membership that the new one is chosen, and gives up the lease. */
-    void endForMembership(Effects<Message, Record, Value> out) {
+    private void proposeMembership(long now, Value.Configure value, Effects<Message, Record, Value> out) {
+        MembershipRule.ONE_CHANGE_AT_A_TIME.require(heartbeats.isMembershipStored(), window.next());
+        for (Member voter : value.membership().voters()) {
+            MembershipRule.CAUGHT_UP_FIRST.require(
+                    members.isVoter(voter.id()) || heartbeats.progressOf(voter.id()) > membershipSlot, window.next());
+        }
+        propose(now, value, out);
+        isMembershipProposed = true;
+    }
+
+    /**
+     * Tells all members of the old membership that the new one is chosen, and gives up the lease. Hands over if this node is
+     * not among the new voters. The caller steps down.
+     */
+    void endForMembership(long now, ChosenMembership next, Effects<Message, Record, Value> out) {
         for (NodeId peer : members.others()) {
             // Safe before the disk: chosen slots stay chosen.
             out.sendAhead(peer, new Message.Chosen(ballot, learner.chosenUpTo()));
         }
         heartbeats.release();
+        NodeId best = heartbeats.bestSuccessor(now, next.membership());
+        if (best != null && next.membership().indexOf(members.self()) < 0) {
+            MembershipRule.LEAVING_LEADER_HANDS_OVER.require(next.membership().indexOf(best) >= 0, next.slot());
+            handOver(best, out);
+        }
     }
 
     /** Notes that this node has the current membership on its disk. */
@@ -379,6 +393,11 @@ final class Leader {
         return true;
     }
 
+    /** Returns the newest generations that any voter has reported. */
+    NodeNumbers generations() {
+        return filter.known();
+    }
+
     /** Discards the votes of voters that have lost their promises since they voted. */
     void onGenerations(NodeNumbers generations) {
         long voters = filter.raise(generations);
@@ -541,31 +560,10 @@ final class Leader {
         return isReady ? to : null;
     }
 
-    /**
-     * Returns the most suitable successor, or null. It must answer heartbeats; then the priority decides, then the
-     * number of known slots.
-     */
+    /** Returns the most suitable successor among the current voters, or null. */
     @Nullable
     NodeId bestSuccessor(long now) {
-        NodeId best = null;
-        for (Member member : members.membership().voters()) {
-            NodeId voter = member.id();
-            long answered = voter.equals(members.self()) ? Long.MIN_VALUE : heartbeats.answeredSentAt(voter);
-            if (answered == Long.MIN_VALUE || now - answered >= settings.electionTimeoutNanos()) {
-                continue;
-            }
-            if (best == null || isBetter(member, best)) {
-                best = voter;
-            }
-        }
-        return best;
-    }
-
-    private boolean isBetter(Member member, NodeId than) {
-        int priority = members.membership().voters().get(members.indexOf(than)).priority();
-        return member.priority() != priority
-                ? member.priority() > priority
-                : heartbeats.progressOf(member.id()) > heartbeats.progressOf(than);
+        return heartbeats.bestSuccessor(now, members.membership());
     }
 
     /** Asks a voter to take over. The lease ends before the message is sent. The caller steps down. */

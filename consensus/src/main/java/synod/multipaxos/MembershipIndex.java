@@ -8,6 +8,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Quorums;
+import synod.paxos.Ballot;
 
 /**
  * Lookup tables for the newest membership that this node knows to be chosen. {@link MultiPaxos} replaces the membership
@@ -34,6 +35,7 @@ final class MembershipIndex {
 
     /** Replaces the membership. */
     void set(ChosenMembership newest) {
+        MembershipRule.REPLACES_CURRENT.require(newest.slot() > slot(), newest.slot());
         chosen = newest;
         membership = newest.membership();
         build();
@@ -84,6 +86,16 @@ final class MembershipIndex {
     @Nullable
     ChosenMembership chosen() {
         return chosen;
+    }
+
+    /** Returns the ballot under which the membership was chosen; {@link Ballot#ZERO} for the first one. */
+    Ballot ballot() {
+        return chosen == null ? Ballot.ZERO : chosen.ballot();
+    }
+
+    /** Returns the generation that the membership lists for a voter. */
+    long generation(NodeId voter) {
+        return chosen == null ? 0 : chosen.generations().of(voter);
     }
 
     Quorums quorums() {
@@ -137,6 +149,11 @@ final class MembershipIndex {
     /** Returns true if this node alone is a prepare quorum. There may be other voters. */
     boolean isPrepareQuorumAlone() {
         return quorums().isPrepareQuorum(bit(self));
+    }
+
+    /** Returns true if all other voters together know everything that this voter took part in. */
+    boolean canRecover() {
+        return quorums().isRecoveryQuorum(quorums().allVoters() & ~bit(self), indexOf(self));
     }
 
     /** Returns the number of different priorities above that of this node. */

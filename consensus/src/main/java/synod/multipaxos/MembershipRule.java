@@ -4,7 +4,8 @@ import synod.kernel.InvariantViolationException;
 
 /**
  * Rules for changes of the membership, after Lamport, Malkhi and Zhou, <i>Reconfiguring a State Machine</i> (2010). Production
- * code asserts them as far as one replica can check them. {@code MembershipChangeTest} has a test for each.
+ * code asserts them as far as one replica can check them. The simulator's {@code MembershipChecker} compares all replicas, and
+ * {@code MembershipChangeTest} has a test for each rule.
  */
 public enum MembershipRule {
     /** Otherwise two quorums without a common voter could decide about one slot. */
@@ -16,6 +17,9 @@ public enum MembershipRule {
     ONE_CHANGE_AT_A_TIME("MC3", "A leader proposes a membership only when the earlier change is complete."),
     /** The earlier promises are those of other voters. */
     NEW_PROMISES("MC4", "A leader proposes above a membership only with the promises of that membership's voters."),
+    /** Its votes and promises come from the earlier voters. */
+    ROLES_END("MC5", "A candidate or leader that learns a newer membership ends this role."),
+
     /** A lease of the earlier voters says nothing about the new ones. */
     LEASE_ENDS("MC6", "A leader gives up its lease when it learns that another membership was chosen."),
     /** Before that, only the earlier voters may have the chosen values. */
@@ -25,11 +29,22 @@ public enum MembershipRule {
     /** An ensemble of stopped servers could choose nothing. */
     CAUGHT_UP_FIRST("MC8", "A new voter is connected and has caught up before it is proposed."),
     /** A replaced disk does not know the promises of its voter. */
-    DISKS_ARE_NAMED("MC9", "A membership names the disk of each voter. Another disk recovers before it votes."),
+    DISKS_ARE_NAMED(
+            "MC9", "A disk votes only if a membership names it or it has recovered, and only until it is replaced."),
+
+    /** Otherwise a quorum could be running and elect no leader. This is about progress, so it has no assertion. */
+    UNKNOWN_VOTERS_ARE_HEARD(
+            "MC10", "A node answers a leader that it does not know as a voter, and learns the membership."),
+
+    /** A node would otherwise count the votes of earlier voters after it has loaded a snapshot. */
+    IN_EVERY_SNAPSHOT("MC11", "Each snapshot contains the membership that applies after it."),
     /** A late proposal must not undo a later change. */
     REPLACES_CURRENT("MC12", "A membership has no effect if another one was chosen since it was proposed."),
+    /** The new voters need not wait for a timeout or for the end of a lease. */
+    LEAVING_LEADER_HANDS_OVER("MC13", "A leader that is no voter any more hands over to the most advanced new voter."),
+
     /** Values of earlier ballots belong to the earlier voters. */
-    HIGHER_BALLOT("MC14", "Every leader of a membership uses a higher ballot than the one that chose the membership.");
+    HIGHER_BALLOT("MC14", "After a membership, no node uses or accepts a ballot below the one that chose it.");
 
     private final String id;
     private final String sentence;
@@ -49,9 +64,16 @@ public enum MembershipRule {
         return sentence;
     }
 
-    /** Returns the exception to throw when this rule is violated. */
-    InvariantViolationException broken(String details) {
-        return new InvariantViolationException(
-                "rule " + id + " " + name() + " is violated (" + sentence + ") " + details);
+    /**
+     * Asserts this rule.
+     *
+     * @param slot the slot that the condition is about, for the message
+     * @throws InvariantViolationException if the condition is false
+     */
+    void require(boolean condition, long slot) {
+        if (!condition) {
+            throw new InvariantViolationException(
+                    "rule " + id + " " + name() + " is violated at slot " + slot + ": " + sentence);
+        }
     }
 }

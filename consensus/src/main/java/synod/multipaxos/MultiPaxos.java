@@ -181,6 +181,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
     /** Does the work that any event may have made possible. */
     private void afterEvent(long now, Effects<Message, Record, Value> out) {
         useNewestMembership(now, out);
+        votingStatus.storeMembership(out);
         if (votingStatus.hasBecomeReady(now, out)) {
             detector.restart(now, members.isPrepareQuorumAlone());
         }
@@ -371,7 +372,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         }
         Leader former = leader;
         if (former != null) {
-            former.endForMembership(out);
+            former.endForMembership(now, newest, out);
             stepDown(now, StepDownReason.MEMBERSHIP_CHANGED, out);
         }
         candidate = null;
@@ -384,8 +385,6 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         out.note(new ConsensusNote.MembershipChanged(newest.slot(), newest.membership()));
         if (former != null && isVoting()) {
             becomeCandidate(now, former.ballot(), out);
-        } else if (former != null) {
-            former.handOver(learner.choosePeer(members.voters()), out);
         }
     }
 
@@ -496,12 +495,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
 
     /** Follows the sender if it can be the leader. Returns false if it cannot. */
     private boolean follow(long now, NodeId from, Ballot ballot, Effects<Message, Record, Value> out) {
-        if (!isFromOwner(ballot, from, out)) {
-            return false;
-        }
-        Ballot known = acceptor.promised().isAbove(detector.ballot()) ? acceptor.promised() : detector.ballot();
-        if (ballot.isBelow(known)) {
-            prepareHandler.refuse(from, ballot, known, out);
+        if (!isFromOwner(ballot, from, out) || !prepareHandler.admitsLeader(from, ballot, out)) {
             return false;
         }
         onHigherBallot(now, ballot, out);
@@ -541,6 +535,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
             out.note(Ignored.of(IgnoreReason.STALE_ANSWER));
         } else {
             leader.onHeartbeatAck(now, from, message, out);
+            votingStatus.reportIfReplaced(from, message, leader.generations(), out);
         }
     }
 

@@ -37,6 +37,18 @@ final class PrepareHandler {
         out.sendAhead(to, new Message.Refused(ballot, higher));
     }
 
+    /** Returns true if no higher ballot than that of a leader is known. Otherwise refuses the ballot. */
+    boolean admitsLeader(NodeId from, Ballot ballot, Effects<Message, Record, Value> out) {
+        Ballot known = acceptor.promised().isAbove(detector.ballot()) ? acceptor.promised() : detector.ballot();
+        // A new voter has not promised the ballot of its membership.
+        known = members.ballot().isAbove(known) ? members.ballot() : known;
+        if (ballot.isBelow(known)) {
+            refuse(from, ballot, known, out);
+            return false;
+        }
+        return true;
+    }
+
     /** Answers whether this replica would promise the ballot. Changes no durable state. */
     void onPreVote(
             long now, NodeId from, Message.PreVote message, boolean isLeader, Effects<Message, Record, Value> out) {
@@ -75,6 +87,11 @@ final class PrepareHandler {
         }
         if (ballot.isBelow(acceptor.promised())) {
             refuse(from, ballot, acceptor.promised(), out);
+            return false;
+        }
+        if (message.firstSlot() <= members.slot() && learner.chosenUpTo() < members.slot()) {
+            // The candidate may count this node as an earlier voter, whose values were on another disk.
+            out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
             return false;
         }
         boolean isNew = ballot.isAbove(acceptor.promised());

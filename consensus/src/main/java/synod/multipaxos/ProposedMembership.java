@@ -21,6 +21,7 @@ record ProposedMembership(
      * @param diskIds the disk ids of the current voters
      * @param generations the known generations
      * @param chosenUpTo the last chosen slot
+     * @param slot the slot for the proposal
      */
     static ProposedMembership of(
             Membership membership,
@@ -29,22 +30,21 @@ record ProposedMembership(
             NodeNumbers diskIds,
             NodeNumbers generations,
             long now,
-            long chosenUpTo) {
+            long chosenUpTo,
+            long slot) {
         NodeNumbers named = NodeNumbers.NONE;
-        NodeNumbers known = generations;
+        NodeNumbers known = Generations.ofVoters(generations, membership);
         long connected = 0;
         for (int i = 0; i < membership.voters().size(); i++) {
             NodeId voter = membership.voters().get(i).id();
-            long diskId = diskIds.of(voter);
+            // A named disk may use the listed generation. After a recovery, that generation belongs to another disk.
+            long diskId = known.of(voter) == current.generation(voter) ? diskIds.of(voter) : 0;
             if (!current.isVoter(voter)) {
                 diskId = heartbeats.readyDiskId(now, voter, chosenUpTo);
                 if (diskId == 0) {
                     return new ProposedMembership(null, ChangeRefusal.VOTER_BEHIND);
                 }
-                if (known.of(voter) > 0) {
-                    // An earlier disk of this number had to recover. Its late votes must not count for the new one.
-                    known = known.with(voter, known.of(voter) + 1);
-                }
+                known = known.with(voter, Generations.first(slot));
                 connected |= 1L << i;
             } else if (voter.equals(current.self()) || heartbeats.isAnswering(now, voter)) {
                 connected |= 1L << i;

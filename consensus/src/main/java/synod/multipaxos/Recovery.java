@@ -22,6 +22,7 @@ final class Recovery {
     private final Learner learner;
     private final IdentityStore identityStore;
     private final VoteFilter filter;
+    private final long membershipSlot;
 
     /** The new generation; 0 until it is chosen. */
     private long generation;
@@ -56,6 +57,7 @@ final class Recovery {
         this.known = identityStore.generations();
         this.filter = new VoteFilter(members, known);
         this.nextAskAt = now;
+        this.membershipSlot = members.slot();
     }
 
     long deadline() {
@@ -64,7 +66,7 @@ final class Recovery {
 
     /** Returns true if even all other voters together cannot know everything that this voter took part in. */
     private boolean isImpossible() {
-        return !isEnough(members.quorums().allVoters() & ~members.bit(members.self()));
+        return !members.canRecover();
     }
 
     private boolean isEnough(long set) {
@@ -173,6 +175,7 @@ final class Recovery {
 
     /** Writes the recovered state. From now on this voter votes. */
     void complete(Effects<Message, Record, Value> out) {
+        MembershipRule.DISKS_ARE_NAMED.require(members.slot() == membershipSlot, members.slot());
         acceptor.restorePromise(promised, out);
         identityStore.save(identityStore.identity().withGenerations(known).withVoting(true), out);
         out.note(new ConsensusNote.Recovered(generation, floor));

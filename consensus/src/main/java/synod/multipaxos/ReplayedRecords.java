@@ -44,30 +44,32 @@ record ReplayedRecords(
         ReplicaIdentity written = identity;
         ChosenMembership newest = newest(restored.snapshotMembership(), identity.membership());
         MembershipIndex members = members(self, restored.initialMembership(), newest);
+        ChosenMembership inSnapshot = restored.snapshotMembership();
+        MembershipRule.IN_EVERY_SNAPSHOT.require(
+                members.slot() > restored.snapshotSlot()
+                        || members.slot() == (inSnapshot == null ? 0 : inSnapshot.slot()),
+                members.slot());
         boolean hasLostPromises = restored.damage() == Damage.RECORDS || lacksIdentity(identity, restored);
         if (hasLostPromises) {
             identity = identity.withVoting(false);
             if (!identity.isFormed()) {
                 // Treat the disk as new. It gets a new disk id, and the other voters know whether it had another one.
                 identity = ReplicaIdentity.UNKNOWN;
-            } else if (!members.isVoter()) {
+            } else {
                 // This node may have become a voter in the lost records. With another disk id it has to recover then.
                 identity = identity.withDiskId(0);
             }
         }
         // If a vote is lost, the log may contain an older value than the chosen one.
-        boolean isHintCertain = !hasLostPromises && (identity.isVoting() || !members.isVoter());
-        // The journal has the membership only after all slots up to it.
-        hint = Math.max(
-                hint, identity.membership() == null ? 0 : identity.membership().slot());
+        boolean hasNeverVoted = !members.isVoter() && identity.generations().of(self) == 0;
+        boolean isHintCertain = !hasLostPromises && (identity.isVoting() || hasNeverVoted);
         return new ReplayedRecords(
                 members, new TickRandom(restored.coin()), identity, written, log, promised, isHintCertain ? hint : 0);
     }
 
     /** Returns the highest known ballot. A leader of the newest membership needs a higher one. */
     Ballot highestBallot() {
-        ChosenMembership membership = members.chosen();
-        return membership == null ? promised : max(promised, membership.ballot());
+        return max(promised, members.ballot());
     }
 
     private static @Nullable ChosenMembership newest(@Nullable ChosenMembership one, @Nullable ChosenMembership other) {

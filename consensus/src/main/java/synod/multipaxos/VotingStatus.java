@@ -1,5 +1,6 @@
 package synod.multipaxos;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
 import synod.kernel.NodeId;
@@ -27,6 +28,9 @@ final class VotingStatus {
     /** The newest membership that another voter has reported, or null. */
     private @Nullable ChosenMembership reported;
 
+    /** Slot of the last membership that {@link #storeMembership} has handled. */
+    private long storedSlot;
+
     VotingStatus(
             MembershipIndex members,
             PaxosSettings settings,
@@ -44,16 +48,29 @@ final class VotingStatus {
         this.restored = restored;
     }
 
-    /** Returns the identity under a new membership. A replica that becomes a voter votes if the membership names its disk. */
-    private ReplicaIdentity joined(ReplicaIdentity identity, ChosenMembership membership, boolean hasAllRecords) {
-        VoterList before = identity.voters();
-        boolean isNewVoter = members.isVoter()
-                && before != null
-                && !before.voters().contains(members.self())
-                && membership.diskIds().of(members.self()) == identity.diskId();
-        ReplicaIdentity next = identity.withMembership(membership)
-                .withGenerations(identity.generations().max(membership.generations()));
-        return isNewVoter && hasAllRecords ? next.withVoting(true) : next;
+    /**
+     * Returns the identity under a new membership.
+     *
+     * @throws DiskReplacedException if this disk has voted, and the membership has a later disk for its number
+     */
+    private ReplicaIdentity joined(ReplicaIdentity identity, ChosenMembership membership) {
+        NodeId self = members.self();
+        long own = identity.generations().of(self);
+        long listed = membership.generations().of(self);
+        NodeNumbers known = Generations.ofVoters(identity.generations(), membership.membership())
+                .with(self, own)
+                .max(membership.generations());
+        ReplicaIdentity next = identity.withMembership(membership).withGenerations(known);
+        if (listed > own) {
+            boolean isNamed = membership.diskIds().of(self) == identity.diskId();
+            if (identity.isVoting() && !isNamed) {
+                throw new DiskReplacedException(self);
+            }
+            return next.withVoting(isNamed);
+        }
+        // This voter has recovered during the change. The new voters must write down its generation too.
+        boolean isUnknown = members.isVoter() && listed < own && !Objects.equals(identity.voters(), next.voters());
+        return isUnknown && members.canRecover() ? next.withVoting(false) : next;
     }
 
     boolean isVoting() {
@@ -82,18 +99,34 @@ final class VotingStatus {
      * the new voters.
      */
     void onMembership(long now, ChosenMembership membership, Effects<Message, Record, Value> out) {
-        identityStore.save(joined(identityStore.identity(), membership, recovery == null), out);
+        ReplicaIdentity next = joined(identityStore.identity(), membership);
+        // A crash must not keep the membership and lose the fact that the slots up to it are chosen.
+        storeMembership(out);
+        identityStore.save(next, out);
         recovery = null;
-        reportStored(out);
         if (members.isVoter() && identityStore.identity().isFormed() && !isVoting()) {
             startRecovery(now);
         }
     }
 
-    /** The message waits for the disk. The membership and all slots up to it are durable when it arrives. */
-    private void reportStored(Effects<Message, Record, Value> out) {
-        if (members.slot() > 0) {
-            out.send(members.self(), new Message.MembershipStored(members.slot()));
+    /**
+     * Records that all slots up to the membership are chosen, as soon as this replica has them. It can know the membership
+     * earlier, from the report of another voter. The message waits for the disk, so all of this is durable when it arrives.
+     */
+    void storeMembership(Effects<Message, Record, Value> out) {
+        if (storedSlot < members.slot() && learner.chosenUpTo() >= members.slot()) {
+            storedSlot = members.slot();
+            out.persist(new Record.ChosenUpTo(learner.chosenUpTo()));
+            out.send(members.self(), new Message.MembershipStored(storedSlot));
+        }
+    }
+
+    /** Sends the newest generations to a voter whose disk was replaced, so that it stops. */
+    void reportIfReplaced(
+            NodeId voter, Message.HeartbeatAck ack, NodeNumbers newest, Effects<Message, Record, Value> out) {
+        if (ack.round() > 0 && ack.generations().of(voter) < newest.of(voter)) {
+            ReplicaIdentity identity = identityStore.identity();
+            out.send(voter, new Message.IdentityReply(identity.diskIds(), newest, identity.membership()));
         }
     }
 
@@ -112,11 +145,10 @@ final class VotingStatus {
         if (chosen != null
                 && (identity.membership() == null || identity.membership().slot() < chosen.slot())) {
             // The membership came with a snapshot.
-            identity = joined(identity, chosen, restored.damage() != Damage.RECORDS);
+            identity = joined(identity, chosen);
         }
         // Write the identity even if the disk id is not new: a replica that has lost its vote must record this first.
         identityStore.save(identity, out);
-        reportStored(out);
         if (members.isAlone() && isVoting()) {
             // No other node can ever have led, so this node has granted no lease.
             acceptor.skipStartupWait();
@@ -169,9 +201,23 @@ final class VotingStatus {
      * Returns true if this replica may handle the message now. A replica first has to learn which ensemble it belongs to:
      * the first voters, and whether they started with the same seed. Until then it ignores the log, because chosen slots
      * could not belong to its state.
+     *
+     * @throws DiskReplacedException if the message shows that a later disk has the number of this voter
      */
     boolean mayHandle(Message message) {
-        return identityStore.identity().isFormed() || isAboutIdentity(message);
+        if (!isVoting()) {
+            return identityStore.identity().isFormed() || isAboutIdentity(message);
+        }
+        long newest = Generations.in(message).of(members.self());
+        if (newest <= identityStore.generations().of(members.self())) {
+            return true;
+        }
+        if (Generations.membershipSlot(newest) <= members.slot()) {
+            throw new DiskReplacedException(members.self());
+        }
+        // This number has left and returned. That membership shows whether it has returned with this disk.
+        learner.onKnownChosen(Generations.membershipSlot(newest));
+        return false;
     }
 
     private static boolean isAboutIdentity(Message message) {

@@ -1,11 +1,13 @@
 package synod.multipaxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static synod.multipaxos.TestReplica.ballot;
 import static synod.multipaxos.TestReplica.command;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import synod.kernel.InvariantViolationException;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -49,7 +51,7 @@ class MembershipChangeTest {
 
     private static Value.Configure configure(long replacedSlot, Membership membership, long diskIdOfFour) {
         NodeNumbers diskIds = TestReplica.DISK_IDS.with(FOUR, diskIdOfFour);
-        return new Value.Configure(replacedSlot, membership, diskIds, NONE);
+        return new Value.Configure(replacedSlot, membership, diskIds, NONE.with(FOUR, Generations.first(1)));
     }
 
     /** Makes the leader count the votes of node 2 and its own for a slot. */
@@ -127,13 +129,14 @@ class MembershipChangeTest {
         choose(leader, 2);
         Ballot next = leader.core.ballot();
         leader.receive(1, new Message.Promise(next, 3, List.of(), 0, 2, NONE));
-        leader.receive(4, new Message.Promise(next, 3, List.of(), 0, 2, NONE));
+        NodeNumbers ofFour = NONE.with(FOUR, Generations.first(2));
+        leader.receive(4, new Message.Promise(next, 3, List.of(), 0, 2, ofFour));
         leader.receive(1, new Message.Accepted(next, 3, 3, NONE));
-        leader.receive(4, new Message.Accepted(next, 3, 3, NONE));
+        leader.receive(4, new Message.Accepted(next, 3, 3, ofFour));
         assertThat(leader.core.isLeading()).isTrue();
         leader.receive(1, new Message.MembershipStored(2));
         assertThat(leader.notes()).doesNotContain(new MembershipComplete(2));
-        leader.receive(4, new Message.HeartbeatAck(next, 1, 3, NONE, 0, 2));
+        leader.receive(4, new Message.HeartbeatAck(next, 1, 3, ofFour, 0, 2));
         assertThat(leader.notes()).contains(new MembershipComplete(2));
     }
 
@@ -168,7 +171,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void mc9NumberThatHadToRecoverGetsANewGeneration() {
+    void mc9NewVoterGetsAHigherGenerationThanEarlierDisks() {
         TestReplica leader = leader();
         leader.receive(2, new Message.HeartbeatAck(leader.core.ballot(), 0, 1, NONE.with(FOUR, 3)));
         answerAsObserver(leader, 14, 1);
@@ -183,7 +186,7 @@ class MembershipChangeTest {
                                                 accept -> assertThat(((Value.Configure) accept.values()
                                                                         .get(0))
                                                                 .generations())
-                                                        .isEqualTo(NONE.with(FOUR, 4)))));
+                                                        .isEqualTo(NONE.with(FOUR, Generations.first(2))))));
     }
 
     @Test
@@ -211,5 +214,142 @@ class MembershipChangeTest {
                         5));
         replica.begin();
         assertThat(replica.campaign().round()).isGreaterThan(9);
+    }
+
+    /** Lets a node learn from node 2 that slot 1 has this membership. */
+    private static void learn(TestReplica replica, Ballot ballot, Value.Configure change) {
+        replica.receive(2, new Message.Learned(1, List.of(new Entry(1, ballot, change)), 1, 1));
+    }
+
+    @Test
+    void mc5CandidateStopsWhenItLearnsAMembership() {
+        TestReplica replica = replica(1, TestReplica.VOTER);
+        Ballot ballot = replica.campaign();
+        replica.receive(1, TestReplica.promise(ballot, 1, 0));
+
+        learn(replica, ballot(1, 2), configure(0, FOURTH_FOR_THIRD, 14));
+        replica.receive(2, TestReplica.promise(ballot, 1, 1));
+
+        assertThat(replica.core.leader()).isNull();
+    }
+
+    @Test
+    void mc6LeaseEndsWhenTheMembershipIsChosen() {
+        TestReplica leader = leader();
+        leader.receive(2, new Message.HeartbeatAck(leader.core.ballot(), 1, 1, NONE));
+        answerAsObserver(leader, 14, 1);
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        assertThat(leader.core.isLeaseValid(leader.now)).isTrue();
+
+        choose(leader, 2);
+
+        assertThat(leader.core.isLeaseValid(leader.now)).isFalse();
+    }
+
+    @Test
+    void mc7ReportedMembershipIsNotStoredWithoutItsSlots() {
+        TestReplica replica = replica(1, TestReplica.VOTER);
+        ChosenMembership reported = new ChosenMembership(5, ballot(2, 2), THREE, TestReplica.DISK_IDS, NONE);
+
+        List<Object> effects = replica.receive(2, new Message.IdentityReply(TestReplica.DISK_IDS, NONE, reported));
+
+        assertThat(replica.core.membership()).isEqualTo(THREE);
+        assertThat(TestReplica.messages(Message.MembershipStored.class, effects))
+                .isEmpty();
+        replica.now += replica.settings.leaseNanos();
+        assertThat(replica.receive(3, new Message.Prepare(ballot(3, 3), 1, Ballot.ZERO)))
+                .as("no promise for the missing slots")
+                .isEmpty();
+    }
+
+    @Test
+    void mc7RestartDoesNotTakeValuesBelowAReportedMembershipAsChosen() {
+        ChosenMembership reported = new ChosenMembership(5, ballot(2, 2), THREE, TestReplica.DISK_IDS, NONE);
+
+        TestReplica replica = TestReplica.voter(
+                TestReplica.accepted(ballot(1, 3), 1, command("never chosen")),
+                new Record.Identified(TestReplica.VOTER.withMembership(reported)));
+
+        assertThat(replica.core.chosenUpTo()).isZero();
+    }
+
+    @Test
+    void mc8ObserverWithoutDataIsNotCaughtUpInAShortLog() {
+        TestReplica leader = leader();
+        answerAsObserver(leader, 14, 0);
+
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+
+        assertThat(refusal(leader)).isEqualTo(ChangeRefusal.VOTER_BEHIND);
+    }
+
+    @Test
+    void mc9ReplacedDiskDoesNotTakeTheGenerationOfItsSuccessor() {
+        NodeId one = NodeId.of(1);
+        Value.Configure change = new Value.Configure(0, THREE, TestReplica.DISK_IDS.with(one, 0), NONE.with(one, 1));
+
+        assertThatThrownBy(() -> learn(replica(1, TestReplica.VOTER), ballot(1, 2), change))
+                .isInstanceOf(DiskReplacedException.class);
+    }
+
+    @Test
+    void mc9ReplacedDiskDoesNotLead() {
+        TestReplica replica = replica(1, TestReplica.VOTER);
+        Message promise = new Message.Promise(replica.campaign(), 1, List.of(), 0, 0, NONE.with(NodeId.of(1), 1));
+
+        assertThatThrownBy(() -> replica.receive(2, promise)).isInstanceOf(DiskReplacedException.class);
+    }
+
+    @Test
+    void mc9VoterRecoversAgainIfTheNewVotersLackItsGeneration() {
+        TestReplica replica = replica(1, TestReplica.VOTER.withGenerations(NONE.with(NodeId.of(1), 1)));
+
+        learn(replica, ballot(1, 2), configure(0, FOURTH_FOR_THIRD, 14));
+
+        assertThat(replica.core.isVoting()).isFalse();
+        assertThat(replica.tick()).contains(new Sent(4, new Message.IdentityRequest(0)));
+    }
+
+    @Test
+    void mc10VoterFollowsALeaderThatItKnowsAsAnObserver() {
+        TestReplica replica = replica(1, TestReplica.VOTER);
+
+        List<Object> effects = replica.receive(4, new Message.Heartbeat(ballot(3, 4), 1, 7, List.of()));
+
+        assertThat(replica.core.leader()).isEqualTo(FOUR);
+        assertThat(TestReplica.messages(Message.LearnRequest.class, effects))
+                .containsExactly(new Message.LearnRequest(1, 7));
+    }
+
+    @Test
+    void mc11SnapshotWithoutItsMembershipIsRefused() {
+        ChosenMembership known = new ChosenMembership(5, ballot(2, 2), THREE, TestReplica.DISK_IDS, NONE);
+        List<Record> journal = List.of(new Record.Identified(TestReplica.VOTER.withMembership(known)));
+        Restored restored = new Restored(THREE, 9, null, journal, Damage.NONE, false, 5);
+
+        assertThatThrownBy(() -> new TestReplica(1, PaxosSettings.defaults(), restored))
+                .isInstanceOf(InvariantViolationException.class)
+                .hasMessageContaining("MC11");
+    }
+
+    @Test
+    void mc13LeavingLeaderHandsOverToTheMostAdvancedVoter() {
+        TestReplica leader = leader();
+        Ballot ballot = leader.core.ballot();
+        leader.receive(2, new Message.HeartbeatAck(ballot, 1, 0, NONE));
+        answerAsObserver(leader, 14, 1);
+        leader.step(new Event.ChangeMembership(Membership.ofVoters(2, 3, 4), false));
+
+        assertThat(choose(leader, 2)).contains(new SentAhead(4, new Message.TimeoutNow(ballot, 2)));
+    }
+
+    @Test
+    void mc14VoterRefusesABallotBelowThatOfItsMembership() {
+        TestReplica replica = replica(1, TestReplica.VOTER);
+        learn(replica, ballot(5, 2), configure(0, FOURTH_FOR_THIRD, 14));
+
+        List<Object> effects = replica.receive(3, new Message.Accept(ballot(2, 3), 2, List.of(command("void")), 0));
+
+        assertThat(effects).containsExactly(new SentAhead(3, new Message.Refused(ballot(2, 3), ballot(5, 2))));
     }
 }

@@ -3,6 +3,7 @@ package synod.multipaxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.FlexibleQuorums;
 import synod.kernel.MajorityQuorums;
@@ -135,6 +136,7 @@ class MultiPaxosClusterTest {
 
     /** Leaders are paused one after the other, and no connection breaks. */
     @Test
+    @Tag("full")
     void aPausedLeaderIsReplacedWithinThreeSeconds() {
         for (long seed = 0; seed < 60; seed++) {
             int[][] ensembles = {{1, 2, 3}, {1, 2, 3, 4, 5}};

@@ -44,7 +44,7 @@ class RecoveryTest {
         assertThat(replica.receive(3, identityReply(NONE)))
                 .containsExactly(
                         new Persisted(new Record.Identified(
-                                TestReplica.VOTER.withVoting(false).withGenerations(fifth))),
+                                withNewDiskId(replica).withVoting(false).withGenerations(fifth))),
                         new Sent(2, new Message.NewGeneration(5)),
                         new Sent(3, new Message.NewGeneration(5)));
     }
@@ -65,7 +65,8 @@ class RecoveryTest {
         assertThat(effects)
                 .endsWith(
                         new Persisted(new Record.Promised(ballot(6, 2))),
-                        new Persisted(new Record.Identified(TestReplica.VOTER.withGenerations(FIRST))));
+                        new Persisted(
+                                new Record.Identified(withNewDiskId(replica).withGenerations(FIRST))));
         assertThat(replica.core.isVoting()).isTrue();
         assertThat(replica.notes()).contains(new ConsensusNote.Recovered(1, 2));
         assertThat(TestReplica.messages(
@@ -139,5 +140,12 @@ class RecoveryTest {
         assertThat(replica.core.chosenUpTo()).isZero();
         TestReplica sound = TestReplica.voter(perhapsReplaced, new Record.ChosenUpTo(1));
         assertThat(sound.core.chosenUpTo()).isEqualTo(1);
+    }
+
+    /** A disk that has lost records must not be taken for the one that a membership names. */
+    private static ReplicaIdentity withNewDiskId(TestReplica replica) {
+        long diskId = replica.core.identity().diskId();
+        assertThat(diskId).isNotEqualTo(TestReplica.VOTER.diskId());
+        return TestReplica.VOTER.withDiskId(diskId);
     }
 }

@@ -32,6 +32,7 @@ final class LogCluster {
     private long completeMembership;
 
     private final VoteLedger ledger;
+    private final MembershipChecker memberships;
     private final DigestChecker digests = new DigestChecker();
     private final SplittableRandom coins;
     private final SplittableRandom diskRandom;
@@ -53,6 +54,7 @@ final class LogCluster {
         this.changesMembership = settings.changesMembership();
         this.membership = settings.changesMembership() ? drawMembership(setup) : Membership.ofVoters(numbers(size));
         this.ledger = new VoteLedger(size, membership);
+        this.memberships = new MembershipChecker(ledger);
         this.network = new Network(queue, plan, streams.named("network"), faults, size, this::arrived);
     }
 
@@ -144,12 +146,13 @@ final class LogCluster {
 
     /** Returns the maximum number of nodes with a bad disk. Small memberships cannot survive one. */
     private int maxDamageable(LogSimulationSettings settings) {
-        return settings.changesMembership() ? Math.min(1, (size - 1) / 4) : (size - 1) / 2;
+        return settings.changesMembership() ? Math.min(1, (size - 1) / 2) : (size - 1) / 2;
     }
 
     /** Draws the first membership: some voters, and the other nodes as observers. */
     private Membership drawMembership(SplittableRandom random) {
-        Membership all = Membership.ofVoters(numbers(Math.max(size >= 5 ? 3 : 1, random.nextInt(size) + 1)));
+        Membership all =
+                Membership.ofVoters(numbers(Math.max(plan.damageable() > 0 ? 3 : 1, random.nextInt(size) + 1)));
         List<NodeId> observers = new ArrayList<>();
         for (int node = all.voters().size() + 1; node <= size; node++) {
             observers.add(NodeId.of(node));
@@ -185,6 +188,10 @@ final class LogCluster {
 
     VoteLedger ledger() {
         return ledger;
+    }
+
+    MembershipChecker memberships() {
+        return memberships;
     }
 
     RandomStreams streams() {

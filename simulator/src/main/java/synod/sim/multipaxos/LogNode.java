@@ -11,6 +11,7 @@ import synod.kernel.Note;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.Damage;
+import synod.multipaxos.DiskReplacedException;
 import synod.multipaxos.Event;
 import synod.multipaxos.Message;
 import synod.multipaxos.MultiPaxos;
@@ -37,6 +38,9 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         static final State EMPTY = new State(0, 0, null);
     }
 
+    /** A disk that was taken out of this machine. */
+    private record SpareDisk(int number, List<Record> journal, State snapshot, boolean isBlank, Damage damage) {}
+
     private final PaxosSettings settings;
     private final int snapshotSlots;
     private final ReadChecker reads;
@@ -48,6 +52,12 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     private boolean mayBeDamaged;
     private boolean wasDamaged;
     private Damage damage = Damage.NONE;
+    private int diskNumber;
+    private int lastDiskNumber;
+    private @Nullable SpareDisk spare;
+
+    /** True if the core has refused the disk. The operator then starts it with an empty one. */
+    private boolean isDiskRefused;
 
     // In memory.
     private @Nullable MultiPaxos core;
@@ -86,6 +96,11 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
 
     State state() {
         return state;
+    }
+
+    /** Returns a number that is different for each disk of this machine. */
+    int diskNumber() {
+        return diskNumber;
     }
 
     boolean isLeaseValid() {
@@ -152,6 +167,10 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             store(entry);
         }
         unsynced.clear();
+        if (isDiskRefused) {
+            isDiskRefused = false;
+            eraseDisk();
+        }
     }
 
     private void store(Record entry) {
@@ -167,9 +186,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             }
             case IDENTIFIED ->
                 ledger.identified(number, ((Record.Identified) entry).identity().generations());
-            case CHOSEN_UP_TO -> {
-                // A hint, not a promise.
-            }
+            case CHOSEN_UP_TO -> cluster.memberships().onStored(this, ((Record.ChosenUpTo) entry).slot());
         }
     }
 
@@ -200,7 +217,22 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     }
 
     void step(Event event) {
-        core().step(nowNanos(), event, this);
+        try {
+            core().step(nowNanos(), event, this);
+        } catch (DiskReplacedException e) {
+            if (!mayBeDamaged) {
+                throw new LogViolationException("MC9: n" + number + " refuses its only disk");
+            }
+            cluster.note(this, "refuses its disk");
+            isDiskRefused = true;
+            int ended = incarnation() + 1;
+            cluster.queue().at(cluster.queue().now() + FETCH_NANOS, () -> {
+                if (incarnation() == ended) {
+                    start();
+                }
+            });
+            throw new NodeCrashException();
+        }
     }
 
     @Override
@@ -230,6 +262,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     void check() {
         cluster.applied(this, state.slot, state.slot, state.digest);
         reads.checkLeases(this);
+        cluster.memberships().check(this);
         if (core().chosenUpTo() != state.slot) {
             throw new LogViolationException("n" + number + " reports slots up to " + core().chosenUpTo()
                     + " as delivered, but has delivered slots up to " + state.slot);
@@ -254,6 +287,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     @Override
     public void send(NodeId to, Message message) {
         beforeEffect();
+        cluster.memberships().onSent(this, to, message);
         if (durable >= persisted) {
             dispatch(to, message);
         } else {
@@ -264,6 +298,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     @Override
     public void sendAhead(NodeId to, Message message) {
         beforeEffect();
+        cluster.memberships().onSent(this, to, message);
         dispatch(to, message);
     }
 
@@ -339,8 +374,12 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
                 reads.ready(this, ready.token(), ready.slot());
             }
             case NEEDS_SNAPSHOT -> fetch(((ConsensusNote.NeedsSnapshot) note).from());
-            case MEMBERSHIP_COMPLETE ->
-                cluster.onMembershipComplete(((ConsensusNote.MembershipComplete) note).slot(), core().membership());
+            case MEMBERSHIP_COMPLETE -> {
+                long slot = ((ConsensusNote.MembershipComplete) note).slot();
+                cluster.memberships().onComplete(this, slot);
+                cluster.onMembershipComplete(slot, core().membership());
+            }
+            case RECOVERED -> cluster.memberships().onRecovered(this, ((ConsensusNote.Recovered) note).generation());
             case PROMISES_LOST, VALUE_LOST ->
                 throw new LogViolationException("n" + number + " stops although a quorum has intact copies: " + note);
             case CAMPAIGNING,
@@ -355,7 +394,6 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
                     SLOT_REPAIRED,
                     ENSEMBLE_FORMED,
                     RECOVERING,
-                    RECOVERED,
                     MEMBERSHIP_CHANGED,
                     MEMBERSHIP_CHANGE_REFUSED -> {}
         }
@@ -414,6 +452,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
 
     private void install(State newer) {
         cluster.ledger().snapshot(number, newer.slot);
+        cluster.memberships().onStored(this, newer.slot);
         snapshot = newer;
         List<Record> recordsAfter = recordsAfter(newer.slot);
         journal.clear();
@@ -472,8 +511,27 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         return entry.toString();
     }
 
+    /** Takes the disk out. A machine with a bad disk may get its previous disk back instead of an empty one. */
     @Override
     void loseDisk() {
+        SpareDisk previous = spare;
+        spare = new SpareDisk(diskNumber, List.copyOf(journal), snapshot, isBlank, damage);
+        eraseDisk();
+        if (previous != null
+                && mayBeDamaged
+                && cluster.changesMembership()
+                && cluster.diskRandom().nextBoolean()) {
+            cluster.note(this, "gets its previous disk back");
+            diskNumber = previous.number;
+            journal.addAll(previous.journal);
+            snapshot = previous.snapshot;
+            isBlank = previous.isBlank;
+            damage = previous.damage;
+        }
+    }
+
+    private void eraseDisk() {
+        diskNumber = ++lastDiskNumber;
         journal.clear();
         snapshot = State.EMPTY;
         isBlank = true;

@@ -84,7 +84,7 @@ final class VoteLedger {
      *
      * @param above ballot under which their membership was chosen. Lower ballots belong to the earlier voters
      */
-    private record Voters(long slot, Ballot above, Set<NodeId> nodes, int quorum) {}
+    record Voters(long slot, Ballot above, Set<NodeId> nodes, int quorum) {}
 
     private static final class Slot {
         private final List<Vote> votes = new ArrayList<>(2);
@@ -128,7 +128,8 @@ final class VoteLedger {
         return new Voters(slot, above, nodes, nodes.size() / 2 + 1);
     }
 
-    private Voters votersOf(long slot) {
+    /** Returns the voters that decide about a slot, as far as the memberships before it are chosen. */
+    Voters votersOf(long slot) {
         int last = voters.size() - 1;
         while (voters.get(last).slot >= slot) {
             last--;

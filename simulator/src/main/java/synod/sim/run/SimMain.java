@@ -26,6 +26,9 @@ public final class SimMain {
         PAXOS,
         /** The replicated log without its server. */
         LOG,
+        /** The replicated log while its members change. */
+        MEMBERS,
+
         /** Complete servers with disks and clients. */
         REPLICA,
         /** {@link #LOG} and {@link #REPLICA}, with the same seeds. */
@@ -132,7 +135,7 @@ public final class SimMain {
         long cpuBegan = cpuNanos();
         for (long seed = options.firstSeed; seed < options.firstSeed + options.seeds; seed++) {
             switch (options.subject) {
-                case LOG, ZAB -> runCores(options.subject, seed);
+                case LOG, MEMBERS, ZAB -> runCores(options.subject, seed);
                 case REPLICA -> runReplica(seed);
                 case MULTIPAXOS -> {
                     runCores(Subject.LOG, seed);
@@ -171,7 +174,10 @@ public final class SimMain {
         TraceSink sink = options.trace
                 ? (nanos, who, what) -> out.printf(Locale.ROOT, "%12.6f %-5s %s%n", nanos / 1e9, who, what)
                 : TraceSink.NONE;
-        LogSimulationSettings settings = LogSimulationSettings.defaults().withNodes(options.nodes);
+        LogSimulationSettings usual = subject == Subject.MEMBERS
+                ? LogSimulationSettings.changingMembership()
+                : LogSimulationSettings.defaults();
+        LogSimulationSettings settings = usual.withNodes(options.nodes);
         boolean isZab = subject == Subject.ZAB;
         LogRun run = isZab ? ZabSimulation.run(settings, seed, sink) : LogSimulation.run(settings, seed, sink);
         run.faults()

@@ -48,11 +48,14 @@ final class LogSimTest {
     }
 
     @Test
+    @Tag("larger")
     void noSeedViolatesARuleWhileTheMembersChange() {
         long changes = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             LogRun run = run(LogSimulationSettings.changingMembership(), seed);
-            assertThat(run.failure()).as("seed %d", seed).isNull();
+            assertThat(run.failure())
+                    .as("replay: bin/synod sim members --seed %d", seed)
+                    .isNull();
             changes += run.membershipChanges();
         }
         assertThat(changes).isGreaterThan(10L * SEEDS);

@@ -7,29 +7,129 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Removes rules for changes of the membership in turn. Simulations with changing members must then fail. {@code
- * MembershipChangeTest} shows the other rules, whose loss needs a rare combination of faults.
+ * Removes rules for changes of the membership in turn. Simulations with changing members must then fail. The
+ * assertions of these rules are removed too, so that the checkers of the simulator have to find each bug.
  */
 @Tag("full")
 final class MembershipPlantedBugTest {
     private static final String LOG = "consensus/src/main/java/synod/multipaxos/";
 
+    private static PlantedBug bug(String name, String file, String healthy, String broken) {
+        return PlantedBug.of(name, LOG + file, healthy, broken)
+                .and(LOG + "MembershipRule.java", "if (!condition) {", "if (slot < 0) {");
+    }
+
     static Stream<PlantedBug> bugs() {
+        return Stream.of(bugsOfLeaders(), bugsOfVoters(), bugsOfDisks()).flatMap(bugs -> bugs);
+    }
+
+    private static Stream<PlantedBug> bugsOfLeaders() {
         return Stream.of(
-                PlantedBug.of(
-                                "a leader proposes values above an open membership",
-                                LOG + "Leader.java",
-                                "                && !isMembershipProposed\n",
-                                "")
-                        .and(
-                                LOG + "Leader.java",
-                                "        if (isMembershipProposed) {\n            throw",
-                                "        if (isMembershipProposed && window.size() < 0) {\n            throw"),
-                PlantedBug.of(
-                        "a new leader proposes values above an inherited membership",
-                        LOG + "Leader.java",
+                bug(
+                        "MC2 a leader proposes values above an open membership",
+                        "Leader.java",
+                        "                && !isMembershipProposed\n",
+                        ""),
+                bug(
+                        "MC2 a leader proposes values above an inherited membership",
+                        "Leader.java",
                         "                isMembershipProposed = true;\n                break;\n",
-                        ""));
+                        ""),
+                bug(
+                        "MC3 a second change begins before the first is complete",
+                        "Leader.java",
+                        "!hasRoom() || !heartbeats.isMembershipStored()",
+                        "!hasRoom()"),
+                bug(
+                        "MC4 a leader needs no promises of the new voters",
+                        "Candidate.java",
+                        "isBehind || !members.quorums().isPrepareQuorum(answered)",
+                        "isBehind || (released.node() != ballot.node() && !members.quorums().isPrepareQuorum(answered))"),
+                bug(
+                        "MC5 a candidate continues with the promises of earlier voters",
+                        "MultiPaxos.java",
+                        "candidate = null;\n        preVoting.end();",
+                        "if (newest.membership().voters().size() != members.voters().size()) candidate = null;\n preVoting.end();"),
+                bug(
+                        "MC6 a leader keeps the lease of the earlier voters",
+                        "MultiPaxos.java",
+                        "Leader former = leader;",
+                        "if (isLeaseValid(now)) return;\n Leader former = leader;"),
+                bug(
+                        "MC8 a voter is added before it has caught up",
+                        "Heartbeats.java",
+                        "last.ack.chosenUpTo() < needed ? 0 :",
+                        ""),
+                bug(
+                        "MC13 a leaving leader hands over to an earlier voter",
+                        "Leader.java",
+                        "heartbeats.bestSuccessor(now, next.membership())",
+                        "bestSuccessor(now)"),
+                bug(
+                                "MC14 a candidate uses a ballot below that of its membership",
+                                "MultiPaxos.java",
+                                "highest = newest.ballot().isAbove(highest) ? newest.ballot() : highest;",
+                                "")
+                        .and(LOG + "ReplayedRecords.java", "max(promised, members.ballot())", "promised"));
+    }
+
+    private static Stream<PlantedBug> bugsOfVoters() {
+        return Stream.of(
+                bug(
+                        "MC1 a follower keeps the earlier voters",
+                        "MultiPaxos.java",
+                        "newest == null || newest.slot() <= members.slot()",
+                        "newest == null || leader == null || newest.slot() <= members.slot()"),
+                bug(
+                        "MC7 a change is complete before the new voters have stored it",
+                        "Heartbeats.java",
+                        "membershipSlots[i] >= members.slot() ? 1L << i : 0",
+                        "1L << i"),
+                bug(
+                        "MC7 voters do not record that the membership is chosen",
+                        "VotingStatus.java",
+                        "out.persist(new Record.ChosenUpTo(learner.chosenUpTo()));",
+                        ""),
+                bug(
+                        "MC10 a node ignores voters that it does not know",
+                        "MultiPaxos.java",
+                        "if (ballot.node() != from.value()) {",
+                        "if (ballot.node() != from.value() || !members.isVoter(from)) {"),
+                bug("MC11 the membership of a snapshot is lost", "Learner.java", "this.membership = membership;", ""),
+                bug(
+                        "MC12 a late membership undoes a later one",
+                        "Learner.java",
+                        "configure.replacedSlot() != (membership == null ? 0 : membership.slot())",
+                        "slot < 0"),
+                bug(
+                                "MC14 the votes for a slot count for the slots before it",
+                                "Leader.java",
+                                "isChosen(window.low())",
+                                "(isChosen(window.low()) || isChosen(window.next() - 1))")
+                        .and(LOG + "Leader.java", "requireQuorum(slot, votes);", ""));
+    }
+
+    private static Stream<PlantedBug> bugsOfDisks() {
+        return Stream.of(
+                bug(
+                        "MC9 a disk votes although the membership names another one",
+                        "VotingStatus.java",
+                        "membership.diskIds().of(self) == identity.diskId()",
+                        "true"),
+                bug(
+                                "MC9 a replaced disk keeps its vote",
+                                "VotingStatus.java",
+                                "identity.isVoting() && !isNamed",
+                                "false")
+                        .and(
+                                LOG + "VotingStatus.java",
+                                "withVoting(isNamed)",
+                                "withVoting(isNamed || identity.isVoting())"),
+                bug(
+                        "MC9 a recovery does not ask the new voters",
+                        "VotingStatus.java",
+                        "identityStore.save(next, out);",
+                        "identityStore.save(next, out);\n if (recovery != null && members.isVoter()) return;"));
     }
 
     @ParameterizedTest

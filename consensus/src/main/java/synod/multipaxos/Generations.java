@@ -1,0 +1,70 @@
+package synod.multipaxos;
+
+import synod.kernel.Member;
+import synod.kernel.Membership;
+
+/**
+ * Numbers that order the disks of one voter. Each disk that votes under a server number has a higher generation than all
+ * earlier ones.
+ *
+ * <pre>
+ *  63                                         16 15                0
+ *  +--------------------------------------------+------------------+
+ *  | slot of the membership that made the voter | recoveries since |
+ *  +--------------------------------------------+------------------+
+ * </pre>
+ *
+ * <p>The slot is 0 for the first voters. A number that leaves and returns gets a higher slot, so no node has to remember the
+ * generations of former voters.
+ */
+final class Generations {
+    private static final int RECOVERY_BITS = 16;
+
+    private Generations() {}
+
+    /** Returns the generation of a voter that the membership in this slot adds. */
+    static long first(long slot) {
+        return slot << RECOVERY_BITS;
+    }
+
+    /** Returns the slot of the membership that has added the voter with this generation. */
+    static long membershipSlot(long generation) {
+        return generation >>> RECOVERY_BITS;
+    }
+
+    /** Returns only the generations of the voters. */
+    static NodeNumbers ofVoters(NodeNumbers generations, Membership membership) {
+        NodeNumbers kept = NodeNumbers.NONE;
+        for (Member voter : membership.voters()) {
+            kept = kept.with(voter.id(), generations.of(voter.id()));
+        }
+        return kept;
+    }
+
+    /** Returns the generations that come with a vote or with the identity of a voter; none for other messages. */
+    static NodeNumbers in(Message message) {
+        return switch (message.kind()) {
+            case PROMISE -> ((Message.Promise) message).generations();
+            case ACCEPTED -> ((Message.Accepted) message).generations();
+            case HEARTBEAT_ACK -> ((Message.HeartbeatAck) message).generations();
+            case IDENTITY_REPLY -> ((Message.IdentityReply) message).generations();
+            case GENERATION_REPLY -> ((Message.GenerationReply) message).generations();
+            case PRE_VOTE,
+                    PRE_VOTE_REPLY,
+                    PREPARE,
+                    ACCEPT,
+                    REFUSED,
+                    HEARTBEAT,
+                    CHOSEN,
+                    TIMEOUT_NOW,
+                    LEARN_REQUEST,
+                    LEARNED,
+                    BOOTSTRAP_REQUEST,
+                    BOOTSTRAP_REPLY,
+                    BOOTSTRAP_DONE,
+                    IDENTITY_REQUEST,
+                    NEW_GENERATION,
+                    MEMBERSHIP_STORED -> NodeNumbers.NONE;
+        };
+    }
+}
