@@ -124,3 +124,16 @@ spec:
           annotations:
             summary: "{{ $labels.instance }} has almost as many open files as the system allows"
             runbook_url: docs/alerts.md#filesrunningout
+        - alert: ChangeStuck
+          expr: max by (job) (synod_membership_change_age_seconds) > 900
+          labels: {severity: warning}
+          annotations:
+            summary: "A change of the members of {{ $labels.job }} has been open for 15 minutes"
+            runbook_url: docs/alerts.md#changestuck
+        - alert: ListsDiffer
+          expr: synod_member_list_differs == 1
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: "The edited server lines of {{ $labels.instance }} are not in force"
+            runbook_url: docs/alerts.md#listsdiffer

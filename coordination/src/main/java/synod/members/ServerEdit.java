@@ -1,6 +1,7 @@
 package synod.members;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -96,8 +97,13 @@ public record ServerEdit(int fewestVoters, boolean needsClientPort) {
         throw refused("\"" + line + "\" has no port for clients: add ;PORT at its end");
     }
 
-    private static void check(ServerList next) throws InvalidServersException {
-        Set<HostPort> used = new TreeSet<>(java.util.Comparator.comparing(HostPort::toString));
+    /**
+     * Checks a complete list.
+     *
+     * @throws InvalidServersException if the servers cannot reach each other, or cannot form an ensemble
+     */
+    public static void check(ServerList next) throws InvalidServersException {
+        Set<HostPort> used = new TreeSet<>(Comparator.comparing(HostPort::toString));
         boolean hasRemote = next.servers().stream().anyMatch(server -> !isLoopback(server));
         for (ServerLine server : next.servers()) {
             String host = server.peerAddress().host();

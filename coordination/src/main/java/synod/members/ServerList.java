@@ -28,6 +28,8 @@ public record ServerList(
     /** The list of a server without server lines. */
     public static final ServerList EMPTY = new ServerList(List.of(), new TreeMap<>(), new TreeMap<>());
 
+    private static final String VERSION = "version=";
+
     /** Copies the collections. */
     public ServerList {
         servers = List.copyOf(servers);
@@ -172,6 +174,26 @@ public record ServerList(
     /** Returns the text for a membership in the log. */
     public Bytes addresses() {
         return Bytes.wrap(text().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the text for a membership that only adds or drops learners without a line. Clients do not see such a step.
+     *
+     * @param version the {@link #version} of this list, which stays
+     */
+    public Bytes unchangedAddresses(long version) {
+        return Bytes.wrap((text() + VERSION + version).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the slot in which the list of a membership has last changed; 0 for the first list.
+     *
+     * @param slot the slot of the membership
+     */
+    public static long version(Membership membership, long slot) {
+        String text = new String(membership.addresses().toArray(), StandardCharsets.UTF_8);
+        String last = text.substring(text.lastIndexOf('\n') + 1);
+        return last.startsWith(VERSION) ? Long.parseLong(last.substring(VERSION.length())) : slot;
     }
 
     private Quorums quorums() {

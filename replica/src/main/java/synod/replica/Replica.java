@@ -153,8 +153,11 @@ public final class Replica implements Node {
                 barriers.onAnswered(reply.token(), reply.slot());
             }
             case SERVER_REPORT -> reports.onReceived(now, from, (PeerMessage.ServerReport) message);
-            case CHANGE_MEMBERS, MEMBERS_ANSWER, LISTED_SERVERS, PROGRESS, TRANSFER ->
-                members.onMessage(now, from, message);
+            case CHANGE_MEMBERS -> members.onQuestion(now, from, (PeerMessage.ChangeMembers) message);
+            case MEMBERS_ANSWER -> members.onAnswer(now, (PeerMessage.MembersAnswer) message);
+            case LISTED_SERVERS -> members.onListed(from, (PeerMessage.ListedServers) message);
+            case PROGRESS -> members.onProgress(now, from, (PeerMessage.Progress) message);
+            case TRANSFER -> log.transfer(now, ((PeerMessage.Transfer) message).to());
             case LIMITS -> admission.onLimits(from, (PeerMessage.Limits) message);
             case STATE_DIGEST -> {
                 PeerMessage.StateDigest reported = (PeerMessage.StateDigest) message;
@@ -205,11 +208,6 @@ public final class Replica implements Node {
     public void onDurable(long position) {
         log.onDurable(now, position);
         releaseReads();
-    }
-
-    /** A client has connected from this address, a literal without a port. */
-    public void onClientConnected(long connection, Bytes address) {
-        onClientConnected(connection, address, List.of());
     }
 
     @Override
@@ -533,6 +531,7 @@ public final class Replica implements Node {
         @Override
         public void onMembership(long slot, Membership membership) {
             applier.changeMembership(slot, membership);
+            members.onMembership(now, slot, membership);
             onApplied(slot);
         }
 

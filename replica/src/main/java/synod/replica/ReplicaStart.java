@@ -65,7 +65,11 @@ public final class ReplicaStart implements DiskReader {
 
     @Override
     public void checkMembers() {
-        log.refuseMissingVoters(state.membership());
+        // With server lines, a server has a port for other members, whichever servers they list.
+        if (settings.members().listed().length() == 0
+                && settings.membership().observers().isEmpty()) {
+            log.refuseMissingVoters(state.membership());
+        }
     }
 
     /**

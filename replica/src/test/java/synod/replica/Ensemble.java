@@ -43,6 +43,9 @@ final class Ensemble {
     /** Messages that do not arrive. */
     Predicate<PeerMessage> lost = message -> false;
 
+    /** The time that each message takes. */
+    long delayMillis = 2;
+
     /** True if the journals keep the records that snapshots have replaced. */
     boolean keepsJournals;
 
@@ -324,7 +327,7 @@ final class Ensemble {
 
         @Override
         public void send(NodeId to, PeerMessage message) {
-            network.addLast(new InFlight(now + 2 * MILLISECOND, id, to, message));
+            network.addLast(new InFlight(now + delayMillis * MILLISECOND, id, to, message));
         }
 
         @Override

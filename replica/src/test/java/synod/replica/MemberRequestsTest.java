@@ -1,10 +1,13 @@
 package synod.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,10 +16,17 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.members.ServerList;
+import synod.multipaxos.ConsensusNote;
+import synod.multipaxos.Message;
+import synod.replica.log.UnusableStateException;
+import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberChanges.Outcome;
 import synod.replica.members.MemberSettings;
+import synod.replica.members.MembersNote;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
+import synod.wire.peer.PeerMessage;
+import synod.wire.zookeeper.OpCode;
 
 /** Changes that clients, operators and configuration files ask for. */
 final class MemberRequestsTest {
@@ -81,14 +91,16 @@ final class MemberRequestsTest {
         ensemble.runUntilServing();
         Ensemble.Node joiner = ensemble.join(4, list(1, 2, 3, 4).membership());
         TestClient watcher = TestClient.connect(ensemble, ensemble.follower(), TIMEOUT);
-        watcher.get(CONFIG, true);
+        watcher.addWatch(CONFIG, false);
         TestClient.Answer answer = root(ensemble.follower()).reconfig(line(4), null, null, -1);
         assertThat(answer.error()).isZero();
         assertThat(TestClient.data(answer)).startsWith(list(1, 2, 3, 4).text()).contains("version=");
         awaitVoters(1, 2, 3, 4);
         ensemble.runUntilServing();
         assertThat(joiner.status().voting()).isTrue();
-        assertThat(watcher.events).isNotEmpty();
+        assertThat(watcher.events)
+                .as("the step that adds the learner is not visible")
+                .hasSize(1);
         TestClient atJoiner = TestClient.connect(ensemble, joiner, TIMEOUT);
         assertThat(TestClient.data(atJoiner.get(CONFIG, false))).isEqualTo(TestClient.data(answer));
         assertThat(atJoiner.create("/a", "", 0).error()).isZero();
@@ -143,19 +155,31 @@ final class MemberRequestsTest {
 
     @Test
     void onlyOneOfTwoClientsWins() {
+        assertThat(changeAtTwoServers(0)).containsExactlyInAnyOrder(ErrorCode.OK, ErrorCode.BAD_VERSION);
+    }
+
+    @Test
+    void secondChangeIsRefusedWhileTheFirstIsOpen() {
+        assertThat(changeAtTwoServers(-1)).containsExactlyInAnyOrder(ErrorCode.OK, ErrorCode.RECONFIG_IN_PROGRESS);
+        assertThat(root(leader()).reconfig(null, "3", null, -1).error()).isZero();
+    }
+
+    /** Asks two servers at the same time for different changes. */
+    private List<ErrorCode> changeAtTwoServers(long version) {
         ensemble.runUntilServing();
         TestClient one = root(ensemble.node(1));
-        TestClient two = root(ensemble.node(1));
-        assertThat(one.reconfig(null, "3", null, 0).error()).isZero();
-        assertRefused(two.reconfig(null, "2", null, 0), ErrorCode.BAD_VERSION);
-        assertThat(voters(leader())).containsExactly(1, 2);
+        TestClient two = root(ensemble.node(2));
+        one.send(OpCode.RECONFIG, TestClient.reconfigBody(line(1).replace("2181", "2191"), null, null, version));
+        two.send(OpCode.RECONFIG, TestClient.reconfigBody(line(2).replace("2181", "2192"), null, null, version));
+        return List.of(
+                ErrorCode.of(one.await().error()), ErrorCode.of(two.await().error()));
     }
 
     @Test
     void allServersShowTheSameMembers() {
         ensemble.runUntilServing();
         TestClient watcher = TestClient.connect(ensemble, ensemble.node(1), TIMEOUT);
-        watcher.get(CONFIG, true);
+        watcher.addWatch(CONFIG, false);
         TestClient root = root(ensemble.node(1));
         String text = TestClient.data(root.reconfig(line(3).replace("2181", "2199"), null, null, -1));
         assertThat(text).contains("2199");
@@ -176,12 +200,14 @@ final class MemberRequestsTest {
         for (int id = 4; id <= 6; id++) {
             ensemble.join(id, list(1, 2, 3, id).membership());
         }
-        List<Outcome> outcomes = new ArrayList<>();
-        leader().replica().members().begin(ensemble.nanos(), list(4, 5, 6), true, outcomes::add);
-        ensemble.runUntil("complete", () -> !outcomes.isEmpty());
-        assertThat(outcomes).containsExactly(Outcome.DONE);
+        assertThat(root.reconfig(null, null, list(4, 5, 6).text(), -1).error()).isZero();
         for (int id = 1; id <= 3; id++) {
             ensemble.node(id).crash();
+        }
+        // The new voters have only their disks.
+        for (int id = 4; id <= 6; id++) {
+            ensemble.node(id).crash();
+            ensemble.node(id).start();
         }
         ensemble.runUntilServing();
         TestClient reader = TestClient.connect(ensemble, ensemble.node(5), TIMEOUT);
@@ -218,7 +244,7 @@ final class MemberRequestsTest {
     /** Changes the members as an operator does, and waits until servers that have left are not needed any more. */
     private void change(ServerList wanted) {
         List<Outcome> outcomes = new ArrayList<>();
-        leader().replica().members().begin(ensemble.nanos(), wanted, true, outcomes::add);
+        leader().replica().members().begin(ensemble.nanos(), wanted, outcomes::add);
         ensemble.runUntil("complete", () -> !outcomes.isEmpty());
         assertThat(outcomes).containsExactly(Outcome.DONE);
     }
@@ -266,7 +292,7 @@ final class MemberRequestsTest {
         ensemble.runUntilServing();
         List<Outcome> outcomes = new ArrayList<>();
         Ensemble.Node asked = ensemble.follower();
-        asked.replica().members().begin(ensemble.nanos(), list(1, 2), true, outcomes::add);
+        asked.replica().members().begin(ensemble.nanos(), list(1, 2), outcomes::add);
         ensemble.runUntil("complete", () -> !outcomes.isEmpty());
         assertThat(outcomes).containsExactly(Outcome.DONE);
         ensemble.node(3).crash();
@@ -281,6 +307,8 @@ final class MemberRequestsTest {
         ensemble.run(5_000);
         assertThat(ensemble.node(1).status().serving()).isTrue();
         assertThat(voters(ensemble.node(2))).containsExactly(1, 2, 3);
+        assertThat(ensemble.node(1).notes)
+                .contains(new MembersNote.FileWaits(List.of(NodeId.of(2), NodeId.of(3)), false));
         ensemble.node(3).crash();
         edit(ensemble.node(2), list(1, 2, 4));
         awaitVoters(1, 2, 4);
@@ -329,6 +357,167 @@ final class MemberRequestsTest {
         removed.start();
         ensemble.runUntil("the server knows", () -> removed.replica().members().isRemoved());
         assertThat(removed.status().serving()).isFalse();
+        assertThat(root(leader()).create("/still-works", "", 0).error()).isZero();
+    }
+
+    @Test
+    void editedFilesDoNotUndoALaterCommand() {
+        ensemble.runUntilServing();
+        ensemble.join(4, list(1, 2, 3, 4).membership());
+        ensemble.all().forEach(node -> edit(node, list(1, 2, 3, 4)));
+        awaitVoters(1, 2, 3, 4);
+        ensemble.run(1_000);
+        change(list(1, 2, 3));
+
+        ensemble.node(1).relink(NodeId.of(2));
+        ensemble.node(1).relink(NodeId.of(3));
+        ensemble.run(10_000);
+
+        assertThat(voters(leader())).containsExactly(1, 2, 3);
+        assertThat(leader().notes).contains(new MembersNote.FileIgnored(true));
+    }
+
+    @Test
+    void wildcardOfEditedFilesDoesNotGetIntoTheList() {
+        ensemble.runUntilServing();
+        ensemble.join(4, list(1, 2, 3, 4).membership());
+
+        for (Ensemble.Node node : ensemble.all()) {
+            edit(node, ServerList.parse(list(1, 2, 3, 4).text().replace("host" + node.id.value(), "0.0.0.0")));
+        }
+
+        awaitVoters(1, 2, 3, 4);
+        assertThat(ServerList.of(leader().replica().membership())).isEqualTo(list(1, 2, 3, 4));
+    }
+
+    @Test
+    void learnerThatDoesNotKeepUpIsShownAndNotPromoted() {
+        ensemble.runUntilServing();
+        String before = TestClient.data(root(leader()).get(CONFIG, false));
+        ensemble.join(4, list(1, 2, 3, 4).membership());
+        ensemble.lost =
+                message -> message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.Learned;
+        ensemble.run(100);
+        List<Outcome> outcomes = new ArrayList<>();
+
+        ensemble.node(1)
+                .replica()
+                .members()
+                .beginSteadily(ensemble.nanos(), list(1, 2, 3, 4), 5_000_000_000L, outcomes::add);
+        ensemble.run(3_000);
+
+        assertThat(ensemble.node(2).replica().members().openChange(ensemble.nanos()))
+                .satisfies(open -> {
+                    assertThat(open.awaited()).isEqualTo(MemberChanges.Awaited.CATCH_UP);
+                    assertThat(open.ageNanos()).isBetween(2_000_000_000L, 3_000_000_000L);
+                });
+        ensemble.runUntil("refused", () -> !outcomes.isEmpty());
+        assertThat(outcomes).containsExactly(Outcome.NO_QUORUM);
+        assertThat(TestClient.data(root(leader()).get(CONFIG, false)))
+                .as("also the version")
+                .isEqualTo(before);
+    }
+
+    @Test
+    void requestEndsAlthoughTheLeaderIsFarAway() {
+        ensemble.runUntilServing();
+        ensemble.delayMillis = 80;
+        List<Outcome> outcomes = new ArrayList<>();
+
+        ensemble.follower().replica().members().check(ensemble.nanos(), list(1, 2), outcomes::add);
+
+        ensemble.runUntil("answered", () -> !outcomes.isEmpty());
+        assertThat(outcomes).containsExactly(Outcome.POSSIBLE);
+    }
+
+    /** One round trip chooses the members, one elects a leader, and one establishes it. The time is virtual. */
+    @Test
+    void leaderTakesWritesAgainAfterThreeRoundTrips() {
+        ensemble.runUntilServing();
+        ensemble.delayMillis = 40;
+        ensemble.run(500);
+        Ensemble.Node leader = leader();
+        ServerList wanted = list(leader.id.value(), ensemble.follower().id.value());
+        leader.notes.clear();
+
+        leader.replica().members().begin(ensemble.nanos(), wanted, outcome -> {});
+        // Each of the four fsyncs on the way takes a millisecond.
+        ensemble.run(3 * 2 * ensemble.delayMillis + 4);
+
+        assertThat(voters(leader)).hasSize(2);
+        assertThat(leader.notes).hasAtLeastOneElementOfType(ConsensusNote.Elected.class);
+    }
+
+    @Test
+    void groupsAndWeightsChangeWithACompleteList() {
+        ensemble.runUntilServing();
+        String weighted = list(1, 2, 3).text() + "group.1=1:2:3\nweight.1=3\nweight.2=1\nweight.3=1";
+
+        assertThat(root(leader()).reconfig(null, null, weighted, -1).error()).isZero();
+
+        assertRefused(root(leader()).reconfig(null, "3", null, -1), ErrorCode.BAD_ARGUMENTS);
+        ensemble.node(2).crash();
+        ensemble.node(3).crash();
+        assertThat(root(leader()).create("/by-the-heavy-voter", "", 0).error()).isZero();
+    }
+
+    /** Ends the leader, or all old voters, after each number of milliseconds that a change takes. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void changeHappensEverywhereOrNowhereAfterACrash(boolean endsAllVoters) {
+        Set<List<Integer>> results = new HashSet<>();
+        for (int millis = 0; millis < 20; millis++) {
+            String observers = list(4, 5).text().replace("participant", "observer");
+            Ensemble servers = new Ensemble(
+                    ServerList.parse(list(1, 2, 3).text() + observers).membership(), settings -> settings);
+            servers.runUntilServing();
+            Ensemble.Node leader = servers.leader();
+            List<Ensemble.Node> ended = endsAllVoters ? servers.all().subList(0, 3) : List.of(leader);
+            TestClient.connect(servers, leader, TIMEOUT).create("/kept", "x", 0);
+
+            servers.run(200);
+            servers.follower().replica().members().begin(servers.nanos(), list(3, 4, 5), outcome -> {});
+            servers.run(millis);
+            ended.forEach(Ensemble.Node::crash);
+            servers.run(1_000);
+            ended.forEach(Ensemble.Node::start);
+            servers.run(3_000);
+
+            List<Integer> voters = voters(servers.leader());
+            results.add(voters);
+            for (int voter : voters) {
+                assertThat(voters(servers.node(voter))).isEqualTo(voters);
+                TestClient reader = TestClient.connect(servers, servers.node(voter), TIMEOUT);
+                assertThat(TestClient.data(reader.get("/kept", false))).isEqualTo("x");
+            }
+        }
+        assertThat(results).contains(List.of(3, 4, 5)).isSubsetOf(List.of(List.of(1, 2, 3), List.of(3, 4, 5)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oldDiskOfAReplacedVoterIsRefused(boolean isAddedAgain) {
+        ensemble.runUntilServing();
+        Ensemble.Node voter = ensemble.node(3);
+        MemoryDisk old = voter.disk;
+        voter.crash();
+        voter.disk = new MemoryDisk();
+        if (isAddedAgain) {
+            change(list(1, 2));
+        }
+        voter.start();
+        ensemble.run(1_000);
+        change(list(1, 2, 3));
+        ensemble.runUntil("the new disk votes", () -> voter.status().voting());
+
+        voter.crash();
+        voter.disk = old;
+        voter.start();
+
+        assertThatThrownBy(() -> ensemble.run(5_000))
+                .isInstanceOf(UnusableStateException.class)
+                .hasMessageContaining("server 3 has used another data folder");
+        voter.crash();
         assertThat(root(leader()).create("/still-works", "", 0).error()).isZero();
     }
 }

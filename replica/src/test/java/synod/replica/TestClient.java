@@ -216,6 +216,11 @@ final class TestClient {
 
     /** Changes the members. */
     Answer reconfig(@Nullable String joining, @Nullable String leaving, @Nullable String members, long version) {
+        return call(OpCode.RECONFIG, reconfigBody(joining, leaving, members, version));
+    }
+
+    static ByteWriter reconfigBody(
+            @Nullable String joining, @Nullable String leaving, @Nullable String members, long version) {
         ByteWriter body = new ByteWriter(64);
         for (String argument : new @Nullable String[] {joining, leaving, members}) {
             if (argument == null) {
@@ -225,7 +230,7 @@ final class TestClient {
             }
         }
         body.writeLong(version);
-        return call(OpCode.RECONFIG, body);
+        return body;
     }
 
     /** Adds a persistent watch. */

@@ -16,6 +16,7 @@ public final class MetricNames {
         zookeeperSummaries();
         ofJava();
         ofServer();
+        ofMembers();
         ofTraffic();
         ofFlow();
         ofDisk();
@@ -182,6 +183,12 @@ public final class MetricNames {
         own("chosen_slot", "Position in the log up to which everything is chosen");
         own("applied_slot", "Position in the log up to which everything is applied");
         own("feature_level", "Feature level of the ensemble");
+    }
+
+    private static void ofMembers() {
+        own("configuration_version", "Slot of the last change of the members; 0 before the first");
+        own("membership_change_age_seconds", "Age of the open change of the members; 0 without one");
+        own("member_list_differs", "1 if the server has edited server lines that are not in force");
     }
 
     private static void ofTraffic() {

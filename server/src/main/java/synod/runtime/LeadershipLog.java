@@ -128,8 +128,8 @@ final class LeadershipLog {
     void onRemoved() {
         isRemoved = true;
         log.warn(
-                "this server was removed from the ensemble: it sends its clients away. It can be stopped now, or become a"
-                        + " member again with bin/synod member add");
+                "this server is no member of the ensemble and serves no clients. If it was removed, you can stop it when"
+                        + " bin/synod member wait has ended. bin/synod member add makes it a member");
     }
 
     void onServing(ReplicaNote.Serving serving, long now) {

@@ -24,7 +24,8 @@ final class NodeEvents {
     private volatile boolean isServing;
     private @Nullable Backups backups;
     private @Nullable AuditLog audit;
-    private Runnable members = () -> {};
+    private Runnable onFormed = () -> {};
+    private Runnable onMembers = () -> {};
     private long snapshotZxid;
     private SavedSnapshot saved = SavedSnapshot.NONE;
 
@@ -58,8 +59,10 @@ final class NodeEvents {
         if (auditLog != null && note instanceof ClientNote client) {
             auditLog.onNote(client, wallMillis, RECENT_MILLIS);
         }
-        if (note instanceof ConsensusNote.MembershipChanged || note instanceof ConsensusNote.EnsembleFormed) {
-            members.run();
+        if (note instanceof ConsensusNote.MembershipChanged) {
+            onMembers.run();
+        } else if (note instanceof ConsensusNote.EnsembleFormed) {
+            onFormed.run();
         }
         operator.onNote(note, now);
         stats.onNote(note, now);
@@ -85,9 +88,10 @@ final class NodeEvents {
         audit = receiver;
     }
 
-    /** Sets the action for the time after the formation of the ensemble and after each change of its members. */
-    void onMembers(Runnable action) {
-        members = action;
+    /** Sets the actions for the time after the formation of the ensemble and after each change of its members. */
+    void onMembers(Runnable formed, Runnable changed) {
+        onFormed = formed;
+        onMembers = changed;
     }
 
     private void notifyBackups(Consumer<Backups> event) {

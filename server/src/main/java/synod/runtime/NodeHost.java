@@ -67,6 +67,12 @@ public final class NodeHost {
 
     private ServerList servers = ServerList.EMPTY;
 
+    /** The server lines of the configuration. They count as edited only until the members change. */
+    private volatile MemberSettings file;
+
+    /** The last known version of the list of members; -1 before the data is loaded. */
+    private long version = -1;
+
     /** Creates the node without starting it. */
     public NodeHost(Sockets sockets, NodeSettings settings, FatalExit fatalExit) {
         this.sockets = sockets;
@@ -88,7 +94,8 @@ public final class NodeHost {
         this.loop = protocol.loop();
         this.backups = new Backups(sockets.loop(), loop::take, loop::current, () -> snapshots);
         loop.nodeEvents().connect(backups);
-        loop.nodeEvents().onMembers(this::onMembers);
+        loop.nodeEvents().onMembers(this::onFormed, this::useMembers);
+        this.file = settings.replica().members();
     }
 
     /** Returns the receiver of events on client connections. */
@@ -138,7 +145,9 @@ public final class NodeHost {
     }
 
     private synchronized void restore() {
-        ReplicaFiles opened = protocol.open(settings, settings.journal().withIdentity(random.nextLong()));
+        ReplicaFiles opened = protocol.open(
+                settings.withReplica(settings.replica().withMembers(file)),
+                settings.journal().withIdentity(random.nextLong()));
         JournalThread journalThread =
                 new JournalThread(opened.journal(), loop::onDurable, settings.fsyncWarningNanos(), fatalExit);
         journalThread.reportTo(loop.stalls(), journalTimes);
@@ -313,19 +322,33 @@ public final class NodeHost {
         return data == null ? "" : new String(data.toArray(), StandardCharsets.UTF_8);
     }
 
-    private void onMembers() {
+    private void onFormed() {
+        recordFile();
         useMembers();
-        String lines = new String(settings.replica().members().listed().toArray(), StandardCharsets.UTF_8);
+    }
+
+    /** Records the present server lines, so that they do not count as an edit after the next start. */
+    private void recordFile() {
+        file = file.withListed(file.listed(), false);
+        String lines = new String(file.listed().toArray(), StandardCharsets.UTF_8);
         names.execute(() -> new MembersFile(settings.eventsFolder()).write(lines));
     }
 
     /** Connects to new members, and no longer to former ones. */
     private void useMembers() {
+        Node node = loop.current();
+        MemberChanges changes = node == null ? null : node.members();
+        if (changes != null) {
+            if (version >= 0 && version != changes.newestVersion()) {
+                recordFile();
+            }
+            version = changes.newestVersion();
+        }
         ServerList list = servers();
         if (list.servers().isEmpty()) {
             return;
         }
-        MemberSettings file = settings.replica().members();
+
         ServerList listed = ServerList.parse(new String(file.listed().toArray(), StandardCharsets.UTF_8));
         SortedMap<NodeId, HostPort> others = new TreeMap<>();
         if (list.find(self()) == null) {

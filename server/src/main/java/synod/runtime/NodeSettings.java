@@ -27,4 +27,18 @@ public record NodeSettings(
         Path eventsFolder,
         long fsyncWarningNanos,
         HostEnvironment environment,
-        @Nullable ZabNodeSettings zab) {}
+        @Nullable ZabNodeSettings zab) {
+    /** Returns the same settings with others for the replica. */
+    NodeSettings withReplica(ReplicaSettings other) {
+        return new NodeSettings(
+                other,
+                journal,
+                peers,
+                journalFolder,
+                snapshotFolder,
+                eventsFolder,
+                fsyncWarningNanos,
+                environment,
+                zab);
+    }
+}

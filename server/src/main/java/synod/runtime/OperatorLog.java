@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -140,10 +141,25 @@ final class OperatorLog {
                             text(((MembersNote.FilesRefused) note).outcome()));
                 }
             }
+            case FILE_WAITS -> {
+                MembersNote.FileWaits waits = (MembersNote.FileWaits) note;
+                log.atLevel(waits.isLate() ? Level.WARN : Level.INFO)
+                        .log(
+                                "the edited server lines have no effect yet, because the voters {} have other lines. Restart them with"
+                                        + " the same lines, or stop them if they leave",
+                                waits.others().stream().map(NodeId::value).toList());
+            }
+            case FILE_IGNORED ->
+                log.info(
+                        "the server lines in the configuration differ from the members and have no effect: {}. bin/synod member"
+                                + " lists and changes the members",
+                        ((MembersNote.FileIgnored) note).isOutdated()
+                                ? "the members have changed since their last edit"
+                                : "reconfigEnabled or synod.membership says so");
             case LIST_UNREADABLE -> {
                 MembersNote.ListUnreadable list = (MembersNote.ListUnreadable) note;
                 log.warn(
-                        "cannot read the server lines of server {}: {}",
+                        "cannot use the server lines of server {}: {}. Correct its configuration",
                         list.from().value(),
                         list.reason());
             }
@@ -155,6 +171,7 @@ final class OperatorLog {
             case DONE, POSSIBLE -> "no reason";
             case IN_PROGRESS -> "an earlier change is not complete";
             case NO_QUORUM -> "no quorum of the new voters is connected, or one of them did not catch up in time";
+            case CONFLICT -> "another change was faster";
             case UNKNOWN -> "the leader did not answer";
         };
     }

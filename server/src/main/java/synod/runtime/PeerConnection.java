@@ -46,6 +46,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     private boolean isOpen;
     private boolean isFlushPending;
     private boolean hasReceivedMessages;
+    private long heardAtNanos;
     private final FrameCutter cutter;
     private final CRC32C checksum = new CRC32C();
     private @Nullable ByteBuf pending;
@@ -78,6 +79,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     /** Returns true if the peer has sent a message after its greeting, which means that it accepts this server. */
     boolean hasReceivedMessages() {
         return hasReceivedMessages;
+    }
+
+    /** Returns the time at which the last bytes arrived, in monotonic nanoseconds. */
+    long heardAtNanos() {
+        return heardAtNanos;
     }
 
     @Override
@@ -125,6 +131,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
                 onHello(PeerHello.decode(new ByteReader(Bytes.wrap(hello.clone()))));
             }
             if (isOpen) {
+                heardAtNanos = System.nanoTime();
                 cutter.accept(in, this);
             }
         } catch (MalformedBytesException | MalformedFrameException e) {

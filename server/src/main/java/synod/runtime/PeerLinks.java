@@ -42,7 +42,7 @@ import synod.wire.peer.PeerMessage;
 /**
  * Connections of this server to the other servers, one for each pair. The server with the higher number dials. The other one
  * accepts, and dials only if there is no connection for some seconds. A new connection replaces the old one of the pair,
- * which is then broken.
+ * which is then broken. But a second process with the number of a running one is refused.
  *
  * <p>A server that is no member can connect too: it waits to be added, or has to learn that it was removed.
  *
@@ -62,8 +62,9 @@ public final class PeerLinks implements ServerLinks {
     private static final int MAX_GUESTS = 64;
     private static final int LOWER_DIALS_MILLIS = 1_000;
     private static final int KEPT_OUTPUT_BYTES = 1 << 20;
-    private static final long DUPLICATE_NANOS = 10_000_000_000L;
-    private static final int DUPLICATE_CHANGES = 3;
+
+    /** A connected process keeps its server number until it is silent for this time. */
+    private static final long SILENT_NANOS = 3_000_000_000L;
 
     /** State of the connection to one peer. */
     private static final class Link {
@@ -79,8 +80,7 @@ public final class PeerLinks implements ServerLinks {
 
         final RedialDelay delay = new RedialDelay();
         long openSince;
-        long changesSince;
-        int changes;
+        long incarnation;
 
         Link(@Nullable HostPort address) {
             this.address = address;
@@ -97,6 +97,7 @@ public final class PeerLinks implements ServerLinks {
     private final Executor background;
     private final SortedMap<NodeId, Link> links = new TreeMap<>();
     private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
+    private final long incarnation = ThreadLocalRandom.current().nextLong() | 1;
     private final CRC32C checksum = new CRC32C();
     private ByteWriter output = new ByteWriter(16 * 1024);
     private @Nullable PeerMessage encoded;
@@ -395,6 +396,15 @@ public final class PeerLinks implements ServerLinks {
             return "is server " + said.from().value() + ", but the line server." + expected.value()
                     + " has its address: correct this line or a myid";
         }
+        long linked = linkedIncarnation(said.from());
+        if (linked != 0 && linked != said.incarnation()) {
+            return "has the number " + said.from().value()
+                    + " of a server that is connected already: stop one of the two, or correct its myid";
+        }
+        if (said.linked() != 0 && said.linked() != incarnation) {
+            return "is connected to another server with the number " + self.value()
+                    + ": stop one of the two, or correct its myid";
+        }
         long own = ensembleId.getAsLong();
         if (own == 0 && said.ensembleId() == 0) {
             return objectionToForm(said);
@@ -439,7 +449,9 @@ public final class PeerLinks implements ServerLinks {
                 settings.self(),
                 to,
                 voters.voters(),
-                quorums);
+                quorums,
+                incarnation,
+                linkedIncarnation(to));
     }
 
     void onRefused(PeerConnection connection, PeerHello said, String objection) {
@@ -454,32 +466,24 @@ public final class PeerLinks implements ServerLinks {
         Link link = links.computeIfAbsent(peer, guest -> new Link(null));
         PeerConnection older = link.connection;
         if (older != null) {
-            checkDuplicate(peer, link, older, connection);
             older.drop();
             events.onLinkDown(peer);
         }
         link.connection = connection;
         link.supported = said.supported();
+        link.incarnation = said.incarnation();
         link.openSince = System.nanoTime();
         log.debug("connected to server {} at {}", peer.value(), connection);
         events.onLinkUp(peer, said.supported());
     }
 
-    /** Logs a warning if connections of one peer replace each other again and again: two processes use its number. */
-    private void checkDuplicate(NodeId peer, Link link, PeerConnection older, PeerConnection newer) {
-        long now = System.nanoTime();
-        if (now - link.changesSince > DUPLICATE_NANOS) {
-            link.changesSince = now;
-            link.changes = 0;
+    /** Returns the incarnation of the process from which this server gets messages under a number; 0 for none. */
+    private long linkedIncarnation(NodeId peer) {
+        Link link = links.get(peer);
+        if (link == null || link.connection == null) {
+            return 0;
         }
-        if (++link.changes >= DUPLICATE_CHANGES) {
-            warn(
-                    "duplicate " + peer,
-                    "server " + peer.value() + " connects repeatedly, last from {}, while its connection from {} is"
-                            + " open: two servers have the same number. Correct the myid of one of them",
-                    newer,
-                    older);
-        }
+        return System.nanoTime() - link.connection.heardAtNanos() < SILENT_NANOS ? link.incarnation : 0;
     }
 
     void onClosed(PeerConnection connection) {

@@ -54,6 +54,10 @@ final class HealthPages {
     }
 
     private static @Nullable Problem ready(PublishedState latest) {
+        if (latest.members().isRemoved()) {
+            return new Problem(
+                    "no-member", "this server was removed, or has not been added yet: see bin/synod member list");
+        }
         Problem quorum = quorum(latest);
         Status status = latest.status();
         if (quorum != null || status == null || status.serving()) {

@@ -76,6 +76,7 @@ final class KnownKeys {
         supported(
                 Scope.BARE,
                 "synod.protocol synod.reads synod.heartbeatMillis synod.electionTimeoutMillis synod.net.transport"
+                        + " synod.membership synod.reconfig.patienceMillis synod.promote.steadyMillis synod.drain.millis"
                         + " synod.keptChanges synod.upgrade.autoFinishHours synod.admin.tokens synod.admin.open synod.audit.file"
                         + " synod.audit.format synod.audit.onFull synod.backup.dir synod.backup.everyMinutes"
                         + " synod.backup.keep synod.backup.keepDays synod.import synod.flow synod.locks.port"
@@ -371,6 +372,9 @@ final class KnownKeys {
         String best = null;
         int bestDistance = 3;
         for (String candidate : exact.keySet()) {
+            if (Math.abs(wanted.length() - candidate.length()) >= bestDistance) {
+                continue;
+            }
             int distance = EditDistance.between(wanted, candidate.toLowerCase(Locale.ROOT));
             if (distance < bestDistance && candidate.length() >= MIN_TYPO_LENGTH) {
                 bestDistance = distance;

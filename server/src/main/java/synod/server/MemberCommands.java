@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminAnswer;
@@ -52,18 +53,34 @@ final class MemberCommands {
         then.accept(AdminAnswer.of(fields()));
     }
 
-    /** Begins a change. The arguments are those of ZooKeeper's {@code reconfig}; {@code check} only checks them. */
+    /**
+     * Begins a change. The arguments {@code joining} and {@code leaving} are those of ZooKeeper's {@code reconfig}. If there is a
+     * {@code version}, the members must still have it. New voters have {@code seconds} to catch up.
+     */
     private void change(AdminRequest request, Consumer<AdminAnswer> then) {
         MemberChanges members = members();
         if (members == null) {
             then.accept(AdminAnswer.failed(NOT_POSSIBLE));
             return;
         }
-        if (members.isBusy()) {
-            then.accept(AdminAnswer.failed("another change is in progress: wait for its end"));
+        MemberChanges.OpenChange open = members.openChange(System.nanoTime());
+        if (members.isBusy() || (open != null && open.awaited() == MemberChanges.Awaited.CATCH_UP)) {
+            then.accept(AdminAnswer.failed("another change is in progress: \"synod member wait\" waits for its end"));
             return;
         }
         Map<String, String> arguments = request.arguments();
+        String version = Long.toString(members.version());
+        if (!arguments.getOrDefault("version", version).equals(version)) {
+            then.accept(AdminAnswer.failed("the members have changed since the preview: run the command again"));
+            return;
+        }
+        String seconds = arguments.getOrDefault("seconds", "0");
+        if (!seconds.matches("[0-9]{1,9}")) {
+            then.accept(AdminAnswer.failed("\"" + seconds + "\" is not a number of seconds"));
+            return;
+        }
+        long patienceNanos =
+                Math.max(members.settings().patienceNanos(), TimeUnit.SECONDS.toNanos(Long.parseLong(seconds)));
         ServerList wanted;
         try {
             ServerList current = members.servers().servers().isEmpty() ? listedHere() : members.servers();
@@ -73,13 +90,7 @@ final class MemberCommands {
             return;
         }
         outcome = null;
-        node.changeMembers((changes, now) -> {
-            if (arguments.containsKey("check")) {
-                changes.check(now, wanted, this::onOutcome);
-            } else {
-                changes.begin(now, wanted, true, this::onOutcome);
-            }
-        });
+        node.changeMembers((changes, now) -> changes.beginSteadily(now, wanted, patienceNanos, this::onOutcome));
         then.accept(AdminAnswer.of(fields()));
     }
 
@@ -121,7 +132,11 @@ final class MemberCommands {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         NodeId leader = status == null ? null : status.leader();
         fields.put("leader", leader == null ? null : leader.value());
-        fields.put("is_changing", members != null && isChanging(members, leader));
+        MemberChanges.OpenChange open = members == null ? null : members.openChange(System.nanoTime());
+        fields.put("version", members == null ? 0 : members.version());
+        fields.put(
+                "change_waits_for", open == null ? null : open.awaited().name().toLowerCase(Locale.ROOT));
+        fields.put("change_seconds", open == null ? null : TimeUnit.NANOSECONDS.toSeconds(open.ageNanos()));
         fields.put("request", members != null && members.isBusy() ? "open" : outcome);
         List<Map<String, @Nullable Object>> servers = new ArrayList<>();
         for (NodeId id : all()) {
@@ -129,14 +144,6 @@ final class MemberCommands {
         }
         fields.put("servers", servers);
         return fields;
-    }
-
-    private boolean isChanging(MemberChanges members, @Nullable NodeId leader) {
-        if (leader == null || leader.equals(node.self())) {
-            return members.isChanging();
-        }
-        MemberChanges.Report report = members.reportOf(leader);
-        return report != null && report.isChanging();
     }
 
     /** Returns the members, and the connected servers that are none. */
@@ -166,10 +173,24 @@ final class MemberCommands {
         } else {
             fields.put(
                     "behind",
-                    report == null || status == null ? null : Math.max(0, status.chosenSlot() - report.appliedSlot()));
+                    report == null || status == null
+                            ? null
+                            : Math.max(
+                                    0, status.chosenSlot() - report.progress().appliedSlot()));
             fields.put("release", report == null ? null : report.release());
             fields.put("silent_seconds", report == null ? null : (System.nanoTime() - report.at()) / 1_000_000_000L);
         }
+        fields.put(
+                "is_voting",
+                id.equals(node.self())
+                        ? status != null && status.voting()
+                        : report != null && report.progress().isVoting());
+        ServerList file = members == null ? null : members.listedBy(id);
+        fields.put(
+                "file",
+                file == null
+                        ? null
+                        : file.servers().stream().map(ServerLine::toString).toList());
         fields.put("has_new_file", members != null && members.hasNewFile(id));
         return fields;
     }

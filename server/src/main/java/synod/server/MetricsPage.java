@@ -151,6 +151,7 @@ final class MetricsPage implements AdminPage {
         }
         one(text, "synod_ready", status.serving() ? 1 : 0);
         one(text, "synod_voting", status.voting() ? 1 : 0);
+        latest.members().write(text);
         if (latest.snapshotMillis() > 0) {
             text.begin(MetricNames.of("synod_snapshot_age_seconds"));
             text.sample("", Math.max(0, System.currentTimeMillis() - latest.snapshotMillis()) / 1e3);

@@ -17,6 +17,7 @@ import synod.replica.admission.AdmissionStats;
  * @param figures the metrics of {@code mntr} without their prefix
  * @param featureLevel the feature level of the ensemble; 0 if it has none yet
  * @param servers the members with their addresses
+ * @param members the state of their changes
  * @param linked the connected servers
  * @param silentVoters the voters without a connection to this server
  * @param admission the figures of flow control; null while the data is loaded
@@ -28,6 +29,7 @@ record PublishedState(
         Map<String, Object> figures,
         int featureLevel,
         ServerList servers,
+        MemberFigures members,
         List<NodeId> linked,
         List<NodeId> silentVoters,
         @Nullable AdmissionStats admission,

@@ -280,7 +280,8 @@ public final class Server implements AutoCloseable {
         Membership membership = servers.servers().isEmpty() ? Membership.ofVoters(self.value()) : servers.membership();
         Timing timing = configuration.timing();
         ReplicaSettings defaults = ReplicaSettings.defaults(self, membership, timing.tickMillis());
-        MemberSettings members = defaults.members()
+        MemberSettings members = configuration
+                .members()
                 .withRelease(utf8(Release.current().version()))
                 .withListed(utf8(listed), isEdited);
         return new ReplicaSettings(
@@ -291,7 +292,7 @@ public final class Server implements AutoCloseable {
                 defaults.log().withWaitingBytes(2 * configuration.gateway().maxFrameBytes()),
                 configuration.upgrade(),
                 defaults.snapshots().withRequests(configuration.snapshotEvery()),
-                configuration.reconfig().isEnabled() ? members.withoutFiles() : members,
+                members,
                 zookeeper(configuration, defaults.zookeeper()),
                 defaults.flow().with(configuration.flow() == FlowMode.ON));
     }

@@ -8,6 +8,7 @@ import synod.audit.AuditSettings;
 import synod.gateway.GatewaySettings;
 import synod.kernel.HostPort;
 import synod.replica.log.UpgradeSettings;
+import synod.replica.members.MemberSettings;
 import synod.replica.zookeeper.ClientRules;
 import synod.replica.zookeeper.ReadMode;
 import synod.replica.zookeeper.ReconfigRules;
@@ -45,6 +46,7 @@ import synod.security.SaslSettings;
  * @param upgrade the settings of feature levels
  * @param flow switches the admission of requests on or off
  * @param reconfig the rules for clients that change the members
+ * @param members the settings of changes of the members
  * @param locks the address of the lock service; null for none
  * @param initLimit maximum duration of a synchronization, in ticks; only for ZAB
  * @param syncLimit time without a message after which a connection between servers ends, in ticks; only for ZAB
@@ -80,6 +82,7 @@ record ServerConfiguration(
         UpgradeSettings upgrade,
         FlowMode flow,
         ReconfigRules reconfig,
+        MemberSettings members,
         @Nullable HostPort locks,
         int initLimit,
         int syncLimit,

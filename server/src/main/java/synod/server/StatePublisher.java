@@ -25,7 +25,16 @@ final class StatePublisher implements AutoCloseable {
     private final GatewayReport report;
     private final HeapMeter heap = new HeapMeter();
     private volatile PublishedState latest = new PublishedState(
-            System.nanoTime(), null, Map.of(), FeatureLevel.NONE, ServerList.EMPTY, List.of(), List.of(), null, 0);
+            System.nanoTime(),
+            null,
+            Map.of(),
+            FeatureLevel.NONE,
+            ServerList.EMPTY,
+            MemberFigures.NONE,
+            List.of(),
+            List.of(),
+            null,
+            0);
     private @Nullable ScheduledFuture<?> task;
 
     StatePublisher(Sockets sockets, NodeHost node, GatewayReport report) {
@@ -54,6 +63,7 @@ final class StatePublisher implements AutoCloseable {
                 report.quickMetrics(),
                 replica == null ? FeatureLevel.NONE : replica.featureLevel(),
                 node.servers(),
+                MemberFigures.of(replica == null ? null : replica.members(), node.self()),
                 linked,
                 node.disconnectedVoters(),
                 admission == null ? null : admission.stats(),

@@ -25,6 +25,7 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
 import synod.replica.log.UpgradeSettings;
+import synod.replica.members.MemberSettings;
 import synod.replica.zookeeper.ClientRules;
 import synod.replica.zookeeper.ReadMode;
 import synod.replica.zookeeper.ReconfigRules;
@@ -178,6 +179,8 @@ final class ZooConfig {
             ZabConfiguration.check(values, ensemble, reads);
         }
         HostPort locks = locks(protocol, sasl);
+        MemberSettings members = new MemberKeys(values).settings();
+        boolean importsData = new AdminKeys(values).importsData();
         values.refuseProblems(source);
         return new ServerConfiguration(
                 dataDirectory,
@@ -192,7 +195,7 @@ final class ZooConfig {
                 adminTls,
                 access,
                 audit,
-                new AdminKeys(values).importsData(),
+                importsData,
                 backups,
                 metrics,
                 reads,
@@ -206,6 +209,7 @@ final class ZooConfig {
                 upgrade,
                 flow,
                 new ReconfigRules(values.flag("reconfigEnabled", false), values.flag("standaloneEnabled", true)),
+                members,
                 locks,
                 initLimit,
                 syncLimit,

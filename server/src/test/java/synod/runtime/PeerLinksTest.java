@@ -246,7 +246,9 @@ final class PeerLinksTest {
                 from,
                 to,
                 VOTERS.voters(),
-                PeerHello.checksum(VOTERS.quorums()));
+                PeerHello.checksum(VOTERS.quorums()),
+                1,
+                0);
     }
 
     private static Socket hello(int port, PeerHello hello) throws IOException {
@@ -282,7 +284,7 @@ final class PeerLinksTest {
 
     private static PeerHello ofRelease(LevelRange supported, int level) {
         return new PeerHello(
-                supported, level, ENSEMBLE, TWO, ONE, VOTERS.voters(), PeerHello.checksum(VOTERS.quorums()));
+                supported, level, ENSEMBLE, TWO, ONE, VOTERS.voters(), PeerHello.checksum(VOTERS.quorums()), 1, 0);
     }
 
     @Test
@@ -374,7 +376,15 @@ final class PeerLinksTest {
         VoterList weighted = new VoterList(VOTERS.voters(), new WeightedQuorums(List.of(1, 1, 5)));
         for (VoterList other : List.of(five, weighted)) {
             PeerHello hello = new PeerHello(
-                    FeatureLevel.SUPPORTED, LEVEL, 0, TWO, ONE, other.voters(), PeerHello.checksum(other.quorums()));
+                    FeatureLevel.SUPPORTED,
+                    LEVEL,
+                    0,
+                    TWO,
+                    ONE,
+                    other.voters(),
+                    PeerHello.checksum(other.quorums()),
+                    1,
+                    0);
             try (Socket peer = hello(port, hello)) {
                 assertThat(isClosed(peer)).isTrue();
             }
@@ -401,22 +411,26 @@ final class PeerLinksTest {
     }
 
     @Test
-    void warnsAboutTwoServersWithOneNumber() throws Exception {
+    void refusesSecondProcessWithTheNumberOfARunningServer() throws Exception {
         int port = freePort();
-        Side one = side(ONE, port, ENSEMBLE, TWO, freePort());
-        List<Socket> duplicates = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            duplicates.add(hello(port, said(ENSEMBLE, TWO, ONE)));
-            Object event = one.next();
-            assertThat(event).isEqualTo(i == 0 ? "up n2" : "down n2");
-            if (i > 0) {
-                assertThat(one.next()).isEqualTo("up n2");
-            }
+        int second = freePort();
+        Side one = side(ONE, port, ENSEMBLE, TWO, second);
+        Side two = side(TWO, second, ENSEMBLE, ONE, port);
+        assertThat(one.next()).isEqualTo("up n2");
+        assertThat(two.next()).isEqualTo("up n1");
+
+        Side duplicate = side(TWO, freePort(), 0, ONE, port);
+        while (logged().size() < 2) {
+            two.send(ONE, new PeerMessage.Barrier(1));
+            assertThat(one.next()).isEqualTo(new PeerMessage.Barrier(1));
         }
-        awaitLogLine("server 2 connects repeatedly");
-        for (Socket duplicate : duplicates) {
-            duplicate.close();
-        }
+
+        awaitLogLine("has the number 2 of a server that is connected already");
+        awaitLogLine("is connected to another server with the number 2");
+        assertThat(duplicate.events).isEmpty();
+        assertThat(duplicate.next())
+                .as("after the first process has become silent")
+                .isEqualTo("up n1");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package synod.bench.micro;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.SplittableRandom;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
@@ -52,7 +53,7 @@ final class SingleReplica implements Ports {
 
     /** Connects a client. */
     void connect(long connection) {
-        replica.onClientConnected(connection, Bytes.EMPTY);
+        replica.onClientConnected(connection, Bytes.EMPTY, List.of());
     }
 
     /** Sends a request, without its length field. */

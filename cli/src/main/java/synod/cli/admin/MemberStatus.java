@@ -10,11 +10,18 @@ import org.jspecify.annotations.Nullable;
  * The members of an ensemble, as one server reports them.
  *
  * @param leader the number of the leader, or null
- * @param isChanging true if servers that have left may still be needed
+ * @param version changes with the members
+ * @param awaited the event that an open change waits for; null without such a change
+ * @param changeSeconds the age of that change
  * @param request {@code open} while the server carries out a change, then its outcome; null before the first one
  */
 record MemberStatus(
-        @Nullable Long leader, boolean isChanging, @Nullable String request, List<Server> servers) {
+        @Nullable Long leader,
+        @Nullable Long version,
+        @Nullable String awaited,
+        @Nullable Long changeSeconds,
+        @Nullable String request,
+        List<Server> servers) {
     /**
      * A server.
      *
@@ -23,7 +30,9 @@ record MemberStatus(
      * @param behind the number of slots that it lacks; null if it is unknown
      * @param release the version of its software; null if it is unknown
      * @param silentSeconds the time since its last report; null without one
+     * @param isVoting false for a voter that recovers
      * @param hasNewFile true if its configuration file was edited and lists other servers
+     * @param file the server lines in its configuration file
      */
     record Server(
             long id,
@@ -34,7 +43,9 @@ record MemberStatus(
             @Nullable Long behind,
             @Nullable String release,
             @Nullable Long silentSeconds,
-            boolean hasNewFile) {
+            boolean isVoting,
+            boolean hasNewFile,
+            List<String> file) {
         boolean isVoter() {
             return role.equals("voter");
         }
@@ -50,7 +61,15 @@ record MemberStatus(
             if (isLeader) {
                 return "leads";
             }
-            return isVoter() ? "follows" : "learns";
+            if (isVoter()) {
+                return isVoting ? "follows" : "recovering";
+            }
+            return "learns";
+        }
+
+        /** Returns true if this server counts for a quorum, now or after its promotion. */
+        boolean isAvailable() {
+            return isConnected && (isVoting || !isVoter());
         }
     }
 
@@ -64,7 +83,12 @@ record MemberStatus(
             }
         }
         return new MemberStatus(
-                number(answer.get("leader")), is(answer.get("is_changing")), text(answer.get("request")), servers);
+                number(answer.get("leader")),
+                number(answer.get("version")),
+                text(answer.get("change_waits_for")),
+                number(answer.get("change_seconds")),
+                text(answer.get("request")),
+                servers);
     }
 
     private static Server server(Map<?, ?> fields) {
@@ -82,7 +106,11 @@ record MemberStatus(
                 number(fields.get("behind")),
                 text(fields.get("release")),
                 number(fields.get("silent_seconds")),
-                is(fields.get("has_new_file")));
+                is(fields.get("is_voting")),
+                is(fields.get("has_new_file")),
+                fields.get("file") instanceof List<?> lines
+                        ? lines.stream().map(String::valueOf).toList()
+                        : List.of());
     }
 
     private static @Nullable Long number(@Nullable Object value) {
@@ -95,6 +123,20 @@ record MemberStatus(
 
     private static boolean is(@Nullable Object value) {
         return "true".equals(String.valueOf(value));
+    }
+
+    /** Returns a sentence about the open change, or null. */
+    @Nullable
+    String change() {
+        if (awaited == null) {
+            return null;
+        }
+        return "A change has been open for " + changeSeconds + " s. It waits for "
+                + switch (awaited) {
+                    case "catch_up" -> "a new voter to catch up.";
+                    case "completion" -> "the new voters to store it: do not stop servers that have left.";
+                    default -> "the decision of the present voters.";
+                };
     }
 
     /** Returns a server, or null. */
@@ -112,7 +154,7 @@ record MemberStatus(
     int mayFail(List<Long> voters) {
         long running = voters.stream()
                 .map(this::find)
-                .filter(server -> server == null || server.isConnected)
+                .filter(server -> server == null || server.isAvailable())
                 .count();
         return (int) running - quorum(voters.size());
     }
@@ -130,12 +172,15 @@ record MemberStatus(
                 + Math.max(0, mayFail(now)) + " -> " + Math.max(0, left);
         String silent = next.stream()
                 .map(this::find)
-                .filter(server -> server != null && !server.isConnected)
+                .filter(server -> server != null && !server.isAvailable())
                 .map(server -> server.id + " is " + server.state())
                 .collect(Collectors.joining(", "));
         return silent.isEmpty() || left > 0
                 ? text
-                : text + System.lineSeparator() + "  " + silent + ": after this change NO further server may fail.";
+                : text + System.lineSeparator() + "  " + silent
+                        + (left < 0
+                                ? ": there would be NO quorum after this change."
+                                : ": after this change NO further server may fail.");
     }
 
     private static String numbers(List<Long> ids) {

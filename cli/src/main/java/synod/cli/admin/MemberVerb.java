@@ -5,9 +5,9 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,7 +67,7 @@ public final class MemberVerb {
                 names = "--timeout",
                 paramLabel = "SECONDS",
                 defaultValue = "60",
-                description = "Maximum time to wait for a new server to connect (${DEFAULT-VALUE}).")
+                description = "Maximum time for a new server to connect, and again to catch up (${DEFAULT-VALUE}).")
         private int seconds;
     }
 
@@ -121,17 +121,18 @@ public final class MemberVerb {
         out().println();
         out().println("A quorum is " + MemberStatus.quorum(voters.size()) + " of " + voters.size() + " voters. "
                 + (left < 0 ? "There is none now." : "May fail now: " + left + "."));
-        if (status.isChanging()) {
-            out().println("The last change is not complete: do not stop servers that have left.");
+        if (status.change() != null) {
+            out().println(status.change());
         }
-        String edited = status.servers().stream()
+        List<MemberStatus.Server> edited = status.servers().stream()
                 .filter(MemberStatus.Server::hasNewFile)
-                .map(server -> String.valueOf(server.id()))
-                .collect(Collectors.joining(", "));
+                .toList();
+        for (MemberStatus.Server server : edited) {
+            out().println("The zoo.cfg of server " + server.id() + " lists other servers:");
+            server.file().forEach(line -> out().println("  " + line));
+        }
         if (!edited.isEmpty()) {
-            out().println("The zoo.cfg of server " + edited
-                    + " lists other servers. The members change when all voters have"
-                    + " been restarted with the same list.");
+            out().println("The members change when all voters have been restarted with the same list.");
         }
     }
 
@@ -146,6 +147,7 @@ public final class MemberVerb {
             throws InterruptedException {
         return run(() -> {
             ServerLine added = parse(line);
+            refuseUsedNumber(options, added);
             if (observes) {
                 added = added.withRole(true);
             }
@@ -197,6 +199,9 @@ public final class MemberVerb {
             throws InterruptedException {
         return run(() -> {
             ServerLine added = parse(line).withRole(line(options, id).isObserver());
+            if (added.id().value() != id) {
+                refuseUsedNumber(options, added);
+            }
             return change("replace " + id + " with " + added.id().value(), added, List.of(id), options);
         });
     }
@@ -204,6 +209,7 @@ public final class MemberVerb {
     @Command(name = "transfer", description = "Hands leadership over to another voter.")
     int transfer(
             @Parameters(arity = "0..1", paramLabel = "N", description = "Number of the next leader.") @Nullable Long id,
+            @Option(names = "--json", description = "Prints the members afterwards, as JSON.") boolean isJson,
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(() -> {
@@ -215,7 +221,7 @@ public final class MemberVerb {
             }
             Long former = before.leader();
             if (id != null && id.equals(former)) {
-                out().println("Server " + id + " leads already.");
+                out().println(isJson ? client.json("members") : "Server " + id + " leads already.");
                 return 0;
             }
             client.run("member_transfer", id == null ? Map.of() : Map.of("to", id.toString()));
@@ -223,7 +229,7 @@ public final class MemberVerb {
             while (System.nanoTime() - end < 0) {
                 Long leader = MemberStatus.of(client.run("members")).leader();
                 if (leader != null && (id == null ? !leader.equals(former) : leader.equals(id))) {
-                    out().println("Server " + leader + " leads now.");
+                    out().println(isJson ? client.json("members") : "Server " + leader + " leads now.");
                     return 0;
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -244,19 +250,27 @@ public final class MemberVerb {
                             defaultValue = "60",
                             description = "Maximum time to wait (${DEFAULT-VALUE}).")
                     int seconds,
+            @Option(names = "--json", description = "Prints the members afterwards, as JSON.") boolean isJson,
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(() -> {
             AdminClient client = server.client();
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             MemberStatus status = MemberStatus.of(client.run("members"));
-            while (status.leader() == null || status.isChanging() || (untilReady && !isReady(status))) {
+            while (status.leader() == null || status.change() != null || (untilReady && !isReady(status))) {
                 if (System.nanoTime() - end > 0) {
-                    print(status);
+                    if (isJson) {
+                        out().println(client.json("members"));
+                    } else {
+                        print(status);
+                    }
                     throw new AdminException(AdminException.FAILED, "still waiting after " + seconds + " s");
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 status = MemberStatus.of(client.run("members"));
+            }
+            if (isJson) {
+                out().println(client.json("members"));
             }
             return 0;
         });
@@ -265,7 +279,7 @@ public final class MemberVerb {
     private static boolean isReady(MemberStatus status) {
         return status.servers().stream()
                 .filter(server -> server.line() != null)
-                .allMatch(server -> server.isConnected() && server.behind() != null && server.behind() < 1_000);
+                .allMatch(server -> server.isAvailable() && server.behind() != null && server.behind() < 1_000);
     }
 
     private static ServerLine parse(String text) {
@@ -280,6 +294,21 @@ public final class MemberVerb {
                     AdminException.USAGE, "\"" + text + "\" must look like 4=host:2888:3888, the number first");
         } catch (IllegalArgumentException e) {
             throw new AdminException(AdminException.USAGE, "\"" + text + "\" " + e.getMessage());
+        }
+    }
+
+    /** Refuses a new server whose number belongs to a member at another address. */
+    private static void refuseUsedNumber(ChangeOptions options, ServerLine added) throws InterruptedException {
+        int id = added.id().value();
+        MemberStatus.Server member =
+                MemberStatus.of(options.server.client().run("members")).find(id);
+        String line = member == null ? null : member.line();
+        if (line != null && !ServerLine.parse(added.id(), line).peerAddress().equals(added.peerAddress())) {
+            throw new AdminException(
+                    AdminException.FAILED,
+                    "server " + id + " is a member already, at " + line
+                            + ". Choose another number, or move it with \"synod member replace " + id + " --with "
+                            + added + "\"");
         }
     }
 
@@ -317,15 +346,22 @@ public final class MemberVerb {
                     "leaving",
                     String.join(",", leaving.stream().map(String::valueOf).toList()));
         }
-        if (joining != null) {
+        arguments.put("version", String.valueOf(before.version()));
+        arguments.put("seconds", String.valueOf(options.seconds));
+        if (joining != null && !joining.isObserver()) {
             before = awaitConnected(client, before, joining, options.seconds, text);
+            if (isAbsent(before, joining)) {
+                throw new AdminException(AdminException.FAILED, notConnected(joining));
+            }
         }
         MemberStatus status = carryOut(client, arguments, joining, text);
         if (!"done".equals(status.request())) {
             throw new AdminException(AdminException.FAILED, reason(status, joining));
         }
         for (long left : leaving) {
-            text.println("Server " + left + " is not needed any more: you can stop it.");
+            if (joining == null || joining.id().value() != left) {
+                text.println("Server " + left + " is not needed any more: you can stop it.");
+            }
         }
         if (options.isJson) {
             out().println(client.json("members"));
@@ -397,8 +433,7 @@ public final class MemberVerb {
             throw new AdminException(AdminException.USAGE, "there is no terminal to ask for confirmation: add --yes");
         }
         String answer = console.readLine("Go on? [y/N] ");
-        return answer != null
-                && answer.strip().toLowerCase(java.util.Locale.ROOT).startsWith("y");
+        return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
     }
 
     private static String progress(MemberStatus status, @Nullable ServerLine joining) {
@@ -411,16 +446,34 @@ public final class MemberVerb {
         return "server " + server.id() + " copies the data" + (behind == null ? "" : ", " + behind + " entries to go");
     }
 
-    private static String reason(MemberStatus status, @Nullable ServerLine joining) {
-        if (joining != null && isAbsent(status, joining)) {
-            return "server " + joining.id().value()
-                    + " is not connected, so nothing has changed. Start it. Its zoo.cfg must"
-                    + " list itself and the servers of the ensemble";
+    private static String notConnected(ServerLine joining) {
+        return "server " + joining.id().value()
+                + " is not connected, so nothing has changed. Start it. Its zoo.cfg must"
+                + " list itself and the servers of the ensemble";
+    }
+
+    private static String noQuorum(MemberStatus status, @Nullable ServerLine joining) {
+        if (joining != null && !joining.isObserver()) {
+            MemberStatus.Server server = status.find(joining.id().value());
+            if (server == null || !server.isConnected()) {
+                return notConnected(joining);
+            }
+            Long behind = server.behind();
+            if (behind != null && behind > 0) {
+                return "nothing has changed: server " + server.id() + " is still " + behind
+                        + " entries behind. It continues to"
+                        + " copy the data. Try again with a longer --timeout, or check its disk and network";
+            }
         }
+        return "nothing has changed: no quorum of the new voters is connected and votes. Start the servers that"
+                + " \"synod member list\" shows as missing";
+    }
+
+    private static String reason(MemberStatus status, @Nullable ServerLine joining) {
         return switch (String.valueOf(status.request())) {
-            case "no_quorum" ->
-                "nothing has changed: no quorum of the new voters is connected, or one of them did not catch up in time."
-                        + " \"synod member list\" shows them";
+            case "no_quorum" -> noQuorum(status, joining);
+            case "conflict" ->
+                "this command has changed nothing: another change was faster. Run it again to see the new effect";
             case "in_progress" -> "nothing has changed: an earlier change is not complete. Try again later";
             default ->
                 "the leader did not answer in time. \"synod member list\" shows whether the members have changed";

@@ -144,6 +144,9 @@ public interface OrderedLog {
     /** Returns the newest members that this server knows. */
     Membership membership();
 
+    /** Returns the slot in which {@link #membership} was chosen; 0 for the first members. */
+    long newestMembershipSlot();
+
     /** Returns the slot in which {@link #deliveredMembership} was chosen; 0 for the first members. */
     long membershipSlot();
 

@@ -14,57 +14,24 @@ import synod.members.ServerList;
  * says only that it listens everywhere. Its address is then the one that the others list.
  */
 final class ListedServers {
-    private static final String EVERYWHERE = "0.0.0.0";
+    private static final List<String> EVERYWHERE = List.of("0.0.0.0", "::");
 
-    private record Statement(ServerList servers, boolean isNew) {}
+    private final SortedMap<NodeId, ServerList> lists = new TreeMap<>();
 
-    private final SortedMap<NodeId, Statement> statements = new TreeMap<>();
-
-    /** A server has reported its list. */
-    void put(NodeId from, ServerList servers, boolean isNew) {
-        statements.put(from, new Statement(servers, isNew));
+    /** Records the list of a server. */
+    void put(NodeId from, ServerList servers) {
+        lists.put(from, servers);
     }
 
     void remove(NodeId from) {
-        statements.remove(from);
-    }
-
-    /** The members have changed. All lists are old now. */
-    void onMembersChanged() {
-        statements.replaceAll((from, statement) -> new Statement(statement.servers, false));
-    }
-
-    /** Returns true if a server has edited its list since the members last changed. */
-    boolean isNew(NodeId server) {
-        Statement statement = statements.get(server);
-        return statement != null && statement.isNew;
+        lists.remove(from);
     }
 
     /** Returns the list of a server; null if it has not reported one. */
     @Nullable
     ServerList of(NodeId server) {
-        Statement statement = statements.get(server);
-        return statement == null ? null : named(statement.servers);
-    }
-
-    /**
-     * Returns the list that all these servers have; null if they differ, if one has not reported its list, or if no list is
-     * new.
-     */
-    @Nullable
-    ServerList agreed(List<NodeId> servers) {
-        ServerList common = null;
-        boolean isNew = false;
-        for (NodeId server : servers) {
-            Statement statement = statements.get(server);
-            ServerList own = statement == null ? null : named(statement.servers);
-            if (statement == null || (common != null && !common.equals(own))) {
-                return null;
-            }
-            common = own;
-            isNew |= statement.isNew;
-        }
-        return isNew ? common : null;
+        ServerList list = lists.get(server);
+        return list == null ? null : named(list);
     }
 
     /** Returns the list with the addresses that other servers have for a server that listens everywhere. */
@@ -77,14 +44,14 @@ final class ListedServers {
     }
 
     /** Returns false for a server whose line says only that it listens everywhere. */
-    static boolean isNamed(ServerLine line) {
+    private static boolean isNamed(ServerLine line) {
         String host = line.peerAddress().host();
-        return !host.isEmpty() && !EVERYWHERE.equals(host);
+        return !host.isEmpty() && !EVERYWHERE.contains(host);
     }
 
     private ServerLine addressed(ServerLine line) {
-        for (Statement statement : statements.values()) {
-            ServerLine other = statement.servers.find(line.id());
+        for (ServerList list : lists.values()) {
+            ServerLine other = list.find(line.id());
             if (other != null && isNamed(other)) {
                 return new ServerLine(
                         line.id(), other.peerAddress(), line.electionPort(), line.isObserver(), line.clientAddress());

@@ -1,10 +1,9 @@
 package synod.replica.members;
 
-import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -13,6 +12,8 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.members.InvalidServersException;
+import synod.members.ServerEdit;
 import synod.members.ServerList;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
 import synod.replica.log.OrderedLog;
@@ -24,19 +25,21 @@ import synod.wire.peer.PeerMessage.MembersAnswer.Verdict;
  * Changes the members when a client or an operator asks this server, or when the configuration files of all voters list other
  * servers.
  *
- * <p>A new voter first learns the log without being listed. When it has caught up, the wanted members are proposed. Every
- * server can ask the leader for both steps, and asks again if the leader changes. So a change that was begun is either
- * finished or has no visible effect.
+ * <p>The server that was asked runs a {@link MemberRequest}, and the leader answers its questions. All servers report their
+ * progress to each other, so that each of them can show the state of a change.
  */
 public final class MemberChanges {
     /** The end of a change. */
     public enum Outcome {
-        /** The members are as wanted. */
+        /** The members are as wanted, and servers that have left are not needed any more. */
         DONE,
         /** The leader could begin the change. It was only asked to check this. */
         POSSIBLE,
         /** Another change is not complete. */
         IN_PROGRESS,
+        /** Another change was faster, so the wanted members are based on an outdated list. */
+        CONFLICT,
+
         /** No quorum of the wanted voters is connected, or one of them did not catch up in time. */
         NO_QUORUM,
         /** The leader did not answer. The change may still happen. */
@@ -46,33 +49,35 @@ public final class MemberChanges {
     /**
      * The last report of another server.
      *
-     * @param appliedSlot the last slot that it had applied
-     * @param isChanging true if it was the leader, and the last change of the members was not complete
-     * @param release the version of its software
      * @param at the arrival, in monotonic nanoseconds
      */
-    public record Report(long appliedSlot, boolean isChanging, String release, long at) {}
-
-    private static final int UNANSWERED_PATIENCE = 3;
-
-    private static final class Change {
-        final ServerList wanted;
-        final boolean isCheck;
-        final boolean untilStored;
-        final long begun;
-        final Consumer<Outcome> then;
-        long askAt;
-        Verdict last = Verdict.NOT_LEADING;
-
-        Change(ServerList wanted, boolean isCheck, boolean untilStored, long begun, Consumer<Outcome> then) {
-            this.wanted = wanted;
-            this.isCheck = isCheck;
-            this.untilStored = untilStored;
-            this.begun = begun;
-            this.askAt = begun;
-            this.then = then;
+    public record Report(PeerMessage.Progress progress, long at) {
+        /** Returns the version of the server's software. */
+        public String release() {
+            return text(progress.release());
         }
     }
+
+    /** The event that a change waits for. */
+    public enum Awaited {
+        /** A new voter has connected and caught up. */
+        CATCH_UP,
+
+        /** A quorum of the present voters has chosen the new members. */
+        DECISION,
+
+        /** A quorum of the new voters has stored the change. */
+        COMPLETION
+    }
+
+    /** A change that has begun on any server and has not ended. */
+    public record OpenChange(long ageNanos, Awaited awaited) {}
+
+    /** A rolling restart with edited files should not take longer than this. */
+    private static final long RESTARTS_NANOS = 600_000_000_000L;
+
+    /** The number of pauses after which the leader tries again to follow the files. */
+    private static final int RETRY_PAUSES = 20;
 
     private final NodeId self;
     private final MemberSettings settings;
@@ -83,15 +88,18 @@ public final class MemberChanges {
     private final long pauseNanos;
     private final ListedServers listed = new ListedServers();
     private final TreeMap<NodeId, Report> reports = new TreeMap<>();
-    private @Nullable Change change;
+    private final long startedAt;
+    private final long versionAtStart;
+    private @Nullable MemberRequest request;
+    private long askAt;
     private long token;
-    private long membersSlot;
+    private long completeSlot;
+    private long changedAt;
     private boolean isRemoved;
-    private boolean isChanging;
     private long reviewAt;
-    private long tickedAt;
     private long strayingSince = Long.MAX_VALUE;
     private long refusedFileUntil;
+    private @Nullable MembersNote lastFileNote;
 
     /**
      * @param linked the connected servers; changes with the connections
@@ -113,16 +121,17 @@ public final class MemberChanges {
         this.linked = linked;
         this.notes = notes;
         this.pauseNanos = pauseNanos;
-        this.membersSlot = log.membershipSlot();
+        this.startedAt = now;
+        this.versionAtStart = newestVersion();
         this.reviewAt = now;
-        this.tickedAt = now;
+        this.changedAt = now;
         this.refusedFileUntil = now;
-        this.isRemoved = isMissing();
-        listed.put(self, ServerList.parse(text(settings.listed())), settings.isNew());
+        this.isRemoved = isMissing(log.deliveredMembership());
+        listed.put(self, ServerList.parse(text(settings.listed())));
     }
 
     private static String text(Bytes utf8) {
-        return new String(utf8.toArray(), java.nio.charset.StandardCharsets.UTF_8);
+        return new String(utf8.toArray(), StandardCharsets.UTF_8);
     }
 
     /** Returns the servers of the applied members, each with an address that other servers can use if one is known. */
@@ -140,9 +149,36 @@ public final class MemberChanges {
         return reports.get(server);
     }
 
-    /** Returns true if this server leads, and the last change of the members was not complete a moment ago. */
-    public boolean isChanging() {
-        return isChanging;
+    /** Returns the settings. */
+    public MemberSettings settings() {
+        return settings;
+    }
+
+    /** Returns the slot in which {@link #servers} has last changed; 0 for the first list. */
+    public long version() {
+        return ServerList.version(log.deliveredMembership(), log.membershipSlot());
+    }
+
+    /** Returns the newest version that this server knows. It does not go back while a start replays the journal. */
+    public long newestVersion() {
+        return ServerList.version(log.membership(), log.newestMembershipSlot());
+    }
+
+    /** Returns the oldest change that is open on this server or on a connected one, or null. */
+    public @Nullable OpenChange openChange(long now) {
+        PeerMessage.Progress oldest = progress(now);
+        for (NodeId peer : linked.keySet()) {
+            Report report = reports.get(peer);
+            if (report != null && report.progress.requestNanos() > oldest.requestNanos()) {
+                oldest = report.progress;
+            }
+        }
+        if (completeSlot < version()) {
+            return new OpenChange(Math.max(oldest.requestNanos(), now - changedAt), Awaited.COMPLETION);
+        }
+        return oldest.requestNanos() == 0
+                ? null
+                : new OpenChange(oldest.requestNanos(), oldest.isCatchingUp() ? Awaited.CATCH_UP : Awaited.DECISION);
     }
 
     /** Returns true if this server is the only member. */
@@ -153,135 +189,132 @@ public final class MemberChanges {
 
     /** Returns true if the configuration file of a server has other servers, and was edited since the last change. */
     public boolean hasNewFile(NodeId server) {
-        return listed.isNew(server) && !servers().equals(listed.of(server));
+        Report report = reports.get(server);
+        // A server that is behind may not know that the members have changed since the edit.
+        boolean isNew = server.equals(self)
+                ? isFileNew()
+                : report != null && report.progress.isFileNew() && report.progress.appliedSlot() >= version();
+        return isNew && listed.of(server) != null && !servers().equals(listed.of(server));
+    }
+
+    private boolean isFileNew() {
+        return settings.isNew() && newestVersion() == versionAtStart;
     }
 
     /** Returns true if this server was asked for a change that has not ended. */
     public boolean isBusy() {
-        return change != null;
+        return request != null;
     }
 
     /**
-     * Begins a change. Only for a server without another one.
+     * Begins a client's change. New voters vote as soon as they have caught up, because the client's connection waits.
      *
-     * @param untilStored true to end only when the servers that leave are not needed any more
      * @param then receives the outcome, possibly during this call
+     * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
-    public void begin(long now, ServerList wanted, boolean untilStored, Consumer<Outcome> then) {
-        start(now, new Change(wanted, false, untilStored, now, then));
+    public void begin(long now, ServerList wanted, Consumer<Outcome> then) {
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos()), then)
+                .start(log.deliveredMembership());
+        run(now);
+    }
+
+    /**
+     * Begins an operator's change. New voters must keep up with the log for some time.
+     *
+     * @param patienceNanos the time that new voters have to catch up
+     * @param then receives the outcome, possibly during this call
+     * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
+     */
+    public void beginSteadily(long now, ServerList wanted, long patienceNanos, Consumer<Outcome> then) {
+        open(now, wanted, new MemberRequest.Limits(settings.steadyNanos(), patienceNanos), then)
+                .start(log.deliveredMembership());
+        run(now);
     }
 
     /** Asks the leader whether a change could begin. Nothing changes. Only for a server without another change. */
     public void check(long now, ServerList wanted, Consumer<Outcome> then) {
-        start(now, new Change(wanted, true, false, now, then));
-    }
-
-    private void start(long now, Change next) {
-        if (change != null) {
-            throw new IllegalStateException("another change is open");
-        }
-        change = next;
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos()), then);
         run(now);
     }
 
-    /** Asks the leader for the next step, if it is due. */
+    private MemberRequest open(long now, ServerList wanted, MemberRequest.Limits limits, Consumer<Outcome> then) {
+        if (request != null) {
+            throw new IllegalStateException("another change is open");
+        }
+        MemberRequest opened = new MemberRequest(servers(), version(), wanted, limits, now, then);
+        request = opened;
+        askAt = now;
+        return opened;
+    }
+
+    /** Asks the leader for the next step if this is due, and ends the request if it has an outcome. */
     private void run(long now) {
-        Change open = change;
-        if (open == null || now < open.askAt) {
+        MemberRequest open = request;
+        if (open == null) {
             return;
         }
-        boolean isDone = !open.isCheck && isInForce(open.wanted);
-        if (isDone && !open.untilStored) {
-            end(open, Outcome.DONE);
-            return;
-        }
-        Outcome refusal = isDone ? Outcome.UNKNOWN : outcome(open.last);
-        if (now - open.begun >= settings.patienceNanos() * (refusal == Outcome.UNKNOWN ? UNANSWERED_PATIENCE : 1)) {
-            end(open, refusal);
-            return;
-        }
-        open.askAt = now + pauseNanos;
-        // With the present members, the question is whether the last change is complete.
-        boolean isQuestion = open.isCheck || isDone;
-        PeerMessage.ChangeMembers message = new PeerMessage.ChangeMembers(
-                ++token, isQuestion, log.membershipSlot(), isDone ? log.deliveredMembership() : next(open));
         NodeId leader = log.leader();
+        if (now >= askAt) {
+            askAt = now + pauseNanos;
+            if (leader != null && open.outcome(now) == null && open.hasQuestion(now)) {
+                ask(now, leader, open);
+            }
+        }
+        Outcome outcome = open.outcome(now);
+        if (outcome != null) {
+            request = null;
+            reviewAt = now;
+            open.end(outcome);
+        }
+    }
+
+    private void ask(long now, NodeId leader, MemberRequest open) {
+        PeerMessage.ChangeMembers question =
+                open.question(++token, log.membershipSlot(), log.deliveredMembership(), this::isHere);
         if (self.equals(leader)) {
-            onAnswer(now, new PeerMessage.MembersAnswer(message.token(), judge(now, message)));
-        } else if (leader != null) {
-            peers.send(leader, message);
+            open.onAnswer(now, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
+        } else {
+            peers.send(leader, question);
         }
     }
 
-    private static Outcome outcome(Verdict refusal) {
-        return switch (refusal) {
-            case NO_QUORUM, VOTER_BEHIND -> Outcome.NO_QUORUM;
-            case IN_PROGRESS -> Outcome.IN_PROGRESS;
-            case ACCEPTED, NOT_LEADING, OUTDATED -> Outcome.UNKNOWN;
-        };
-    }
-
-    private boolean isInForce(ServerList wanted) {
-        return wanted.text().equals(text(log.deliveredMembership().addresses()));
-    }
-
-    private void end(Change ended, Outcome outcome) {
-        change = null;
-        ended.then.accept(outcome);
-    }
-
-    /** Returns the members to propose next. Servers that are not listed only learn: those that come, and those that leave. */
-    private Membership next(Change open) {
-        Membership current = log.deliveredMembership();
-        Membership wanted = open.wanted.membership();
-        TreeSet<NodeId> learners = new TreeSet<>(current.observers());
-        boolean mustLearn = false;
-        for (Member voter : wanted.voters()) {
-            mustLearn |= !open.isCheck && !current.contains(voter.id()) && learners.add(voter.id());
+    /** Takes a membership that the log delivers. Does not call the log. */
+    public void onMembership(long now, long slot, Membership membership) {
+        isRemoved = isMissing(membership);
+        changedAt = now;
+        reviewAt = now;
+        askAt = now;
+        if (request != null) {
+            request.onMembership(slot, membership);
         }
-        if (mustLearn) {
-            ServerList names = servers();
-            Bytes addresses =
-                    names.servers().isEmpty() ? Bytes.EMPTY : names.membership().addresses();
-            return new Membership(current.voters(), List.copyOf(learners), current.quorums(), addresses);
-        }
-        learners.clear();
-        learners.addAll(wanted.observers());
-        for (NodeId former : all(current)) {
-            if (!wanted.contains(former) && (former.equals(self) || linked.containsKey(former))) {
-                learners.add(former);
-            }
-        }
-        return new Membership(wanted.voters(), List.copyOf(learners), wanted.quorums(), wanted.addresses());
     }
 
-    private static List<NodeId> all(Membership membership) {
-        List<NodeId> all = new ArrayList<>(voters(membership));
-        all.addAll(membership.observers());
-        return all;
+    /** Answers the question of another server's request. */
+    public void onQuestion(long now, NodeId from, PeerMessage.ChangeMembers question) {
+        peers.send(from, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
     }
 
-    private static List<NodeId> voters(Membership membership) {
-        return membership.voters().stream().map(Member::id).toList();
-    }
-
-    /** Takes a message about members. */
-    public void onMessage(long now, NodeId from, PeerMessage message) {
-        if (message instanceof PeerMessage.ChangeMembers wanted) {
-            peers.send(from, new PeerMessage.MembersAnswer(wanted.token(), judge(now, wanted)));
-        } else if (message instanceof PeerMessage.MembersAnswer answer) {
-            onAnswer(now, answer);
-        } else if (message instanceof PeerMessage.ListedServers servers) {
-            try {
-                listed.put(from, ServerList.parse(text(servers.text())), servers.isNew());
-            } catch (IllegalArgumentException e) {
-                notes.accept(new MembersNote.ListUnreadable(from, String.valueOf(e.getMessage())));
-            }
-        } else if (message instanceof PeerMessage.Progress report) {
-            reports.put(from, new Report(report.appliedSlot(), report.isChanging(), text(report.release()), now));
-        } else if (message instanceof PeerMessage.Transfer transfer) {
-            log.transfer(now, transfer.to());
+    /** Takes the leader's answer to a question of this server. */
+    public void onAnswer(long now, PeerMessage.MembersAnswer answer) {
+        if (request != null && answer.token() <= token) {
+            request.onAnswer(now, answer);
+            run(now);
         }
+    }
+
+    /** Takes the list in the configuration file of another server. */
+    public void onListed(NodeId from, PeerMessage.ListedServers servers) {
+        try {
+            listed.put(from, ServerList.parse(text(servers.text())));
+        } catch (IllegalArgumentException e) {
+            notes.accept(new MembersNote.ListUnreadable(from, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Takes the report of another server. */
+    public void onProgress(long now, NodeId from, PeerMessage.Progress progress) {
+        reports.put(from, new Report(progress, now));
+        completeSlot = Math.max(completeSlot, progress.completeSlot());
     }
 
     /**
@@ -336,50 +369,15 @@ public final class MemberChanges {
         return switch (refusal) {
             case NOT_LEADING -> Verdict.NOT_LEADING;
             case IN_PROGRESS -> Verdict.IN_PROGRESS;
-            case NO_QUORUM -> Verdict.NO_QUORUM;
-            case VOTER_BEHIND -> Verdict.VOTER_BEHIND;
+            // The voters are connected, so those that the log misses have not answered a new leader yet, or recover.
+            case NO_QUORUM, VOTER_BEHIND -> Verdict.VOTER_BEHIND;
         };
-    }
-
-    private void onAnswer(long now, PeerMessage.MembersAnswer answer) {
-        Change open = change;
-        if (open == null || answer.token() != token) {
-            return;
-        }
-        open.last = answer.verdict();
-        boolean isDone = !open.isCheck && isInForce(open.wanted);
-        switch (answer.verdict()) {
-            case ACCEPTED -> {
-                if (open.isCheck) {
-                    end(open, Outcome.POSSIBLE);
-                } else if (isDone) {
-                    end(open, Outcome.DONE);
-                }
-            }
-            // A new voter that is connected has time to catch up.
-            case VOTER_BEHIND -> {
-                if (open.isCheck) {
-                    end(open, Outcome.POSSIBLE);
-                }
-            }
-            case NO_QUORUM -> {
-                if (!isDone) {
-                    end(open, Outcome.NO_QUORUM);
-                }
-            }
-            case IN_PROGRESS -> {
-                if (open.isCheck) {
-                    end(open, Outcome.IN_PROGRESS);
-                }
-            }
-            case NOT_LEADING, OUTDATED -> open.askAt = now + pauseNanos;
-        }
     }
 
     /** A server is connected. It learns what this server's configuration file lists. */
     public void onLinkUp(NodeId peer) {
         if (settings.listed().length() > 0) {
-            peers.send(peer, new PeerMessage.ListedServers(isListNew(), settings.listed()));
+            peers.send(peer, new PeerMessage.ListedServers(settings.listed()));
         }
     }
 
@@ -388,57 +386,98 @@ public final class MemberChanges {
         listed.remove(peer);
     }
 
-    private boolean isListNew() {
-        return settings.isNew() && membersSlot == log.membershipSlot();
-    }
-
-    /** Time has passed. */
+    /** Does what is due. */
     public void onTick(long now) {
-        tickedAt = now;
-        if (membersSlot != log.membershipSlot()) {
-            membersSlot = log.membershipSlot();
-            isRemoved = isMissing();
-            isChanging = true;
-            listed.onMembersChanged();
-            if (change != null) {
-                change.askAt = now;
-            }
-        }
         run(now);
         if (now >= reviewAt) {
             reviewAt = now + 2 * pauseNanos;
             report(now);
-            if (log.isLeading() && change == null) {
-                followFiles(now);
+            if (request == null && log.leader() != null && !isRemoved) {
+                reviewFile(now);
+            }
+            if (request == null && log.isLeading()) {
                 dropStrays(now);
             }
         }
     }
 
     private void report(long now) {
-        isChanging = log.isLeading()
-                && log.changeMembership(now, log.deliveredMembership(), true) == ChangeRefusal.IN_PROGRESS;
-        PeerMessage.Progress report = new PeerMessage.Progress(log.chosenUpTo(), isChanging, settings.release());
+        long slot = log.membershipSlot();
+        if (completeSlot < slot
+                && log.isLeading()
+                && log.changeMembership(now, log.deliveredMembership(), true) == null) {
+            completeSlot = slot;
+        }
+        PeerMessage.Progress report = progress(now);
         linked.keySet().forEach(peer -> peers.send(peer, report));
     }
 
-    /** Begins a change if the configuration files of all connected voters, and of a quorum, list the same other servers. */
-    private void followFiles(long now) {
-        Membership current = log.deliveredMembership();
-        List<NodeId> here = voters(current).stream().filter(this::isHere).toList();
-        long connected = 0;
-        for (NodeId voter : here) {
-            connected |= 1L << current.indexOf(voter);
-        }
-        ServerList agreed =
-                settings.followsFiles() && current.quorums().isAcceptQuorum(connected) ? listed.agreed(here) : null;
-        if (agreed == null || now < refusedFileUntil || agreed.voters().isEmpty() || isInForce(agreed)) {
+    private PeerMessage.Progress progress(long now) {
+        return new PeerMessage.Progress(
+                log.chosenUpTo(),
+                completeSlot,
+                log.isVoting(),
+                isFileNew(),
+                request == null ? 0 : request.ageNanos(now),
+                request != null && request.isCatchingUp(),
+                settings.release());
+    }
+
+    /** Follows this server's configuration file if it has other servers, or reports why it has no effect. */
+    private void reviewFile(long now) {
+        ServerList own = listed.of(self);
+        if (own == null
+                || own.servers().isEmpty()
+                || own.equals(servers())
+                || log.membershipSlot() < log.newestMembershipSlot()) {
             return;
         }
-        notes.accept(new MembersNote.FilesAgree(agreed.text()));
-        begin(now, agreed, false, outcome -> {
-            if (outcome != Outcome.DONE) {
-                refusedFileUntil = now + 2 * settings.patienceNanos();
+        List<NodeId> here = log.deliveredMembership().voters().stream()
+                .map(Member::id)
+                .filter(this::isHere)
+                .toList();
+        List<NodeId> others =
+                here.stream().filter(voter -> !own.equals(listed.of(voter))).toList();
+        if (!settings.followsFiles()) {
+            if (isFileNew()) {
+                noteOnce(new MembersNote.FileIgnored(false));
+            }
+        } else if (others.isEmpty() && here.stream().anyMatch(this::hasNewFile)) {
+            followFiles(now, own, here);
+        } else if (!isFileNew()) {
+            noteOnce(new MembersNote.FileIgnored(true));
+        } else if (!others.isEmpty()) {
+            noteOnce(new MembersNote.FileWaits(others, now - startedAt >= RESTARTS_NANOS));
+        }
+    }
+
+    private void noteOnce(MembersNote note) {
+        if (!note.equals(lastFileNote)) {
+            lastFileNote = note;
+            notes.accept(note);
+        }
+    }
+
+    /** Begins a change to the list that all connected voters have, if they are a quorum and this server leads. */
+    private void followFiles(long now, ServerList agreed, List<NodeId> voters) {
+        Membership current = log.deliveredMembership();
+        long connected = 0;
+        for (NodeId voter : voters) {
+            connected |= 1L << current.indexOf(voter);
+        }
+        if (!log.isLeading() || now < refusedFileUntil || !current.quorums().isAcceptQuorum(connected)) {
+            return;
+        }
+        try {
+            ServerEdit.check(agreed);
+        } catch (InvalidServersException e) {
+            noteOnce(new MembersNote.ListUnreadable(self, String.valueOf(e.getMessage())));
+            return;
+        }
+        noteOnce(new MembersNote.FilesAgree(agreed.text()));
+        refusedFileUntil = now + RETRY_PAUSES * pauseNanos;
+        beginSteadily(now, agreed, settings.patienceNanos(), outcome -> {
+            if (outcome != Outcome.DONE && outcome != Outcome.CONFLICT) {
                 notes.accept(new MembersNote.FilesRefused(agreed.text(), outcome));
             }
         });
@@ -458,7 +497,9 @@ public final class MemberChanges {
         } else if (now - strayingSince >= settings.patienceNanos()) {
             strayingSince = Long.MAX_VALUE;
             log.changeMembership(
-                    now, new Membership(current.voters(), kept, current.quorums(), current.addresses()), false);
+                    now,
+                    new Membership(current.voters(), kept, current.quorums(), names.unchangedAddresses(version())),
+                    false);
         }
     }
 
@@ -467,16 +508,13 @@ public final class MemberChanges {
         return isRemoved;
     }
 
-    private boolean isMissing() {
-        ServerList names = ServerList.of(log.deliveredMembership());
+    private boolean isMissing(Membership membership) {
+        ServerList names = ServerList.of(membership);
         return !names.servers().isEmpty() && names.find(self) == null;
     }
 
     /** Returns the time at which {@link #onTick} is due. */
     public long deadline() {
-        if (membersSlot != log.membershipSlot()) {
-            return tickedAt;
-        }
-        return change == null ? reviewAt : Math.min(reviewAt, change.askAt);
+        return request == null ? reviewAt : Math.min(reviewAt, askAt);
     }
 }

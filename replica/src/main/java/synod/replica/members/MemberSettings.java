@@ -10,35 +10,41 @@ import synod.replica.log.LogSettings;
  * @param listed the lines of the servers in this server's configuration file; empty if it has none
  * @param isNew true if the file has changed since the members last changed
  * @param release the version of this server's software, for the other servers
- * @param patienceNanos a change is given up if a new voter has not caught up after this time
+ * @param patienceNanos a client's change is given up if a new voter has not caught up after this time
+ * @param steadyNanos a new voter of an operator's change must keep up with the log for this time; may be 0
+ * @param drainNanos a removed server spreads the disconnection of its clients over this time
  */
-public record MemberSettings(boolean followsFiles, Bytes listed, boolean isNew, Bytes release, long patienceNanos) {
+public record MemberSettings(
+        boolean followsFiles,
+        Bytes listed,
+        boolean isNew,
+        Bytes release,
+        long patienceNanos,
+        long steadyNanos,
+        long drainNanos) {
     private static final long SECOND = 1_000_000_000L;
 
     /** The settings of a server without other configuration. */
     public static final MemberSettings DEFAULTS =
-            new MemberSettings(true, Bytes.EMPTY, false, Bytes.EMPTY, 10 * SECOND);
+            new MemberSettings(true, Bytes.EMPTY, false, Bytes.EMPTY, 10 * SECOND, SECOND, 10 * SECOND);
 
     /** Limits so small that tests reach them. */
-    public static final MemberSettings TINY = new MemberSettings(true, Bytes.EMPTY, false, Bytes.EMPTY, 2 * SECOND);
+    public static final MemberSettings TINY =
+            new MemberSettings(true, Bytes.EMPTY, false, Bytes.EMPTY, 2 * SECOND, SECOND / 4, 10 * SECOND);
 
-    /** @throws IllegalArgumentException if the time is not positive */
+    /** @throws IllegalArgumentException if the patience or the time to drain is not positive */
     public MemberSettings {
         LogSettings.positive("patienceNanos", patienceNanos);
+        LogSettings.positive("drainNanos", drainNanos);
     }
 
     /** Returns the same settings with another list in the configuration file. */
     public MemberSettings withListed(Bytes text, boolean isNewText) {
-        return new MemberSettings(followsFiles, text, isNewText, release, patienceNanos);
+        return new MemberSettings(followsFiles, text, isNewText, release, patienceNanos, steadyNanos, drainNanos);
     }
 
     /** Returns the same settings for software of this version. */
     public MemberSettings withRelease(Bytes version) {
-        return new MemberSettings(followsFiles, listed, isNew, version, patienceNanos);
-    }
-
-    /** Returns the same settings for an ensemble whose members change only on request. */
-    public MemberSettings withoutFiles() {
-        return new MemberSettings(false, listed, isNew, release, patienceNanos);
+        return new MemberSettings(followsFiles, listed, isNew, version, patienceNanos, steadyNanos, drainNanos);
     }
 }

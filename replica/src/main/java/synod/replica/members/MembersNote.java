@@ -1,5 +1,6 @@
 package synod.replica.members;
 
+import java.util.List;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 
@@ -9,6 +10,8 @@ public sealed interface MembersNote extends Note {
     enum Kind {
         FILES_AGREE,
         FILES_REFUSED,
+        FILE_WAITS,
+        FILE_IGNORED,
         LIST_UNREADABLE
     }
 
@@ -31,7 +34,32 @@ public sealed interface MembersNote extends Note {
         }
     }
 
-    /** Another server has reported a list that this one cannot read. */
+    /**
+     * The edited configuration file of this server has no effect yet.
+     *
+     * @param others the connected voters whose files have another list
+     * @param isLate true if this has lasted for longer than a rolling restart takes
+     */
+    record FileWaits(List<NodeId> others, boolean isLate) implements MembersNote {
+        @Override
+        public Kind kind() {
+            return Kind.FILE_WAITS;
+        }
+    }
+
+    /**
+     * The configuration file of this server differs from the members, and has no effect on them.
+     *
+     * @param isOutdated true if the members have changed since its last edit; false if they never follow files
+     */
+    record FileIgnored(boolean isOutdated) implements MembersNote {
+        @Override
+        public Kind kind() {
+            return Kind.FILE_IGNORED;
+        }
+    }
+
+    /** The configuration file of a server has a list that cannot be read, or that is no valid ensemble. */
     record ListUnreadable(NodeId from, String reason) implements MembersNote {
         @Override
         public Kind kind() {

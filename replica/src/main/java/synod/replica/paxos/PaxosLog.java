@@ -12,6 +12,7 @@ import synod.kernel.Note;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
+import synod.multipaxos.DiskReplacedException;
 import synod.multipaxos.Event;
 import synod.multipaxos.Message;
 import synod.multipaxos.MultiPaxos;
@@ -21,6 +22,7 @@ import synod.multipaxos.VoterList;
 import synod.replica.log.JournalPort;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
+import synod.replica.log.UnusableStateException;
 import synod.wire.peer.PeerMessage;
 import synod.wire.peer.ValueCodec;
 
@@ -164,7 +166,7 @@ public final class PaxosLog implements OrderedLog {
         while (true) {
             Event event = events.pollFirst();
             if (event != null) {
-                core.step(now, event, effects);
+                stepCore(now, event);
                 continue;
             }
             Note note = reports.pollFirst();
@@ -175,6 +177,16 @@ public final class PaxosLog implements OrderedLog {
             if (note instanceof ConsensusNote consensus) {
                 report(consensus);
             }
+        }
+    }
+
+    private void stepCore(long now, Event event) {
+        try {
+            core.step(now, event, effects);
+        } catch (DiskReplacedException e) {
+            throw new UnusableStateException("this data folder is out of date: " + e.getMessage()
+                    + ". Start the server with the newer folder. If that is lost, move this one away: a server with an"
+                    + " empty folder copies the data from the others");
         }
     }
 
@@ -360,5 +372,11 @@ public final class PaxosLog implements OrderedLog {
     public long membershipSlot() {
         ChosenMembership chosen = core.chosenMembership();
         return chosen == null ? 0 : chosen.slot();
+    }
+
+    @Override
+    public long newestMembershipSlot() {
+        ChosenMembership recorded = core.identity().membership();
+        return Math.max(membershipSlot(), recorded == null ? 0 : recorded.slot());
     }
 }

@@ -20,8 +20,8 @@ import synod.tree.Znode;
 import synod.wire.zookeeper.ClientRequest;
 
 /**
- * Handles {@code reconfig}, with the checks in ZooKeeper's order. The connection takes no other request until the members
- * have changed.
+ * Handles {@code reconfig}, with the checks in ZooKeeper's order. The connection takes no other request until the change
+ * is complete, so the caller may stop the servers that have left when it has the reply.
  */
 final class Reconfigurations {
     private final ReconfigRules rules;
@@ -80,7 +80,7 @@ final class Reconfigurations {
         boolean isAllowed = tree.find(Paths.CONFIG, config)
                 && AccessControl.allows(config.acl(), Acl.WRITE, connection.identities());
         if (isAllowed) {
-            members.begin(server.now, wanted, false, outcome -> onOutcome(connection, xid, request, outcome));
+            members.begin(server.now, wanted, outcome -> onOutcome(connection, xid, request, outcome));
         } else {
             // ZooKeeper checks permissions last, so the caller learns first whether the change is possible.
             members.check(server.now, wanted, outcome -> onOutcome(connection, xid, request, outcome));
@@ -135,6 +135,11 @@ final class Reconfigurations {
             case DONE -> router.answerInTurn(connection, xid, request);
             case POSSIBLE -> refuse(connection, xid, ErrorCode.NO_AUTH);
             case IN_PROGRESS -> refuse(connection, xid, ErrorCode.RECONFIG_IN_PROGRESS);
+            case CONFLICT ->
+                refuse(
+                        connection,
+                        xid,
+                        request.currentConfiguration() == -1 ? ErrorCode.RECONFIG_IN_PROGRESS : ErrorCode.BAD_VERSION);
             case NO_QUORUM -> refuse(connection, xid, ErrorCode.NEW_CONFIG_NO_QUORUM);
             // The members may still change. A lost connection tells the client that it does not know.
             case UNKNOWN -> clients.close(connection, CloseReason.NOT_SERVING);

@@ -12,6 +12,7 @@ import synod.replica.log.CloseReason;
 import synod.replica.log.CommandLog;
 import synod.replica.log.ServingMode;
 import synod.replica.members.MemberChanges;
+import synod.replica.members.MemberSettings;
 import synod.session.LocalSessions;
 import synod.session.SessionTimers;
 import synod.tree.Identity;
@@ -42,11 +43,11 @@ public final class ZooKeeperClients implements ClientSide {
     private final SessionHandshake handshake;
     private final LeaderDuties duties;
     private final WriteReplies results;
-    private static final long LEAVING_NANOS = 10_000_000_000L;
 
     private @Nullable Reconfigurations reconfigurations;
     private long touchedAtNanos;
     private long leavingAtNanos;
+    private long drainNanos = MemberSettings.DEFAULTS.drainNanos();
 
     /** The number of clients when this server left the ensemble. */
     private int leaving;
@@ -122,6 +123,7 @@ public final class ZooKeeperClients implements ClientSide {
 
     /** Connects the changes of the members, which clients can ask for. */
     public void changeMembersWith(MemberChanges members) {
+        drainNanos = members.settings().drainNanos();
         Reconfigurations taker = new Reconfigurations(
                 settings.reconfig(),
                 state.tree(),
@@ -254,8 +256,8 @@ public final class ZooKeeperClients implements ClientSide {
         }
         if (server.mode == ServingMode.LEAVING) {
             // Not all at once: the other servers have to take them.
-            long left = Math.max(0, LEAVING_NANOS - (server.now - leavingAtNanos));
-            clients.closeAbove((int) Math.ceil(leaving * (double) left / LEAVING_NANOS), CloseReason.NOT_SERVING);
+            long left = Math.max(0, drainNanos - (server.now - leavingAtNanos));
+            clients.closeAbove((int) Math.ceil(leaving * (double) left / drainNanos), CloseReason.NOT_SERVING);
         }
         if (server.now - touchedAtNanos >= settings.touchNanos()) {
             touchedAtNanos = server.now;

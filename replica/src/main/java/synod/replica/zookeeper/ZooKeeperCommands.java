@@ -9,6 +9,7 @@ import synod.kernel.Membership;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
+import synod.members.ServerList;
 import synod.session.Sessions;
 import synod.tree.Caller;
 import synod.tree.Changes;
@@ -67,8 +68,8 @@ public final class ZooKeeperCommands implements StateMachine {
     public void onMembership(Turn turn, Membership membership) {
         isEnsemble = membership.voters().size() > 1;
         changes.clear();
-        if (membership.addresses().length() > 0) {
-            showMembership(membership, state.nextZxid(), turn.timeMillis());
+        if (membership.addresses().length() > 0 && ServerList.version(membership, turn.slot()) == turn.slot()) {
+            showMembership(membership.addresses(), state.nextZxid(), turn.timeMillis());
         }
         results.onMembership(state.zxid(), changes);
     }
@@ -78,15 +79,16 @@ public final class ZooKeeperCommands implements StateMachine {
     public void restoreMembership(Membership membership) {
         isEnsemble = membership.voters().size() > 1;
         boolean isFirst = tree.find(Paths.CONFIG, found) && found.mzxid() == 0;
-        if (isFirst && membership.addresses().length() > 0) {
+        Bytes lines = ServerList.of(membership).addresses();
+        if (isFirst && lines.length() > 0) {
             changes.clear();
-            showMembership(membership, 0, 0);
+            showMembership(lines, 0, 0);
         }
     }
 
-    private void showMembership(Membership membership, long zxid, long timeMillis) {
-        ByteWriter text = new ByteWriter(membership.addresses().length() + 32);
-        text.write(membership.addresses());
+    private void showMembership(Bytes lines, long zxid, long timeMillis) {
+        ByteWriter text = new ByteWriter(lines.length() + 32);
+        text.write(lines);
         text.write(Bytes.wrap(("version=" + Long.toHexString(zxid)).getBytes(StandardCharsets.US_ASCII)));
         tree.showMembership(text.toBytes(), zxid, timeMillis, changes);
     }

@@ -317,7 +317,7 @@ final class SimNode implements Ports {
         if (!attach(client)) {
             return false;
         }
-        input(() -> current().onClientConnected(client.connection(), World.ADDRESS));
+        input(() -> current().onClientConnected(client.connection(), World.ADDRESS, List.of()));
         return true;
     }
 

@@ -11,7 +11,6 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.members.ServerList;
 import synod.replica.Replica;
-import synod.replica.Status;
 
 /**
  * Whole servers whose voters change under faults and load. At the end the first members return, so that the usual checks of the
@@ -100,16 +99,16 @@ public final class MemberChangeWorld implements WorldVariant {
                 lines.append("server.%d=n%d:1:2:%s\n".formatted(id, id, isVoter ? "participant" : "observer"));
             }
         }
-        boolean untilStored = random.nextBoolean();
+
         SimNode asked = world.nodes().get(random.nextInt(world.nodes().size()));
         asked.input(replica -> {
             if (!replica.members().isBusy()) {
                 world.count("server asked for members");
                 replica.members()
-                        .begin(
+                        .beginSteadily(
                                 asked.clock(),
                                 ServerList.parse(lines.toString()),
-                                untilStored,
+                                2 * SECOND,
                                 outcome -> world.count("server asked for members: " + outcome));
             }
         });
@@ -119,7 +118,7 @@ public final class MemberChangeWorld implements WorldVariant {
     private static Membership next(World world, Membership first) {
         for (SimNode node : world.nodes()) {
             Replica replica = node.replica();
-            if (replica != null && replica.status().role() == Status.Role.LEADER) {
+            if (replica != null && node.id.equals(replica.status().leader())) {
                 Membership present = replica.membership();
                 List<NodeId> others = world.nodes().stream()
                         .map(each -> each.id)
@@ -143,7 +142,9 @@ public final class MemberChangeWorld implements WorldVariant {
             node.start();
         }
         long end = world.now() + RETURN_NANOS;
-        while (!world.nodes().stream().allMatch(node -> hasMembers(node, first))) {
+        long otherMembersAt = world.now();
+        // An earlier proposal may still be chosen, and the last change needs some time to be complete.
+        while (world.now() - otherMembersAt < 3 * SECOND) {
             if (world.now() >= end) {
                 throw new ViolationException("the first members do not return within two minutes: "
                         + world.nodes().stream()
@@ -155,9 +156,10 @@ public final class MemberChangeWorld implements WorldVariant {
             }
             propose(world, next(world, first));
             world.runUntil(world.now() + SECOND / 5);
+            if (!world.nodes().stream().allMatch(node -> hasMembers(node, first))) {
+                otherMembersAt = world.now();
+            }
         }
-        // The change is complete soon after it was chosen.
-        world.runUntil(world.now() + 5 * SECOND);
     }
 
     private static boolean hasMembers(SimNode node, Membership members) {

@@ -78,7 +78,6 @@ public final class PeerCodec {
             case LISTED_SERVERS -> {
                 PeerMessage.ListedServers listed = (PeerMessage.ListedServers) message;
                 out.writeByte(LISTED_SERVERS);
-                out.writeBoolean(listed.isNew());
                 out.writeSized(listed.text());
             }
             case SERVER_REPORT -> {
@@ -93,7 +92,11 @@ public final class PeerCodec {
                 PeerMessage.Progress progress = (PeerMessage.Progress) message;
                 out.writeByte(PROGRESS);
                 out.writeLong(progress.appliedSlot());
-                out.writeBoolean(progress.isChanging());
+                out.writeLong(progress.completeSlot());
+                out.writeBoolean(progress.isVoting());
+                out.writeBoolean(progress.isFileNew());
+                out.writeLong(progress.requestNanos());
+                out.writeBoolean(progress.isCatchingUp());
                 out.writeSized(progress.release());
             }
             case TRANSFER -> {
@@ -170,11 +173,19 @@ public final class PeerCodec {
                 new PeerMessage.ChangeMembers(
                         in.readLong(), Fields.readFlag(in), Fields.readNatural(in), ValueCodec.decodeConfiguration(in));
             case MEMBERS_ANSWER -> new PeerMessage.MembersAnswer(in.readLong(), readVerdict(in));
-            case LISTED_SERVERS -> new PeerMessage.ListedServers(Fields.readFlag(in), readText(in));
+            case LISTED_SERVERS -> new PeerMessage.ListedServers(readText(in));
             case SERVER_REPORT ->
                 new PeerMessage.ServerReport(
                         Fields.readFlag(in), Fields.readFlag(in), Fields.readNatural(in), Fields.readNatural(in));
-            case PROGRESS -> new PeerMessage.Progress(Fields.readNatural(in), Fields.readFlag(in), readText(in));
+            case PROGRESS ->
+                new PeerMessage.Progress(
+                        Fields.readNatural(in),
+                        Fields.readNatural(in),
+                        Fields.readFlag(in),
+                        Fields.readFlag(in),
+                        Fields.readNatural(in),
+                        Fields.readFlag(in),
+                        readText(in));
             case TRANSFER -> new PeerMessage.Transfer(Fields.readFlag(in) ? Fields.readNode(in) : null);
             default -> new PeerMessage.Paxos(PaxosCodec.decode(kind, in));
         };

@@ -14,10 +14,10 @@ import synod.kernel.Quorums;
  * The first bytes that each server sends on a connection between two servers.
  *
  * <pre>
- *  0       8        10        12      14            22     24   26      27       155       159
- *  +-------+--------+---------+-------+-------------+------+----+-------+--------+---------+
- *  | magic | lowest | highest | level | ensemble id | from | to | count | voters | quorums |
- *  +-------+--------+---------+-------+-------------+------+----+-------+--------+---------+
+ *  0       8        10        12      14            22     24   26      27       155       159           167      175
+ *  +-------+--------+---------+-------+-------------+------+----+-------+--------+---------+-------------+--------+
+ *  | magic | lowest | highest | level | ensemble id | from | to | count | voters | quorums | incarnation | linked |
+ *  +-------+--------+---------+-------+-------------+------+----+-------+--------+---------+-------------+--------+
  * </pre>
  *
  * <p>Every release understands the first 14 bytes. The rest may depend on the feature level.
@@ -30,11 +30,21 @@ import synod.kernel.Quorums;
  * @param voters the servers whose votes the sender counts, in ascending order; encoded as 64 numbers of two bytes, with
  *     zeros after the last voter
  * @param quorums the {@link #checksum} of the sender's quorums
+ * @param incarnation a random number of the sender's process, not 0
+ * @param linked the incarnation of the process with the receiver's number from which the sender gets messages; 0 for none
  */
 public record PeerHello(
-        LevelRange supported, int level, long ensembleId, NodeId from, NodeId to, List<NodeId> voters, int quorums) {
+        LevelRange supported,
+        int level,
+        long ensembleId,
+        NodeId from,
+        NodeId to,
+        List<NodeId> voters,
+        int quorums,
+        long incarnation,
+        long linked) {
     /** The length of a hello in bytes. */
-    public static final int LENGTH = 159;
+    public static final int LENGTH = 175;
 
     /** The number of bytes that {@link #checkMagic} reads. */
     public static final int MAGIC_LENGTH = 8;
@@ -70,6 +80,8 @@ public record PeerHello(
             writeShort(i < voters.size() ? voters.get(i).value() : 0, out);
         }
         out.writeInt(quorums);
+        out.writeLong(incarnation);
+        out.writeLong(linked);
     }
 
     /**
@@ -109,7 +121,16 @@ public record PeerHello(
                 voters.add(voter);
             }
         }
-        return new PeerHello(new LevelRange(lowest, highest), level, ensembleId, from, to, voters, in.readInt());
+        return new PeerHello(
+                new LevelRange(lowest, highest),
+                level,
+                ensembleId,
+                from,
+                to,
+                voters,
+                in.readInt(),
+                in.readLong(),
+                in.readLong());
     }
 
     private static void writeShort(int value, ByteWriter out) {

@@ -230,10 +230,9 @@ public sealed interface PeerMessage {
     /**
      * Reports the servers in the sender's configuration file.
      *
-     * @param isNew true if the file has changed since the members last changed
      * @param text the lines of the servers
      */
-    record ListedServers(boolean isNew, Bytes text) implements PeerMessage {
+    record ListedServers(Bytes text) implements PeerMessage {
         @Override
         public Kind kind() {
             return Kind.LISTED_SERVERS;
@@ -241,13 +240,25 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Reports the progress of the sender, every few seconds.
+     * Reports the progress of the sender, several times a second.
      *
      * @param appliedSlot the last slot that it has applied
-     * @param isChanging true if the sender leads, and the last change of the members is not complete
+     * @param completeSlot the slot of the newest membership whose change it knows to be complete
+     * @param isVoting false if it is no voter, or recovers
+     * @param isFileNew true if its configuration file was edited since the members last changed
+     * @param requestNanos the age of the change of the members that it was asked for; 0 for none
+     * @param isCatchingUp true if that change waits for a new voter
      * @param release the version of its software
      */
-    record Progress(long appliedSlot, boolean isChanging, Bytes release) implements PeerMessage {
+    record Progress(
+            long appliedSlot,
+            long completeSlot,
+            boolean isVoting,
+            boolean isFileNew,
+            long requestNanos,
+            boolean isCatchingUp,
+            Bytes release)
+            implements PeerMessage {
         @Override
         public Kind kind() {
             return Kind.PROGRESS;

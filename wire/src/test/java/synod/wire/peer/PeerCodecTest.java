@@ -177,14 +177,15 @@ class PeerCodecTest {
         all.add(new PeerMessage.ChangeMembers(random.nextLong(), random.nextBoolean(), slot(), configuration()));
         PeerMessage.MembersAnswer.Verdict[] verdicts = PeerMessage.MembersAnswer.Verdict.values();
         all.add(new PeerMessage.MembersAnswer(random.nextLong(), verdicts[random.nextInt(verdicts.length)]));
-        all.add(new PeerMessage.ListedServers(random.nextBoolean(), bytes()));
+        all.add(new PeerMessage.ListedServers(bytes()));
         all.add(new PeerMessage.Transfer(random.nextBoolean() ? null : node()));
-        all.add(new PeerMessage.Progress(slot(), random.nextBoolean(), bytes()));
+        all.add(new PeerMessage.Progress(
+                slot(), slot(), random.nextBoolean(), random.nextBoolean(), slot(), random.nextBoolean(), bytes()));
         all.add(new PeerMessage.ChangeMembers(random.nextLong(), random.nextBoolean(), slot(), configuration()));
         all.add(new PeerMessage.MembersAnswer(
                 random.nextLong(),
                 List.of(PeerMessage.MembersAnswer.Verdict.values()).get(random.nextInt(6))));
-        all.add(new PeerMessage.ListedServers(random.nextBoolean(), bytes()));
+        all.add(new PeerMessage.ListedServers(bytes()));
         all.add(new PeerMessage.Transfer(random.nextBoolean() ? node() : null));
         all.add(new PeerMessage.ServerReport(random.nextBoolean(), random.nextBoolean(), slot(), slot()));
         return all;
@@ -382,7 +383,8 @@ class PeerCodecTest {
     @Test
     void helloIsReadAsWritten() throws MalformedBytesException {
         List<NodeId> voters = List.of(NodeId.of(0), NodeId.of(3), NodeId.of(64), NodeId.of(1003));
-        PeerHello hello = new PeerHello(new LevelRange(2, 300), 7, 99, NodeId.of(0), NodeId.of(1003), voters, -7);
+        PeerHello hello =
+                new PeerHello(new LevelRange(2, 300), 7, 99, NodeId.of(0), NodeId.of(1003), voters, -7, 5, -6);
         ByteWriter out = new ByteWriter(1);
         hello.encode(out);
         assertThat(out.length()).isEqualTo(PeerHello.LENGTH);
