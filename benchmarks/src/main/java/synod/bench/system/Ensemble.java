@@ -116,7 +116,7 @@ public final class Ensemble implements AutoCloseable {
     /** Returns the line of one server, as {@code reconfig} needs it. */
     public String serverLine(int index) {
         Member member = members.get(index);
-        return "server." + member.id + "=127.0.0.1:" + member.peerPort + ":" + member.electionPort + ";"
+        return "server." + member.id + "=127.0.0.1:" + member.peerPort + ":" + member.electionPort + ";127.0.0.1:"
                 + member.client.getPort();
     }
 
@@ -184,6 +184,32 @@ public final class Ensemble implements AutoCloseable {
         processes.set(index, launch(members.get(index), javaOptions));
     }
 
+    /** Returns the index of the server that leads now; -1 during an election. */
+    public int findLeader() {
+        for (int i = 0; i < members.size(); i++) {
+            if (List.of("leader", "standalone")
+                    .contains(FourLetters.mode(address(i)).orElse(""))) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Starts a stopped server with an empty data folder, so that it can join an ensemble.
+     *
+     * @param present the indexes of the members of that ensemble
+     */
+    public void launchEmpty(int index, List<Integer> present, List<String> javaOptions) throws IOException {
+        Member member = members.get(index);
+        delete(member.folder);
+        createFolder(
+                member,
+                Stream.concat(present.stream().map(members::get), Stream.of(member))
+                        .toList());
+        launchAgain(index, javaOptions);
+    }
+
     /**
      * Waits until all servers serve clients and one of them leads.
      *
@@ -236,7 +262,7 @@ public final class Ensemble implements AutoCloseable {
             // The benchmark is exiting, so the hook deletes the folder.
             return;
         }
-        deleteFolder();
+        delete(folder);
     }
 
     /** Kills the servers and deletes the folder. Runs when the benchmark exits. */
@@ -246,13 +272,13 @@ public final class Ensemble implements AutoCloseable {
             process.onExit().join();
         }
         try {
-            deleteFolder();
+            delete(folder);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + folder, e);
         }
     }
 
-    private void deleteFolder() throws IOException {
+    private static void delete(Path folder) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);
@@ -273,17 +299,21 @@ public final class Ensemble implements AutoCloseable {
         }
         Files.writeString(folder.resolve("logback.xml"), LOGBACK);
         for (Member member : members) {
-            Files.createDirectory(member.data());
-            Files.writeString(member.data().resolve("myid"), member.id + "\n");
-            Files.writeString(member.folder.resolve("zoo.cfg"), configuration(member));
+            createFolder(member, members);
         }
+    }
+
+    private void createFolder(Member member, List<Member> listed) throws IOException {
+        Files.createDirectories(member.data());
+        Files.writeString(member.data().resolve("myid"), member.id + "\n");
+        Files.writeString(member.folder.resolve("zoo.cfg"), configuration(member, listed));
     }
 
     /**
      * Returns the text of {@code zoo.cfg}. It contains the required keys, and allows any number of connections from one address.
      * Each system uses its defaults for all other settings, also for fsync.
      */
-    private String configuration(Member member) {
+    private String configuration(Member member, List<Member> listed) {
         StringBuilder text = new StringBuilder("tickTime=2000\ninitLimit=10\nsyncLimit=5\n");
         text.append("dataDir=").append(member.data()).append('\n');
         text.append("clientPortAddress=127.0.0.1\n");
@@ -293,7 +323,7 @@ public final class Ensemble implements AutoCloseable {
         text.append("4lw.commands.whitelist=srvr,mntr\n");
         settings.forEach(line -> text.append(line).append('\n'));
         if (members.size() > 1) {
-            for (Member each : members) {
+            for (Member each : listed) {
                 text.append("server.").append(each.id).append("=127.0.0.1:");
                 text.append(each.peerPort).append(':').append(each.electionPort).append('\n');
             }

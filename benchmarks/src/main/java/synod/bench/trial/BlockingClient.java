@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 import synod.bench.load.LoadConnection;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -71,18 +70,16 @@ final class BlockingClient implements AutoCloseable {
     /**
      * Changes the members; returns the error code.
      *
-     * @param joining the line of a server that comes, or null
-     * @param leaving the number of a server that leaves, or null
+     * @param members the lines of all servers, separated by commas
      */
-    int reconfig(@Nullable String joining, @Nullable String leaving) throws IOException {
+    int reconfig(String members) throws IOException {
         socket.setSoTimeout(RECONFIG_MILLIS);
         xid++;
-        RequestEncoder.encode(out, xid, new ClientRequest.Reconfig(utf8(joining), utf8(leaving), null, -1));
+        RequestEncoder.encode(
+                out,
+                xid,
+                new ClientRequest.Reconfig(null, null, Bytes.wrap(members.getBytes(StandardCharsets.UTF_8)), -1));
         return error();
-    }
-
-    private static @Nullable Bytes utf8(@Nullable String text) {
-        return text == null ? null : Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Closes the connection but not the session, which expires later. */
