@@ -7,11 +7,11 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import synod.it.cluster.Cluster;
+import synod.it.cluster.JavaCommand;
 
 /** Runs {@code bin/synod} as a user does: as a process with arguments, pipes and an exit code. */
 final class Commands {
@@ -32,14 +32,7 @@ final class Commands {
     }
 
     Process start(String... words) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx128m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "synod.cli.Main"));
+        List<String> command = JavaCommand.of("-Xmx128m", "synod.cli.Main");
         command.addAll(Arrays.asList(words));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("SYNOD_SERVER", servers);

@@ -18,6 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.Cluster;
+import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Ports;
 
 /** Runs {@code synod ensemble}, and the commands in the summary that it prints. */
@@ -89,14 +90,7 @@ class EnsembleIT {
             assertThat(start).startsWith("bin/synod server ");
             List<String> words = List.of(start.split(" ", -1));
             // The log goes to a file, because a full pipe would block the server.
-            again = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            "synod.cli.Main",
-                            words.get(1),
-                            words.get(2))
+            again = new ProcessBuilder(JavaCommand.of("synod.cli.Main", words.get(1), words.get(2)))
                     .redirectErrorStream(true)
                     .redirectOutput(folder.resolve("again").toFile())
                     .start();

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +30,7 @@ import synod.it.cluster.Ports;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
+import synod.runtime.ExitCode;
 import synod.server.DetachCommand;
 
 /** Changes the members of real servers under load, with {@code bin/synod member} and with edited configuration files. */
@@ -172,14 +177,58 @@ class MemberIT {
 
                 // The removed server learns at its start that it was removed. It does no harm, and can return.
                 servers.get(2).start();
-                Awaitility.await("server 3 knows that it was removed")
+                awaitLine(servers.get(2), "is no member of the ensemble");
+                Awaitility.await("the reason why server 3 is not ready")
                         .atMost(Cluster.MAX_WAIT)
-                        .until(() -> servers.get(2).countInLog("was removed from the ensemble") > 0);
+                        .ignoreExceptionsInstanceOf(IOException.class)
+                        .until(() -> readiness(3).contains("no-member"));
                 change(1, "add", line(cluster, 3));
                 assertThat(member(1, "wait", "--ready").code()).isZero();
                 load.audit();
             }
         }
+    }
+
+    @Test
+    void refusesASecondServerWithOneNumberAndAReplacedDisk(@TempDir Path folder) throws Exception {
+        try (Cluster cluster = prepare(folder, 4)) {
+            List<ServerProcess> servers = cluster.servers();
+            servers.forEach(server -> cluster.list(server, 1, 2, 3));
+            servers.subList(0, 3).forEach(ServerProcess::start);
+            cluster.awaitServing();
+            create(servers.get(0), "/kept");
+            ServerProcess original = servers.get(2);
+            ServerProcess copy = servers.get(3);
+            cluster.list(copy, 1, 2, 4);
+            Path file = copy.folder().resolve("zoo.cfg");
+            Files.writeString(file, Files.readString(file).replace("server.4=", "server.3="));
+            Files.writeString(copy.folder().resolve("data/myid"), "3");
+
+            copy.start();
+            awaitLine(copy, "is connected to another server with the number 3");
+            create(original, "/still-a-member");
+
+            original.stop();
+            awaitLine(copy, "this server votes again");
+            copy.stop();
+            original.start();
+            original.expectEnd();
+
+            assertThat(original.awaitEnd()).isEqualTo(ExitCode.DATA_FOLDER.code());
+            assertThat(original.logTail(20)).contains("server 3 has used another data folder since this one");
+            create(servers.get(0), "/undisturbed");
+        }
+    }
+
+    private static void awaitLine(ServerProcess server, String text) {
+        Awaitility.await(text).atMost(Cluster.MAX_WAIT).until(() -> server.countInLog(text) > 0);
+    }
+
+    private String readiness(int server) throws IOException, InterruptedException {
+        URI page = URI.create("http://127.0.0.1:" + adminPorts.get(server - 1) + "/health/ready");
+        return HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     /** Follows the documentation: after the loss of two disks out of three, continue with one server, then grow to three. */

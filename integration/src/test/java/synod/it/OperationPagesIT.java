@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.it.cluster.JavaCommand;
 
 /** Runs all commands of {@code docs/operations/README.md} and its pages as one script, on free ports. */
 @Tag("full")
@@ -72,11 +73,8 @@ class OperationPagesIT {
 
     private void writeCommand() throws IOException {
         Path command = Files.createDirectories(folder.resolve("bin")).resolve("synod");
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        Files.writeString(
-                command,
-                "#!/bin/sh\nexec " + java + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m -cp '"
-                        + System.getProperty("java.class.path") + "' synod.cli.Main \"$@\"\n");
+        String java = String.join("' '", JavaCommand.of("-Xmx256m", "synod.cli.Main"));
+        Files.writeString(command, "#!/bin/sh\nexec '" + java + "' \"$@\"\n");
         assertThat(command.toFile().setExecutable(true)).isTrue();
     }
 

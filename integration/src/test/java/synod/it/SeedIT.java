@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;
+import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Ports;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
@@ -260,9 +261,7 @@ class SeedIT {
 
     /** Runs {@code bin/synod}, and returns the exit code and the output. */
     private static String say(String... words) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new java.util.ArrayList<>(List.of(
-                java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "synod.cli.Main"));
+        List<String> command = JavaCommand.of("synod.cli.Main");
         command.addAll(List.of(words));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         StringWriter text = new StringWriter();

@@ -3,8 +3,6 @@ package synod.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.ClusterLogs;
+import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
 import synod.it.cluster.ServerProcess;
@@ -31,18 +30,13 @@ class SessionReasonIT {
     private static final int LONG_TIMEOUT_MILLIS = 20 * TICK_MILLIS;
 
     private static String told(Cluster cluster, long session, String... options) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
+        List<String> command = JavaCommand.of(
                 "-Xmx128m",
-                "-cp",
-                System.getProperty("java.class.path"),
                 "synod.cli.Main",
                 "session",
                 "0x" + Long.toHexString(session),
                 "--server",
-                cluster.connectString()));
+                cluster.connectString());
         command.addAll(Arrays.asList(options));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Commands.Outcome;
 import synod.it.cluster.Cluster;
+import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Product;
 import synod.it.cluster.Shape;
 
@@ -254,18 +255,15 @@ class ShellIT extends ClusterTestCase {
     @Test
     void aShellWorksInADumbTerminal() throws Exception {
         // This option selects the interactive line reader. The terminal type "dumb" supports no completion.
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = JavaCommand.of(
                 "-Dsynod.terminals=io",
                 "-Dorg.jline.terminal.dumb=true",
-                "-cp",
-                System.getProperty("java.class.path"),
                 "synod.cli.Main",
                 "shell",
                 "--server",
                 cluster.connectString(),
                 "--history",
-                folder.resolve("history").toString()));
+                folder.resolve("history").toString());
         Process process = new ProcessBuilder(command)
                 .redirectError(folder.resolve("err").toFile())
                 .start();

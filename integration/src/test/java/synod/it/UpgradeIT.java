@@ -20,6 +20,7 @@ import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.ClusterLogs;
+import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Ports;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
@@ -60,17 +61,14 @@ class UpgradeIT {
     }
 
     private static int finish(int adminPort, Path authFile) throws IOException, InterruptedException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
+        return new ProcessBuilder(JavaCommand.of(
                         "synod.cli.Main",
                         "upgrade",
                         "finish",
                         "--admin",
                         "127.0.0.1:" + adminPort,
                         "--auth-file",
-                        authFile.toString())
+                        authFile.toString()))
                 .inheritIO()
                 .start()
                 .waitFor();

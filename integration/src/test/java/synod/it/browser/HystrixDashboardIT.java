@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.resilience.AsyncCommand;
@@ -31,6 +32,7 @@ import synod.resilience.Commands;
 import synod.resilience.MetricsServer;
 
 /** Opens the metrics stream in the original Hystrix dashboard 1.5.18, which draws no tile for an incomplete event. */
+@Tag("full")
 final class HystrixDashboardIT {
     /** The page loads a library from an outside host. It needs these two functions of it. */
     private static final String UNDERSCORE =

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -192,14 +193,19 @@ public final class Cluster implements AutoCloseable {
 
     /** Waits for a leader or a standalone server, and returns it. */
     public ServerProcess awaitLeader() {
-        await("a leader", () -> !leaders().isEmpty());
-        return leaders().get(0);
+        return awaitFirst("a leader", this::leaders);
     }
 
     /** Waits for a follower, and returns it. */
     public ServerProcess awaitFollower() {
-        await("a follower", () -> !followers().isEmpty());
-        return followers().get(0);
+        return awaitFirst("a follower", this::followers);
+    }
+
+    /** Keeps the answer that ended the wait, because an election can change the roles at any time. */
+    private ServerProcess awaitFirst(String what, Supplier<List<ServerProcess>> candidates) {
+        List<ServerProcess> found = new ArrayList<>();
+        await(what, () -> found.addAll(candidates.get()));
+        return found.get(0);
     }
 
     /** Waits until every running server serves clients and one of them leads. */
@@ -343,6 +349,14 @@ public final class Cluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the lines of these servers with their client addresses, as {@code reconfig} needs them. */
+    public List<String> serverLines(Integer... ids) {
+        return Stream.of(ids)
+                .map(id -> members(id).get(id - 1) + ":participant;"
+                        + servers.get(id - 1).address())
+                .toList();
     }
 
     /** Returns the {@code server.} lines for the configuration of one server. */

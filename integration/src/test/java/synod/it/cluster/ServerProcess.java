@@ -33,7 +33,7 @@ public final class ServerProcess {
     private boolean mustRun;
     private List<String> javaOptions = List.of("-Xmx256m");
     private boolean isLogRead = true;
-    private String classpath = System.getProperty("java.class.path");
+    private @Nullable Path changedClasses;
 
     ServerProcess(Product product, int id, Path folder, int clientPort) {
         this.product = product;
@@ -86,17 +86,15 @@ public final class ServerProcess {
         if (isAlive()) {
             throw new IllegalStateException("server " + id + " runs already");
         }
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        List<String> command = changedClasses == null
+                ? JavaCommand.of()
+                : JavaCommand.withClasspath(changedClasses + File.pathSeparator + JavaCommand.CLASSPATH);
         command.addAll(javaOptions);
-        command.add("-XX:+UseSerialGC");
-        command.add("-XX:TieredStopAtLevel=1");
         if (isLogRead) {
             command.add("-Dlogback.configurationFile="
                     + folder.resolveSibling("logback.xml").toUri());
         }
-        command.add("-cp");
-        command.add(classpath);
+
         command.add(product.mainClass());
         command.add(folder.resolve("zoo.cfg").toString());
         try {
@@ -130,8 +128,7 @@ public final class ServerProcess {
      * @param changed a folder with the classes that differ from the present release; null for the present release
      */
     public void install(@Nullable Path changed) {
-        String present = System.getProperty("java.class.path");
-        classpath = changed == null ? present : changed + File.pathSeparator + present;
+        changedClasses = changed;
     }
 
     /** Writes the production log to a pipe without a reader, from the next start on. */

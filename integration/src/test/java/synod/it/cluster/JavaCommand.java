@@ -1,0 +1,88 @@
+package synod.it.cluster;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Command line of a Java process with the classes of the tests. The processes share an archive of loaded classes, as with {@code
+ * bin/synod}. A server then needs a third of the processor time to start, and the tests start about a thousand processes.
+ */
+public final class JavaCommand {
+    private static final Path FOLDER = Path.of("target", "class-archive").toAbsolutePath();
+    private static final List<String> ENTRIES =
+            List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
+
+    /** An archive can only have classes of jars, and these must come first in the class path. */
+    private static final List<String> JARS =
+            ENTRIES.stream().filter(entry -> entry.endsWith(".jar")).toList();
+
+    /** The class path of the processes. */
+    static final String CLASSPATH = String.join(
+            File.pathSeparator,
+            Stream.concat(JARS.stream(), ENTRIES.stream()).distinct().toList());
+
+    private static final String ARCHIVE_OPTION = createArchive();
+
+    private JavaCommand() {}
+
+    /** Returns a command to which the caller may add. The arguments are options for Java, a main class, and its arguments. */
+    public static List<String> of(String... arguments) {
+        List<String> command = withClasspath(CLASSPATH, ARCHIVE_OPTION);
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /** Returns a command with other classes, which cannot use the archive. */
+    static List<String> withClasspath(String classpath, String... arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command =
+                new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classpath));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    private static String createArchive() {
+        try {
+            Files.createDirectories(FOLDER);
+            Path list = FOLDER.resolve("classes.txt");
+            Set<String> classes = new LinkedHashSet<>();
+            for (String program : List.of("synod.server.TrainingRun", "synod.cli.CliTrainingRun")) {
+                run(withClasspath(CLASSPATH, "-XX:DumpLoadedClassList=" + list, program));
+                // The ids of the two lists would collide.
+                Files.readAllLines(list).forEach(line -> classes.add(line.replaceFirst(" id: .*", "")));
+            }
+            Files.write(list, classes);
+            String option = "-XX:SharedArchiveFile=" + FOLDER.resolve("classes.jsa");
+            run(withClasspath(
+                    String.join(File.pathSeparator, JARS), "-Xshare:dump", "-XX:SharedClassListFile=" + list, option));
+            return option;
+        } catch (IOException e) {
+            System.err.println("processes start without a class archive: " + e.getMessage());
+            return "-Xshare:auto";
+        }
+    }
+
+    private static void run(List<String> command) throws IOException {
+        File log = FOLDER.resolve("log").toFile();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log)
+                .start();
+        process.getOutputStream().close();
+        process.onExit()
+                .completeOnTimeout(process, Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        if (process.isAlive() || process.exitValue() != 0) {
+            process.destroyForcibly();
+            throw new IOException("a step has failed, see " + log);
+        }
+    }
+}
