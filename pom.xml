@@ -66,8 +66,8 @@
     <resilience4j.version>2.4.0</resilience4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <zookeeper.version>3.9.5</zookeeper.version>
-    <!-- Options every test JVM gets; a module adds its own through test.options. -->
-    <test.options></test.options>
+    <!-- Short tests end before the optimizing compiler pays off. Modules with long computations set 4. -->
+    <test.compilerLevel>1</test.compilerLevel>
     <!-- The two test levels: see CONTRIBUTING.md. The profile "full" changes these values. -->
     <test.excluded>full</test.excluded>
     <test.groups></test.groups>
@@ -361,7 +361,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-Xmx512m -XX:+UseSerialGC ${test.options}</argLine>
+            <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
@@ -384,7 +384,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=4 ${test.options}</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <dependenciesToScan>
               <dependency>synod:code-rules</dependency>

@@ -10,6 +10,7 @@
   <name>Synod: benchmarks</name>
 
   <properties>
+    <test.compilerLevel>4</test.compilerLevel>
     <!-- The versions that Apache ZooKeeper 3.9.5 declares for its own dependencies. -->
     <apache.netty.version>4.1.130.Final</apache.netty.version>
     <apache.slf4j.version>2.0.13</apache.slf4j.version>

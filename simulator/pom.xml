@@ -9,6 +9,10 @@
   <artifactId>simulator</artifactId>
   <name>Synod: simulator</name>
 
+  <properties>
+    <test.compilerLevel>4</test.compilerLevel>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -14,8 +15,9 @@ import synod.lock.LockModel.Phase;
 import synod.tree.Paths;
 
 /** Random commands give the same results and the same state in {@link LockTable} and in {@link LockModel}. */
+@Tag("larger")
 class LockModelTest {
-    private static final int SEEDS = 150;
+    private static final int SEEDS = Integer.getInteger("synod.seeds", 200) / 5;
     private static final int COMMANDS = 600;
     private static final int SNAPSHOTS = 50;
     private static final List<String> PATHS = List.of("/a", "/b", "/a/c", "/a/d", "/a/c/e");

@@ -333,6 +333,7 @@ final class MetricsTest {
 
     /** Items 47 and 48: without a quorum a server is alive, but not ready. */
     @Test
+    @Tag("full")
     void healthShowsLossOfTheQuorum() throws IOException {
         List<Server> three = ensemble();
         int port = ports(three.get(0)).adminPort();

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -271,6 +272,7 @@ final class ServerTest {
 
     /** Uses numbers as in Kubernetes and in guides. */
     @Test
+    @Tag("full")
     void ensembleWorksWithAnyServerNumbers() throws IOException {
         numbers = List.of(0, 255, 1003);
         List<Integer> ports = freePorts(3);
@@ -295,6 +297,7 @@ final class ServerTest {
     }
 
     @Test
+    @Tag("full")
     void laggingServerFetchesSnapshotAndReloadsIt() throws IOException {
         String often = "snapCount=40\n";
         ListAppender<ILoggingEvent> lines = new ListAppender<>();

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads randomly changed files. Each one is accepted or refused with a message. */
+@Tag("larger")
 final class ZooConfigFuzzTest {
-    private static final int ROUNDS = 20_000;
+    private static final int ROUNDS = 20 * Integer.getInteger("synod.seeds", 200);
     private static final String HEALTHY = """
             tickTime=2000
             dataDir=data

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +60,7 @@ class JournalDamageTest {
     }
 
     @Test
+    @Tag("full")
     void noticesAFlippedBitInEveryByteOfTheRest() {
         SplittableRandom random = new SplittableRandom(5);
         for (String name : scene.segments()) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -129,6 +130,7 @@ final class LabelPlacesTest {
 
     @ParameterizedTest
     @EnumSource(PlayableProtocol.class)
+    @Tag("full")
     void labelsOfRandomRunsHaveOneToo(PlayableProtocol protocol) throws Exception {
         for (long seed = 1; seed <= 5; seed++) {
             Scenario scenario = Scenario.parse(Lab.randomScenario(protocol, seed));

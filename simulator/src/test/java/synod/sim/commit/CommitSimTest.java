@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,8 +17,9 @@ import synod.commit.twophase.Presumption;
 import synod.kernel.NodeId;
 
 /** Random runs of the commit protocols, with and without faults. */
+@Tag("larger")
 final class CommitSimTest {
-    private static final int SEEDS = 25;
+    private static final int SEEDS = Integer.getInteger("synod.seeds", 200) / 40;
     private static final CommitWorld.Settings CALM = CommitWorld.Settings.calm();
 
     @ParameterizedTest

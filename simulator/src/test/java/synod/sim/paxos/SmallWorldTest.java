@@ -35,6 +35,7 @@ final class SmallWorldTest {
     }
 
     @Test
+    @Tag("full")
     void findsNoViolationWithTwoRoundsOfTheSecondProposer() {
         assertThat(searched(new Bound(3, 1, 2, false, false, 1_000_000)).states())
                 .isEqualTo(99_345);

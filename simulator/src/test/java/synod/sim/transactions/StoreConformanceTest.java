@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.commit.TransactionId;
 import synod.commit.Vote;
@@ -241,6 +242,7 @@ public final class StoreConformanceTest {
     }
 
     @Test
+    @Tag("full")
     void c102_changedBitIsDetectedOrHasNoEffect() {
         Run run = new Run(false);
         run.play(100);

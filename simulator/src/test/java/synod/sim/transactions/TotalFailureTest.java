@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.commit.CommitAction.Result;
@@ -214,6 +215,7 @@ final class TotalFailureTest {
 
     @ParameterizedTest
     @MethodSource("protocols")
+    @Tag("full")
     void c16_allProcessesCrashAtEveryPairOfSteps(CommitProtocol<?, ?> protocol) {
         int pairs = 0;
         int first = 1;

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Clients with a lock and a fenced resource, under faults. {@code -Dsynod.worlds=N} runs N worlds. */
+/** Clients with a lock and a fenced resource, under faults. {@code -Dsynod.worlds=N} runs N / 10 worlds. */
+@Tag("larger")
 final class LockSimTest {
-    private static final int WORLDS = Integer.getInteger("synod.worlds", 20);
+    private static final int WORLDS = Integer.getInteger("synod.worlds", 200) / 10;
 
     @Test
     void twoHoldersNeverBothPassFencedResource() {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whole servers whose voters change, under faults. {@code -Dsynod.worlds=N} runs N worlds. */
+/** Whole servers whose voters change, under faults. {@code -Dsynod.worlds=N} runs N / 10 worlds. */
+@Tag("larger")
 final class MemberChangeSimTest {
-    private static final int WORLDS = Integer.getInteger("synod.worlds", 20);
+    private static final int WORLDS = Integer.getInteger("synod.worlds", 200) / 10;
 
     @Test
     void keepsAcknowledgedWritesWhileTheVotersChange() {

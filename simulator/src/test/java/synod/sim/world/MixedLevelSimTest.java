@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rolling upgrades between two releases, under faults. {@code -Dsynod.worlds=N} runs N worlds. */
+/** Rolling upgrades between two releases, under faults. {@code -Dsynod.worlds=N} runs N / 10 worlds. */
+@Tag("larger")
 final class MixedLevelSimTest {
-    private static final int WORLDS = Integer.getInteger("synod.worlds", 30);
+    private static final int WORLDS = Integer.getInteger("synod.worlds", 200) / 10;
 
     @Test
     void keepsAcknowledgedCommandsAndRaisesTheLevelWhenAllNodesSupportIt() {
