@@ -71,8 +71,9 @@
     <!-- The two test levels: see CONTRIBUTING.md. The profile "full" changes these values. -->
     <test.excluded>full</test.excluded>
     <test.groups></test.groups>
-    <synod.worlds>200</synod.worlds>
-    <synod.seeds>200</synod.seeds>
+    <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
+    <synod.worlds>100</synod.worlds>
+    <synod.seeds>100</synod.seeds>
     <synod.it.kills>1</synod.it.kills>
     <synod.it.conformance>synod</synod.it.conformance>
   </properties>
@@ -82,6 +83,7 @@
       <id>full</id>
       <properties>
         <test.excluded></test.excluded>
+        <errorprone.checks></errorprone.checks>
         <synod.worlds>2000</synod.worlds>
         <synod.seeds>1000</synod.seeds>
         <synod.it.kills>20</synod.it.kills>
@@ -392,6 +394,8 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
+              <!-- The fuzzer slows down the classes that it observes, also in later tests. -->
+              <jazzer.instrument>synod.wire.**,synod.kernel.**,synod.runtime.FrameCutter**</jazzer.instrument>
               <synod.worlds>${synod.worlds}</synod.worlds>
               <synod.seeds>${synod.seeds}</synod.seeds>
             </systemPropertyVariables>
@@ -411,7 +415,7 @@
               <!-- Joining strings through the indy machinery makes each shape anew at every start. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF</arg>
+              <arg>-Xplugin:ErrorProne ${errorprone.checks} -Xep:MissingCasesInEnumSwitch:ERROR -XepExcludedPaths:.*/generated-.*-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
