@@ -24,7 +24,7 @@ import synod.bench.load.BareServer;
 import synod.bench.load.GeneratorProcess;
 import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadPlan;
-import synod.bench.load.Scenario;
+import synod.bench.load.LoadScenario;
 import synod.bench.system.Contender;
 import synod.bench.trial.Trial;
 import synod.bench.trial.TrialSettings;
@@ -182,7 +182,7 @@ public final class BenchCommand {
         }
         Comparison.Settings settings = settings(
                 options,
-                List.of(Scenario.SET, Scenario.GET),
+                List.of(LoadScenario.SET, LoadScenario.GET),
                 options.count("--rounds", 1),
                 options.text("--java-options", "-Xms2g -Xmx2g -XX:+UseG1GC -XX:+AlwaysPreTouch"));
         Files.createDirectories(settings.folder());
@@ -220,14 +220,14 @@ public final class BenchCommand {
         names.addAll(Set.of("--nodes", "--connections", "--znodes", "--sessions", "--trials"));
         Options options = Options.parse(words, names, Set.of("--quick"));
         for (String id : options.words()) {
-            if (Scenario.of(id).isEmpty() && Trial.of(id).isEmpty()) {
-                throw new IllegalArgumentException(
-                        "no scenario and no trial \"" + id + "\"; there are " + Scenario.ids() + ", " + Trial.ids());
+            if (LoadScenario.of(id).isEmpty() && Trial.of(id).isEmpty()) {
+                throw new IllegalArgumentException("no scenario and no trial \"" + id + "\"; there are "
+                        + LoadScenario.ids() + ", " + Trial.ids());
             }
         }
         Comparison.Settings settings = settings(
                 options,
-                Stream.of(Scenario.values())
+                Stream.of(LoadScenario.values())
                         .filter(each -> isNamed(options, each.id))
                         .toList(),
                 options.count("--rounds", options.has("--quick") ? 1 : 5),
@@ -264,7 +264,7 @@ public final class BenchCommand {
     }
 
     private static Comparison.Settings settings(
-            Options options, List<Scenario> scenarios, int rounds, String javaOptions) {
+            Options options, List<LoadScenario> scenarios, int rounds, String javaOptions) {
         boolean isQuick = options.has("--quick");
         Path home = home(options);
         List<Contender> contenders = contenders(options, home);

@@ -12,11 +12,11 @@ import synod.bench.load.BareServer;
 import synod.bench.load.GeneratorProcess;
 import synod.bench.load.LoadPlan;
 import synod.bench.load.LoadResult;
-import synod.bench.load.Scenario;
+import synod.bench.load.LoadScenario;
 import synod.bench.load.Spread;
 import synod.bench.system.BlockDevice;
 import synod.bench.system.Contender;
-import synod.bench.system.Ensemble;
+import synod.bench.system.RunningEnsemble;
 
 /**
  * Load scenarios on two or more systems in turns. In each round, each system starts with new processes and empty folders,
@@ -45,7 +45,7 @@ final class Comparison {
     record Settings(
             List<Contender> contenders,
             List<Integer> sizes,
-            List<Scenario> scenarios,
+            List<LoadScenario> scenarios,
             int rounds,
             int connections,
             int keys,
@@ -109,19 +109,20 @@ final class Comparison {
      * @param round counted from 1; the count of slices continues through all rounds
      * @param fsyncsPerOperation fsyncs of all servers per operation; NaN if the system does not report them
      */
-    record Entry(int contender, int size, Scenario scenario, int round, LoadResult result, double fsyncsPerOperation) {}
+    record Entry(
+            int contender, int size, LoadScenario scenario, int round, LoadResult result, double fsyncsPerOperation) {}
 
     /** All results. The values with the same index were measured in the same round or slice. */
     record Outcome(List<Entry> entries) {
         /** Returns one value per round or slice. The array is empty if the scenario did not run. */
-        double[] values(int contender, int size, Scenario scenario, Measure measure) {
+        double[] values(int contender, int size, LoadScenario scenario, Measure measure) {
             return entries.stream()
                     .filter(each -> each.contender == contender && each.size == size && each.scenario == scenario)
                     .mapToDouble(each -> measure.of(each.result))
                     .toArray();
         }
 
-        double[] fsyncs(int contender, int size, Scenario scenario) {
+        double[] fsyncs(int contender, int size, LoadScenario scenario) {
             return entries.stream()
                     .filter(each -> each.contender == contender && each.size == size && each.scenario == scenario)
                     .mapToDouble(Entry::fsyncsPerOperation)
@@ -177,13 +178,13 @@ final class Comparison {
 
     private void turn(GeneratorProcess generator, int contender, int size, int round)
             throws IOException, InterruptedException {
-        List<Scenario> wanted = wanted(size, false);
+        List<LoadScenario> wanted = wanted(size, false);
         if (wanted.isEmpty()) {
             return;
         }
-        try (Ensemble ensemble = start(contender, size)) {
+        try (RunningEnsemble ensemble = start(contender, size)) {
             warmUp(generator, ensemble.servers());
-            for (Scenario scenario : wanted) {
+            for (LoadScenario scenario : wanted) {
                 Entry entry = measure(generator, ensemble, contender, scenario, round, settings.seconds * MILLIS);
                 entries.add(entry);
                 report(round, contender, size, scenario, entry.result.summary());
@@ -192,33 +193,33 @@ final class Comparison {
     }
 
     /** Starts the systems that are not running yet, and then measures slices on all of them. */
-    private void slices(GeneratorProcess generator, int size, int round, List<Ensemble> running)
+    private void slices(GeneratorProcess generator, int size, int round, List<RunningEnsemble> running)
             throws IOException, InterruptedException {
         if (running.size() == settings.contenders.size()) {
             measureSlices(generator, size, round, running);
             return;
         }
-        try (Ensemble next = start(running.size(), size)) {
-            List<Ensemble> more = new ArrayList<>(running);
+        try (RunningEnsemble next = start(running.size(), size)) {
+            List<RunningEnsemble> more = new ArrayList<>(running);
             more.add(next);
             slices(generator, size, round, more);
         }
     }
 
-    private void measureSlices(GeneratorProcess generator, int size, int round, List<Ensemble> ensembles)
+    private void measureSlices(GeneratorProcess generator, int size, int round, List<RunningEnsemble> ensembles)
             throws IOException, InterruptedException {
         try (BareServer bare = BareServer.start(Main.class.getName(), settings.folder, settings.javaOptions)) {
             List<List<InetSocketAddress>> targets = new ArrayList<>();
-            for (Ensemble each : ensembles) {
+            for (RunningEnsemble each : ensembles) {
                 warmUp(generator, each.servers());
                 targets.add(each.servers());
             }
             targets.add(List.of(bare.address()));
             // Single requests run other code than many requests, and Java has not compiled this code yet.
             for (List<InetSocketAddress> servers : targets) {
-                generator.run(plan(servers, List.of(), Scenario.ONE, settings.warmUpSeconds * MILLIS / 2, MILLIS));
+                generator.run(plan(servers, List.of(), LoadScenario.ONE, settings.warmUpSeconds * MILLIS / 2, MILLIS));
             }
-            for (Scenario scenario : wanted(size, true)) {
+            for (LoadScenario scenario : wanted(size, true)) {
                 int before = entries.size();
                 for (int i = 1; i <= settings.seconds; i++) {
                     int slice = (round - 1) * settings.seconds + i;
@@ -237,7 +238,12 @@ final class Comparison {
     }
 
     private Entry measure(
-            GeneratorProcess generator, Ensemble ensemble, int contender, Scenario scenario, int round, long millis)
+            GeneratorProcess generator,
+            RunningEnsemble ensemble,
+            int contender,
+            LoadScenario scenario,
+            int round,
+            long millis)
             throws IOException {
         OptionalLong before = ensemble.fsyncs();
         LoadResult result = generator.run(plan(ensemble.servers(), ensemble.pids(), scenario, millis / 4, millis));
@@ -248,19 +254,19 @@ final class Comparison {
         return new Entry(contender, ensemble.size(), scenario, round, result, fsyncs);
     }
 
-    private Ensemble start(int contender, int size) throws IOException, InterruptedException {
-        return Ensemble.start(
+    private RunningEnsemble start(int contender, int size) throws IOException, InterruptedException {
+        return RunningEnsemble.start(
                 settings.contenders.get(contender), size, settings.folder, settings.javaOptions, List.of());
     }
 
     /** Returns the scenarios that run with this number of servers, either in turns or in slices. */
-    private List<Scenario> wanted(int size, boolean isLatency) {
+    private List<LoadScenario> wanted(int size, boolean isLatency) {
         return settings.scenarios.stream()
                 .filter(each -> each.minServers <= size && each.isLatency() == isLatency)
                 .toList();
     }
 
-    private void report(int round, int contender, int size, Scenario scenario, String result) {
+    private void report(int round, int contender, int size, LoadScenario scenario, String result) {
         progress.printf(
                 Locale.ROOT,
                 "round %d  %-16s  %d node%s  %-6s  %s%n",
@@ -272,7 +278,7 @@ final class Comparison {
                 result);
     }
 
-    private void reportSlices(int round, int size, Scenario scenario, List<Entry> slices) {
+    private void reportSlices(int round, int size, LoadScenario scenario, List<Entry> slices) {
         for (int contender = BARE; contender < settings.contenders.size(); contender++) {
             double[] p50 = new Outcome(slices).values(contender, size, scenario, Measure.P50);
             if (p50.length > 0) {
@@ -284,7 +290,7 @@ final class Comparison {
 
     private void warmUp(GeneratorProcess generator, List<InetSocketAddress> servers) throws IOException {
         long millis = settings.warmUpSeconds * MILLIS;
-        for (Scenario scenario : List.of(Scenario.SET, Scenario.GET)) {
+        for (LoadScenario scenario : List.of(LoadScenario.SET, LoadScenario.GET)) {
             generator.run(plan(servers, List.of(), scenario, millis * 3 / 8, Math.max(millis / 8, 1)));
         }
     }
@@ -292,7 +298,7 @@ final class Comparison {
     private LoadPlan plan(
             List<InetSocketAddress> servers,
             List<Long> pids,
-            Scenario scenario,
+            LoadScenario scenario,
             long warmUpMillis,
             long measureMillis) {
         return new LoadPlan(

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.bench.load.Scenario;
+import synod.bench.load.LoadScenario;
 import synod.bench.load.Spread;
 
 /** Comparison that is repeated with one dimension larger at a time. It shows how the costs grow. */
@@ -134,7 +134,7 @@ final class Growth {
 
     private void table(StringBuilder text, Axis axis, List<Point> own) {
         List<String> header = new ArrayList<>(List.of(axis.id));
-        for (Scenario scenario : base.scenarios()) {
+        for (LoadScenario scenario : base.scenarios()) {
             header.addAll(titles(scenario.id + "/s", true));
             header.addAll(titles(scenario.id + " p99 us", false));
             header.addAll(titles(scenario.id + " CPU", true));
@@ -149,7 +149,7 @@ final class Growth {
                 cells.addAll(Collections.nCopies(header.size() - 2, ""));
             } else {
                 int servers = axis == Axis.SERVERS ? point.size : 1;
-                for (Scenario scenario : base.scenarios()) {
+                for (LoadScenario scenario : base.scenarios()) {
                     cells.addAll(cells(point.outcome, servers, scenario, Measure.THROUGHPUT, true));
                     cells.addAll(cells(point.outcome, servers, scenario, Measure.P99, false));
                     cells.addAll(cells(point.outcome, servers, scenario, Measure.SERVER_CPU, true));
@@ -175,7 +175,7 @@ final class Growth {
     }
 
     private List<String> cells(
-            Comparison.Outcome outcome, int servers, Scenario scenario, Measure measure, boolean hasRatios) {
+            Comparison.Outcome outcome, int servers, LoadScenario scenario, Measure measure, boolean hasRatios) {
         List<double[]> values = IntStream.range(0, base.contenders().size())
                 .mapToObj(each -> outcome.values(each, servers, scenario, measure))
                 .toList();

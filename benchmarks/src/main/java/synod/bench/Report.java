@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
-import synod.bench.load.Scenario;
+import synod.bench.load.LoadScenario;
 import synod.bench.load.Spread;
 import synod.bench.trial.Figure;
 import synod.bench.trial.Trial;
@@ -84,7 +84,7 @@ final class Report {
                     .append(" bytes");
             text.append(settings.connections() == 0 ? "" : ", " + settings.connections() + " connections");
             text.append(".\n");
-            if (settings.scenarios().stream().anyMatch(Scenario::isLatency)) {
+            if (settings.scenarios().stream().anyMatch(LoadScenario::isLatency)) {
                 text.append("- With one outstanding request all systems run at the same time, and slices of one second")
                         .append(" alternate, ")
                         .append(settings.seconds())
@@ -207,7 +207,7 @@ final class Report {
 
     private void table(StringBuilder text, int size) {
         header(text, "Scenario", "Measure");
-        for (Scenario scenario : settings.scenarios()) {
+        for (LoadScenario scenario : settings.scenarios()) {
             String title = scenario.title;
             for (Measure measure : rows(scenario)) {
                 List<double[]> values = values(size, scenario, measure);
@@ -226,14 +226,14 @@ final class Report {
     }
 
     /** Returns the values of each system. */
-    private List<double[]> values(int size, Scenario scenario, Measure measure) {
+    private List<double[]> values(int size, LoadScenario scenario, Measure measure) {
         return IntStream.range(0, settings.contenders().size())
                 .mapToObj(contender -> outcome.values(contender, size, scenario, measure))
                 .toList();
     }
 
     /** Compares each system with the minimum time for a write, an fsync and a reply. */
-    private void bare(StringBuilder text, int size, Scenario scenario) {
+    private void bare(StringBuilder text, int size, LoadScenario scenario) {
         double[] bare = outcome.values(Comparison.BARE, size, scenario, Measure.P50);
         if (bare.length > 0) {
             List<String> cells = new ArrayList<>(
@@ -250,7 +250,7 @@ final class Report {
                 || values.stream().anyMatch(each -> Spread.of(each).maximum() > 0);
     }
 
-    private void fsyncs(StringBuilder text, int size, Scenario scenario) {
+    private void fsyncs(StringBuilder text, int size, LoadScenario scenario) {
         List<double[]> values = IntStream.range(0, settings.contenders().size())
                 .mapToObj(contender -> outcome.fsyncs(contender, size, scenario))
                 .toList();
@@ -274,7 +274,7 @@ final class Report {
         text.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
 
-    private static List<Measure> rows(Scenario scenario) {
+    private static List<Measure> rows(LoadScenario scenario) {
         List<Measure> rows = new ArrayList<>(List.of(Measure.THROUGHPUT, Measure.P50, Measure.P99, Measure.SERVER_CPU));
         if (scenario.readPercent < 100) {
             rows.add(Measure.WRITTEN);
@@ -321,7 +321,7 @@ final class Report {
     private BarChart chart(Measure measure) {
         List<BarChart.Group> groups = new ArrayList<>();
         for (int size : settings.sizes()) {
-            for (Scenario scenario : settings.scenarios()) {
+            for (LoadScenario scenario : settings.scenarios()) {
                 List<double[]> values = values(size, scenario, measure);
                 if (values.stream().anyMatch(each -> each.length == 0)
                         || Spread.of(values.get(0)).median() == 0) {

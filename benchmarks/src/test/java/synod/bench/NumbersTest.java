@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import synod.bench.load.LoadPlan;
 import synod.bench.load.LoadResult;
-import synod.bench.load.Scenario;
+import synod.bench.load.LoadScenario;
 import synod.bench.load.Spread;
 import synod.bench.system.BlockDevice;
 import synod.bench.system.FourLetters;
@@ -48,7 +48,7 @@ class NumbersTest {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         LoadPlan plan = new LoadPlan(
                 List.of(new InetSocketAddress(loopback, 2181), new InetSocketAddress(loopback, 2182)),
-                Scenario.FAR,
+                LoadScenario.FAR,
                 "r7",
                 5,
                 10_000,

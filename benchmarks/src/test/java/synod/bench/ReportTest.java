@@ -12,7 +12,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.bench.load.LoadResult;
-import synod.bench.load.Scenario;
+import synod.bench.load.LoadScenario;
 import synod.bench.system.Contender;
 import synod.bench.trial.Figure;
 import synod.bench.trial.Trial;
@@ -61,13 +61,13 @@ class ReportTest {
         double[] speeds = {1, 1, 10, 10, 10};
         for (int slice = 1; slice <= speeds.length; slice++) {
             double micros = 100 * speeds[slice - 1];
-            entries.add(new Comparison.Entry(0, 1, Scenario.ONE, slice, latency(2 * micros), Double.NaN));
+            entries.add(new Comparison.Entry(0, 1, LoadScenario.ONE, slice, latency(2 * micros), Double.NaN));
             // The machine becomes slow within the third pair, after the turn of the second system.
             double own = slice == 3 ? 120 : 1.2 * micros;
-            entries.add(new Comparison.Entry(1, 1, Scenario.ONE, slice, latency(own), Double.NaN));
-            entries.add(new Comparison.Entry(Comparison.BARE, 1, Scenario.ONE, slice, latency(micros), Double.NaN));
+            entries.add(new Comparison.Entry(1, 1, LoadScenario.ONE, slice, latency(own), Double.NaN));
+            entries.add(new Comparison.Entry(Comparison.BARE, 1, LoadScenario.ONE, slice, latency(micros), Double.NaN));
         }
-        assertThat(report(List.of(Scenario.ONE), entries).markdown())
+        assertThat(report(List.of(LoadScenario.ONE), entries).markdown())
                 .contains("| p50, us | 2,000 (200 to 2,000) | 120 (120 to 1,200) | **0.60** |")
                 .contains("|  | p50 over that of a bare server, 1,000 (100 to 1,000) us | **2.00** | **1.20** |  |")
                 .contains("slices of one second alternate, 1 of each system in a round");
@@ -104,8 +104,8 @@ class ReportTest {
     @Test
     void growthTableHasLineForEachPoint() {
         Comparison.Outcome outcome = new Comparison.Outcome(List.of(
-                new Comparison.Entry(0, 1, Scenario.SET, 1, result(1_000L), 0.25),
-                new Comparison.Entry(1, 1, Scenario.SET, 1, result(4_000L), Double.NaN)));
+                new Comparison.Entry(0, 1, LoadScenario.SET, 1, result(1_000L), 0.25),
+                new Comparison.Entry(1, 1, LoadScenario.SET, 1, result(4_000L), Double.NaN)));
         Growth growth = new Growth(
                 settings(),
                 List.of(
@@ -130,14 +130,14 @@ class ReportTest {
         List<Contender> contenders = List.of(APACHE, new Contender(Contender.Kind.BASELINE, Path.of("old")), SYNOD);
         List<Comparison.Entry> entries = new ArrayList<>();
         for (int contender = 0; contender < 3; contender++) {
-            entries.add(new Comparison.Entry(contender, 1, Scenario.SET, 1, result(1_000L << contender), 0.25));
+            entries.add(new Comparison.Entry(contender, 1, LoadScenario.SET, 1, result(1_000L << contender), 0.25));
         }
         List<Trials.Entry> figures = List.of(
                 new Trials.Entry(0, 1, new Figure(Trial.KILL, "gap", "ms", 700, true)),
                 new Trials.Entry(1, 1, new Figure(Trial.KILL, "gap", "ms", 200, true)),
                 new Trials.Entry(2, 1, new Figure(Trial.KILL, "gap", "ms", 100, true)));
         Report report = report(
-                settings(contenders, List.of(Scenario.SET)),
+                settings(contenders, List.of(LoadScenario.SET)),
                 entries,
                 new Trials.Outcome(figures, List.of()),
                 "commit old1, folder `../old`");
@@ -161,10 +161,10 @@ class ReportTest {
     }
 
     private static Comparison.Settings settings() {
-        return settings(List.of(APACHE, SYNOD), List.of(Scenario.SET));
+        return settings(List.of(APACHE, SYNOD), List.of(LoadScenario.SET));
     }
 
-    private static Comparison.Settings settings(List<Contender> contenders, List<Scenario> scenarios) {
+    private static Comparison.Settings settings(List<Contender> contenders, List<LoadScenario> scenarios) {
         return new Comparison.Settings(
                 contenders,
                 List.of(1),
@@ -183,13 +183,13 @@ class ReportTest {
     private static Report report() {
         List<Comparison.Entry> entries = new ArrayList<>();
         for (int round = 1; round <= 3; round++) {
-            entries.add(new Comparison.Entry(0, 1, Scenario.SET, round, result(round * 1_000L), 0.25));
-            entries.add(new Comparison.Entry(1, 1, Scenario.SET, round, result(round * 4_000L), Double.NaN));
+            entries.add(new Comparison.Entry(0, 1, LoadScenario.SET, round, result(round * 1_000L), 0.25));
+            entries.add(new Comparison.Entry(1, 1, LoadScenario.SET, round, result(round * 4_000L), Double.NaN));
         }
-        return report(List.of(Scenario.SET), entries);
+        return report(List.of(LoadScenario.SET), entries);
     }
 
-    private static Report report(List<Scenario> scenarios, List<Comparison.Entry> entries) {
+    private static Report report(List<LoadScenario> scenarios, List<Comparison.Entry> entries) {
         List<Trials.Entry> figures = List.of(
                 new Trials.Entry(0, 1, new Figure(Trial.KILL, "longest gap", "ms", 700, true)),
                 new Trials.Entry(1, 1, new Figure(Trial.KILL, "longest gap", "ms", 250, true)),

@@ -56,9 +56,6 @@ class SourceRulesTest {
             "Event",
             "Main");
 
-    /** Names that {@link #simpleNamesAreUnique} does not check yet. */
-    private static final Set<String> REPEATED_NAMES = Set.of("Ensemble", "Page", "Scenario", "Writer");
-
     /** The package of the classes that protoc generates. */
     private static final String GENERATED = "synod.locks.v1.";
 
@@ -165,10 +162,7 @@ class SourceRulesTest {
         List<String> found = new ArrayList<>();
         for (Path source : SOURCES) {
             String name = String.valueOf(source.getFileName()).replace(".java", "");
-            if (!isTest(source)
-                    && !name.equals("package-info")
-                    && !SHARED_NAMES.contains(name)
-                    && !REPEATED_NAMES.contains(name)) {
+            if (!isTest(source) && !name.equals("package-info") && !SHARED_NAMES.contains(name)) {
                 Path first = places.putIfAbsent(name, source);
                 if (first != null) {
                     found.add(ROOT.relativize(source) + ": also " + ROOT.relativize(first));

@@ -204,8 +204,8 @@ public final class Sessions {
      * Returns a snapshot of the current table. It can be written while the table changes. {@link SessionsLoader} reads
      * it.
      */
-    public Image image() {
-        return new Image(this);
+    public Snapshot snapshot() {
+        return new Snapshot(this);
     }
 
     /** Sets the counters of a snapshot, for a loader. */
@@ -237,7 +237,7 @@ public final class Sessions {
      *  digest of all of this 8
      * </pre>
      */
-    public static final class Image {
+    public static final class Snapshot {
         static final int MAGIC = 0x5359_4e53;
         static final int VERSION = 1;
         static final int HEADER_SIZE = 28;
@@ -253,7 +253,7 @@ public final class Sessions {
         private int written = -1;
         private boolean isComplete;
 
-        private Image(Sessions sessions) {
+        private Snapshot(Sessions sessions) {
             ids = sessions.ids();
             timeouts = new int[ids.length];
             attachments = new long[ids.length];

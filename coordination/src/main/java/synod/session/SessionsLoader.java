@@ -6,15 +6,15 @@ import synod.tree.Hash64;
 import synod.tree.MalformedSnapshotException;
 
 /**
- * Builds the table of sessions from the blocks of a snapshot. Blocks can have any length. {@link Sessions.Image}
+ * Builds the table of sessions from the blocks of a snapshot. Blocks can have any length. {@link Sessions.Snapshot}
  * describes the format. The memory in use is limited by the number of bytes received.
  */
 public final class SessionsLoader {
     private final Sessions sessions;
     /** The current item: the header, a session or the digest at the end. */
-    private final byte[] item = new byte[Sessions.Image.HEADER_SIZE];
+    private final byte[] item = new byte[Sessions.Snapshot.HEADER_SIZE];
 
-    private int itemSize = Sessions.Image.HEADER_SIZE;
+    private int itemSize = Sessions.Snapshot.HEADER_SIZE;
     private int filled;
     private boolean hasHeader;
     private int left;
@@ -73,17 +73,17 @@ public final class SessionsLoader {
         } else {
             readHeader(in);
         }
-        itemSize = left > 0 ? Sessions.Image.SESSION_SIZE : Long.BYTES;
+        itemSize = left > 0 ? Sessions.Snapshot.SESSION_SIZE : Long.BYTES;
     }
 
     private void readHeader(ByteBuffer in) throws MalformedSnapshotException {
-        if (in.getInt() != Sessions.Image.MAGIC) {
+        if (in.getInt() != Sessions.Snapshot.MAGIC) {
             throw malformed("this is not a snapshot of sessions");
         }
         int version = in.getInt();
-        if (version != Sessions.Image.VERSION) {
+        if (version != Sessions.Snapshot.VERSION) {
             throw malformed(
-                    "unknown format version " + version + "; this release reads version " + Sessions.Image.VERSION);
+                    "unknown format version " + version + "; this release reads version " + Sessions.Snapshot.VERSION);
         }
         long created = in.getLong();
         sessions.restore(created, in.getLong());

@@ -125,7 +125,7 @@ final class LocalSessionsTest {
         assertThat(shared.attachment(id)).isEqualTo(4);
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        assertThat(shared.image().write(100, block -> out.writeBytes(block.toArray())))
+        assertThat(shared.snapshot().write(100, block -> out.writeBytes(block.toArray())))
                 .isTrue();
         SessionsLoader loader = new SessionsLoader(Bytes.EMPTY);
         assertThat(loader.accept(Bytes.wrap(out.toByteArray()))).isEqualTo(out.size());

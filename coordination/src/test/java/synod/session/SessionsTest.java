@@ -95,11 +95,11 @@ final class SessionsTest {
                 change(live, random, ids, twin, round * 1000L + i);
             }
             check(live, twin);
-            Sessions.Image image = live.image();
+            Sessions.Snapshot snapshot = live.snapshot();
             TreeMap<Long, List<Long>> then = new TreeMap<>(twin);
             long digest = live.digest();
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            while (!image.write(
+            while (!snapshot.write(
                     random.nextInt(50), block -> out.write(block.array(), block.offset(), block.length()))) {
                 change(live, random, ids, twin, round * 1000L + 999);
             }
@@ -143,11 +143,11 @@ final class SessionsTest {
         });
     }
 
-    private static Sessions load(byte[] image, int slice) throws MalformedSnapshotException {
+    private static Sessions load(byte[] snapshot, int slice) throws MalformedSnapshotException {
         SessionsLoader loader = new SessionsLoader(SECRET);
-        for (int at = 0; at < image.length; at += slice) {
-            int size = Math.min(slice, image.length - at);
-            assertThat(loader.accept(Bytes.copyOf(image, at, size))).isEqualTo(size);
+        for (int at = 0; at < snapshot.length; at += slice) {
+            int size = Math.min(slice, snapshot.length - at);
+            assertThat(loader.accept(Bytes.copyOf(snapshot, at, size))).isEqualTo(size);
         }
         assertThat(loader.isComplete()).isTrue();
         return loader.finish();
@@ -159,25 +159,25 @@ final class SessionsTest {
             sessions.create(i, i, i);
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        assertThat(sessions.image().write(100, block -> out.writeBytes(block.toArray())))
+        assertThat(sessions.snapshot().write(100, block -> out.writeBytes(block.toArray())))
                 .isTrue();
-        byte[] image = out.toByteArray();
-        assertThat(load(image, image.length).size()).isEqualTo(5);
-        for (int length = 0; length < image.length; length++) {
-            byte[] cut = Arrays.copyOf(image, length);
+        byte[] snapshot = out.toByteArray();
+        assertThat(load(snapshot, snapshot.length).size()).isEqualTo(5);
+        for (int length = 0; length < snapshot.length; length++) {
+            byte[] cut = Arrays.copyOf(snapshot, length);
             SessionsLoader loader = new SessionsLoader(SECRET);
             assertThat(loader.accept(Bytes.wrap(cut))).isEqualTo(length);
             assertThatThrownBy(loader::finish).isInstanceOf(MalformedSnapshotException.class);
         }
-        for (int bit = 0; bit < 8 * image.length; bit++) {
-            byte[] damaged = image.clone();
+        for (int bit = 0; bit < 8 * snapshot.length; bit++) {
+            byte[] damaged = snapshot.clone();
             damaged[bit / 8] ^= (byte) (1 << (bit % 8));
             assertThatThrownBy(() -> load(damaged, damaged.length))
                     .as("bit %d", bit)
                     .isInstanceOf(MalformedSnapshotException.class);
         }
         SessionsLoader loader = new SessionsLoader(SECRET);
-        assertThat(loader.accept(Bytes.wrap(Arrays.copyOf(image, image.length + 3))))
-                .isEqualTo(image.length);
+        assertThat(loader.accept(Bytes.wrap(Arrays.copyOf(snapshot, snapshot.length + 3))))
+                .isEqualTo(snapshot.length);
     }
 }

@@ -514,7 +514,7 @@ public final class Replica implements Node {
             if (applier.featureLevel() != levelBefore) {
                 onLevel(levelBefore);
             }
-            int renumbered = outgoing.reviewLife(applier.appliedBatches());
+            int renumbered = outgoing.reviewIncarnation(applier.appliedBatches());
             if (renumbered >= 0) {
                 ports.note(new LogNote.Renumbered(outgoing.counter(), renumbered));
                 batches.sendAll();

@@ -307,8 +307,8 @@ final class Ensemble {
             }
             current.endOfBatch(now);
             if (storage != null && replica == current) {
-                storage.journal().force();
-                long durable = storage.journal().forcedPosition();
+                storage.journal().fsync();
+                long durable = storage.journal().syncedPosition();
                 pending.add(() -> replica().onDurable(durable));
             }
         }
@@ -414,7 +414,7 @@ final class Ensemble {
 
         @Override
         public void reopen(boolean discardSnapshots) {
-            storage().journal().force();
+            storage().journal().fsync();
             if (discardSnapshots) {
                 throw new AssertionError(id + " diverged");
             }

@@ -41,7 +41,7 @@ final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() {}
+    public void fsyncDirectory() {}
 
     @Override
     public long freeBytes() {
@@ -71,7 +71,7 @@ final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void force() {}
+        public void fsync() {}
 
         @Override
         public long size() {

@@ -53,7 +53,7 @@ public final class FileDisk implements Disk, AutoCloseable {
                 Files.createDirectories(folder);
                 Path parent = folder.toAbsolutePath().getParent();
                 if (parent != null) {
-                    forceFolder(parent);
+                    fsyncFolder(parent);
                 }
             }
             lockFile = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -149,9 +149,9 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     @Override
-    public void forceDirectory() {
+    public void fsyncDirectory() {
         try {
-            forceFolder(folder);
+            fsyncFolder(folder);
         } catch (IOException e) {
             throw new DiskFailureException("fsync failed on the folder " + folder + ": " + e.getMessage(), e);
         }
@@ -181,7 +181,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         return folder.resolve(name);
     }
 
-    private static void forceFolder(Path folder) throws IOException {
+    private static void fsyncFolder(Path folder) throws IOException {
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         }
@@ -261,7 +261,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
 
         @Override
-        public void force() {
+        public void fsync() {
             try {
                 channel.force(false);
             } catch (IOException e) {

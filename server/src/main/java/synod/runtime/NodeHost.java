@@ -79,7 +79,7 @@ public final class NodeHost {
         this.settings = settings;
         this.fatalExit = fatalExit;
         this.operator = new OperatorLog(settings.replica().self(), settings.peers() == null, this::disconnectedVoters);
-        NodeLoop.Surroundings process = new NodeLoop.Surroundings(
+        NodeLoop.Context process = new NodeLoop.Context(
                 sockets.loop(),
                 operator,
                 fatalExit,

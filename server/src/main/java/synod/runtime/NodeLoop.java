@@ -60,7 +60,7 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     }
 
     /** The parts of the process that a loop needs. */
-    record Surroundings(
+    record Context(
             SingleThreadEventLoop loop,
             OperatorLog operator,
             FatalExit fatalExit,
@@ -102,7 +102,7 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     private long wallMillis;
     private final LoopTimer timer;
 
-    NodeLoop(Surroundings process) {
+    NodeLoop(Context process) {
         this.loop = process.loop;
         this.nodeEvents = new NodeEvents(process.operator, stalls);
         this.fatalExit = process.fatalExit;

@@ -19,7 +19,7 @@ final class PaxosProtocol implements NodeProtocol {
     /** The data of the last {@link #open}, for the next {@link #install}. */
     private volatile @Nullable ReplicaStart start;
 
-    PaxosProtocol(Sockets sockets, NodeSettings settings, NodeLoop.Surroundings process, Background names) {
+    PaxosProtocol(Sockets sockets, NodeSettings settings, NodeLoop.Context process, Background names) {
         this.loop = new ReplicaLoop(process);
         PeerSettings links = settings.peers();
         if (links == null) {

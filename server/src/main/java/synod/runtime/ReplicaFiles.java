@@ -101,7 +101,7 @@ final class ReplicaFiles implements AutoCloseable {
         for (String name : snapshotDisk.list()) {
             snapshotDisk.delete(name);
         }
-        snapshotDisk.forceDirectory();
+        snapshotDisk.fsyncDirectory();
     }
 
     /** Unlocks the folders. The journal thread closes the journal itself. */

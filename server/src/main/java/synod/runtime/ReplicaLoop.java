@@ -14,7 +14,7 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
     private @Nullable PeerLinks peers;
     private @Nullable ServiceClients services;
 
-    ReplicaLoop(Surroundings process) {
+    ReplicaLoop(Context process) {
         super(process);
     }
 

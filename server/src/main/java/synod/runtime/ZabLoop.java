@@ -12,7 +12,7 @@ final class ZabLoop extends NodeLoop<ZabReplica> implements ZabPorts, ZabEvents 
     private @Nullable ElectionLinks elections;
     private @Nullable QuorumLinks quorum;
 
-    ZabLoop(Surroundings process) {
+    ZabLoop(Context process) {
         super(process);
     }
 

@@ -21,7 +21,7 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
     /** The data of the last {@link #open}, for the next {@link #install}. */
     private volatile @Nullable ZabStart start;
 
-    ZabProtocol(Sockets sockets, ZabNodeSettings settings, NodeLoop.Surroundings process, Background names) {
+    ZabProtocol(Sockets sockets, ZabNodeSettings settings, NodeLoop.Context process, Background names) {
         this.loop = new ZabLoop(process);
         this.replica = settings.replica();
         this.settings = settings.links();

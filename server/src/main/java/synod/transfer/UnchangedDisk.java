@@ -86,7 +86,7 @@ final class UnchangedDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() {
+    public void fsyncDirectory() {
         // Nothing has to last.
     }
 
@@ -147,7 +147,7 @@ final class UnchangedDisk implements Disk {
         }
 
         @Override
-        public void force() {
+        public void fsync() {
             // Nothing has to last.
         }
 

@@ -74,7 +74,7 @@ final class BadDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() {}
+    public void fsyncDirectory() {}
 
     @Override
     public long freeBytes() {
@@ -113,7 +113,7 @@ final class BadDisk implements Disk {
         }
 
         @Override
-        public void force() {
+        public void fsync() {
             held.incrementAndGet();
             try {
                 gate.await();

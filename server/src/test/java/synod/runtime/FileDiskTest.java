@@ -38,7 +38,7 @@ class FileDiskTest {
             assertThat(into.array()).startsWith(0, 0, 'h', 'e', 'l', 'l', 'o');
             assertThat(file.read(10, ByteBuffer.allocate(1))).isZero();
             assertThat(file.size()).isEqualTo(10);
-            file.force();
+            file.fsync();
             file.truncate(6);
             file.truncate(100);
             assertThat(file.size()).isEqualTo(6);
@@ -52,7 +52,7 @@ class FileDiskTest {
             file.write(0, bytes("x"));
             file.preallocate(1_000_000);
             file.preallocate(10);
-            file.force();
+            file.fsync();
             byte[] content = Files.readAllBytes(folder.resolve("a"));
             assertThat(content).hasSize(1_000_000).startsWith('x');
             for (int i = 1; i < content.length; i++) {
@@ -68,7 +68,7 @@ class FileDiskTest {
             disk.open("a").close();
             assertThat(disk.list()).containsExactly("a", "b");
             disk.rename("a", "b");
-            disk.forceDirectory();
+            disk.fsyncDirectory();
             assertThat(disk.list()).containsExactly("b");
             assertThat(disk.exists("b")).isTrue();
             disk.delete("b");
@@ -145,7 +145,7 @@ class FileDiskTest {
                 for (int i = 0; i < 1000; i++) {
                     journal.append(new JournalRecord(1, i, 2, 3, Bytes.wrap(new byte[3000])));
                     if (i % 100 == 0) {
-                        journal.force();
+                        journal.fsync();
                     }
                 }
             }

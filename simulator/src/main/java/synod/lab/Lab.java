@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import synod.lab.draw.Data;
-import synod.lab.draw.Page;
+import synod.lab.draw.LabPage;
 import synod.lab.draw.Picture;
 import synod.lab.draw.PlainText;
 import synod.lab.play.PlayableProtocol;
@@ -53,7 +53,7 @@ public final class Lab {
     /** Returns a run in the given format. The same run gives the same bytes. */
     public static String show(Trace trace, Format format) {
         return switch (format) {
-            case HTML -> Page.of(trace);
+            case HTML -> LabPage.of(trace);
             case SVG -> Picture.of(trace);
             case TEXT -> PlainText.of(trace);
             case JSON -> Data.of(trace);

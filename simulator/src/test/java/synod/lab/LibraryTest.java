@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -160,6 +161,7 @@ final class LibraryTest {
 
     @ParameterizedTest
     @EnumSource(value = PlayableProtocol.class, mode = EnumSource.Mode.EXCLUDE, names = "THREE_PHASE_TEXTBOOK")
+    @Tag("full")
     void nothingBreaksInRunsThatNobodyPlanned(PlayableProtocol protocol) {
         for (long seed = 1; seed <= 60; seed++) {
             Trace trace = Lab.play(Scenario.parse(Lab.randomScenario(protocol, seed)), null, seed);

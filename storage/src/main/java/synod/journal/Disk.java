@@ -26,7 +26,7 @@ public interface Disk {
     void delete(String name);
 
     /** Makes every earlier creation, renaming and deletion durable. */
-    void forceDirectory();
+    void fsyncDirectory();
 
     /** Returns the free space in bytes. */
     long freeBytes();

@@ -17,13 +17,13 @@ public interface DiskFile extends AutoCloseable {
 
     /**
      * Writes the remaining bytes of {@code from}. The file grows if necessary. The bytes are durable only after {@link
-     * #force}.
+     * #fsync}.
      */
     void write(long position, ByteBuffer from);
 
     /**
      * Extends the file with zeros to at least {@code size} bytes. Later writes in this range change only data, no
-     * metadata. Durable only after {@link #force}.
+     * metadata. Durable only after {@link #fsync}.
      */
     void preallocate(long size);
 
@@ -31,12 +31,12 @@ public interface DiskFile extends AutoCloseable {
      * Makes every earlier write, preallocation and truncation of this file durable with an fsync. After a failure the
      * content of the disk is unknown, so the caller must not try again.
      */
-    void force();
+    void fsync();
 
     /** Returns the length of the file in bytes. */
     long size();
 
-    /** Truncates the file to {@code size} bytes if it is longer. Durable only after {@link #force}. */
+    /** Truncates the file to {@code size} bytes if it is longer. Durable only after {@link #fsync}. */
     void truncate(long size);
 
     /** Closes the file without an fsync. */

@@ -70,7 +70,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Appends a record. It is durable when {@link #forcedPosition()} reaches the returned position. Usually this method
+     * Appends a record. It is durable when {@link #syncedPosition()} reaches the returned position. Usually this method
      * only fills a buffer. It writes and calls fsync if the buffer or the segment is full.
      *
      * @return the position of the record: one more than that of the previous record
@@ -87,7 +87,7 @@ public final class Journal implements AutoCloseable {
         }
         int size = Math.toIntExact(RecordFormat.size(record.body().length()));
         if (written + buffered + size > segment.length()) {
-            attempt(this::forceSegment);
+            attempt(this::fsyncSegment);
             NextSegment next = prepareFor(size);
             attempt(() -> roll(next));
         }
@@ -102,7 +102,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Makes all appended records durable, with one write and one fsync. */
-    public void force() {
+    public void fsync() {
         force(durable -> {});
     }
 
@@ -118,7 +118,7 @@ public final class Journal implements AutoCloseable {
             told.accept(forced);
             return;
         }
-        attempt(this::forceSegment);
+        attempt(this::fsyncSegment);
         told.accept(forced);
         attempt(() -> {
             watermark.note(forced);
@@ -163,7 +163,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Returns the position up to which everything is durable. */
-    public long forcedPosition() {
+    public long syncedPosition() {
         return forced;
     }
 
@@ -188,7 +188,7 @@ public final class Journal implements AutoCloseable {
         }
         try {
             if (failure == null) {
-                force();
+                fsync();
                 watermark.commit(watermark.claim());
             }
         } finally {
@@ -215,7 +215,7 @@ public final class Journal implements AutoCloseable {
             retired.add(Segment.nameOf(first));
         }
         firsts.subList(0, count).clear();
-        disk.forceDirectory();
+        disk.fsyncDirectory();
     }
 
     private void makeRoom(int size) {
@@ -241,10 +241,10 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    private void forceSegment() {
+    private void fsyncSegment() {
         write();
         if (forced < last) {
-            segment.file().force();
+            segment.file().fsync();
             forced = last;
         }
     }

@@ -248,7 +248,7 @@ final class JournalOpener {
         }
         candidate.file().preallocate(header.length());
         header.write(candidate.file());
-        candidate.file().force();
+        candidate.file().fsync();
         findings.add(new Finding.Mended(
                 candidate.name(), isHeaderBad ? "a copy of its header was bad" : "it was too short"));
     }

@@ -64,10 +64,10 @@ final class NextSegment {
     Segment complete(long identity, long first) {
         long length = prepared;
         new Segment.Header(Segment.FORMAT_VERSION, isReused, identity, first, length).write(file);
-        file.force();
+        file.fsync();
         String segmentName = Segment.nameOf(first);
         disk.rename(name, segmentName);
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         return new Segment(segmentName, first, length, isReused, file);
     }
 
@@ -77,7 +77,7 @@ final class NextSegment {
 
     private void prepare(long size) {
         file.preallocate(size);
-        file.force();
+        file.fsync();
         prepared = size;
     }
 }

@@ -57,13 +57,13 @@ final class RecordFormat {
     }
 
     /** Writes a record at index {@code at} of an array-backed buffer. Its offset in the file will be {@code offset}. */
-    void encode(ByteBuffer into, int at, long offset, long position, long forcedUpTo, JournalRecord record) {
+    void encode(ByteBuffer into, int at, long offset, long position, long syncedUpTo, JournalRecord record) {
         Bytes body = record.body();
         int padding = padding(body.length());
         into.putInt(at, body.length());
         into.putInt(at + 4, record.kind());
         into.putLong(at + 8, position);
-        into.putLong(at + 16, forcedUpTo);
+        into.putLong(at + 16, syncedUpTo);
         into.putLong(at + 24, record.slot());
         into.putLong(at + 32, record.round());
         into.putInt(at + 40, record.node());
@@ -99,7 +99,7 @@ final class RecordFormat {
         return from.getLong(at + 8);
     }
 
-    static long forcedUpTo(ByteBuffer from, int at) {
+    static long syncedUpTo(ByteBuffer from, int at) {
         return from.getLong(at + 16);
     }
 

@@ -31,7 +31,7 @@ final class ReusableSegments {
         }
     }
 
-    /** Keeps a trimmed segment, or deletes it. Durable after the next {@link Disk#forceDirectory}. */
+    /** Keeps a trimmed segment, or deletes it. Durable after the next {@link Disk#fsyncDirectory}. */
     void add(String segment) {
         keepOrDelete(segment, Segment.RETIRED + segment, true);
     }

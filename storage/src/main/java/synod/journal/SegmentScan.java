@@ -82,7 +82,7 @@ final class SegmentScan {
             findings.add(new Finding.Mended(segment.name(), "there was unexpected data after its last record"));
         }
         if (isWritten) {
-            segment.file().force();
+            segment.file().fsync();
         }
     }
 
@@ -135,7 +135,7 @@ final class SegmentScan {
     private void take(int at, int size) {
         ByteBuffer window = reader.window();
         if (limit == NO_LIMIT) {
-            proven = Math.max(proven, RecordFormat.forcedUpTo(window, at));
+            proven = Math.max(proven, RecordFormat.syncedUpTo(window, at));
             if (position > claimed) {
                 // Only the record itself shows that it was written. After a failed fsync, the page cache may show data
                 // that the disk does not have, and treat it as clean. Write the data again, so that the next fsync
@@ -229,7 +229,7 @@ final class SegmentScan {
             int index = reader.seek(at, RecordFormat.HEADER_BYTES);
             long step = RecordFormat.ALIGNMENT;
             if (format.isHeader(reader.window(), index, at)) {
-                proven = Math.max(proven, RecordFormat.forcedUpTo(reader.window(), index));
+                proven = Math.max(proven, RecordFormat.syncedUpTo(reader.window(), index));
                 step = stepOver(at, RecordFormat.size(RecordFormat.bodyLength(reader.window(), index)));
             } else if (at % Segment.SECTOR_BYTES == 0) {
                 proven = Math.max(proven, strayClaim(at));

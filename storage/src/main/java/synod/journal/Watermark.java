@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   8  int   format version
  *  12  int   nothing
  *  16  long  the journal's identity
- *  24  long  everything up to this position was forced
+ *  24  long  everything up to this position is durable
  *  32  long  first position of the newest segment that was made; 0 for none
  *  40  long  first position of the oldest segment that is kept; what is below may be deleted
  *  48  nothing
@@ -92,7 +92,7 @@ final class Watermark {
         Watermark watermark = new Watermark(file, claim);
         watermark.commit(claim);
         disk.rename(UNFINISHED, NAME);
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         return watermark;
     }
 
@@ -121,7 +121,7 @@ final class Watermark {
         claim = newClaim;
         writeCopy(0);
         writeCopy(1);
-        file.force();
+        file.fsync();
     }
 
     void close() {

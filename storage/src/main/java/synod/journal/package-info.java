@@ -6,7 +6,7 @@
  * Part-Time Parliament</i>). Appended records are collected in memory. One write and one fsync make all of them
  * durable.
  *
- * <p><b>Durability.</b> A record is durable when {@link synod.journal.Journal#forcedPosition()} has reached its
+ * <p><b>Durability.</b> A record is durable when {@link synod.journal.Journal#syncedPosition()} has reached its
  * position. A segment is complete, durable and named before its first record is appended. An append therefore never
  * changes the size of a file, and an fsync writes only data.
  *

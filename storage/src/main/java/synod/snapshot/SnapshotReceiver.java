@@ -71,7 +71,7 @@ final class SnapshotReceiver implements Receiver {
                 case GOOD -> {
                     open().write(offset, pending.duplicate().position(at).limit(pending.position()));
                     if (checker.offset() - forced >= SnapshotFormat.FORCED_BYTES) {
-                        open().force();
+                        open().fsync();
                         forced = checker.offset();
                     }
                 }
@@ -105,11 +105,11 @@ final class SnapshotReceiver implements Receiver {
             throw new IllegalStateException(name + " is not complete");
         }
         DiskFile complete = open();
-        complete.force();
+        complete.fsync();
         complete.close();
         file = null;
         disk.rename(name, new SnapshotFormat.Name(slot, journalPosition).toString());
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         return installed.apply(new SnapshotInfo(slot, journalPosition, checker.offset(), header));
     }
 

@@ -233,7 +233,7 @@ public final class SnapshotStore {
             }
         }
         // The new name must be durable before anything is written into the file.
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         damaged.clear();
         unread.retainAll(kept);
         return info;

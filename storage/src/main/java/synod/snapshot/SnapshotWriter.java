@@ -51,11 +51,11 @@ final class SnapshotWriter implements Writer {
         put(SnapshotFormat.FOOTER, SnapshotFormat.putFooter(block, whole, blocks + 1, (int) all.getValue()));
         DiskFile complete = open();
         complete.truncate(whole);
-        complete.force();
+        complete.fsync();
         complete.close();
         file = null;
         disk.rename(SnapshotFormat.WRITING, new SnapshotFormat.Name(info.slot(), info.journalPosition()).toString());
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         return installed.apply(new SnapshotInfo(info.slot(), info.journalPosition(), whole, info.header()));
     }
 
@@ -77,7 +77,7 @@ final class SnapshotWriter implements Writer {
         blocks++;
         length += size;
         if (length - forced >= SnapshotFormat.FORCED_BYTES) {
-            open().force();
+            open().fsync();
             forced = length;
         }
         return checksum;

@@ -74,6 +74,7 @@ class JournalDamageTest {
 
     /** Damage to old content after the last record does not matter, so this test changes only records. */
     @Test
+    @Tag("full")
     void noticesAFlippedBitInEveryByteOfAReusedSegmentsRecords() {
         SplittableRandom random = new SplittableRandom(6);
         for (String name : reused.segments()) {
@@ -111,6 +112,7 @@ class JournalDamageTest {
     }
 
     @Test
+    @Tag("full")
     void noticesACutAtEveryByte() {
         for (String name : small.disk.list()) {
             byte[] bytes = small.disk.bytes(name);
@@ -333,7 +335,7 @@ class JournalDamageTest {
         Journal torn = scene.openWell(disk);
         JournalRecord other = new JournalRecord(5, 6, 7, 8, Bytes.wrap(new byte[1000]));
         assertThat(torn.append(other)).isEqualTo(next);
-        torn.force();
+        torn.fsync();
         java.util.TreeMap<Long, JournalRecord> read = new java.util.TreeMap<>();
         OpenedJournal opened = Journal.open(disk, scene.settings, read::put);
         assertThat(opened.findings()).isEmpty();
@@ -347,7 +349,7 @@ class JournalDamageTest {
         long position;
         do {
             position = journal.append(record);
-            journal.force();
+            journal.fsync();
         } while (segments(disk) == before);
         return position;
     }

@@ -29,7 +29,7 @@ class JournalFailureTest {
         Journal journal = open();
         journal.append(RECORD);
         assertThatThrownBy(() -> journal.trimBelow(2)).isInstanceOf(IllegalArgumentException.class);
-        journal.force();
+        journal.fsync();
         journal.trimBelow(2);
         assertThat(journal.firstPosition()).isEqualTo(1);
     }
@@ -41,7 +41,7 @@ class JournalFailureTest {
         journal.close();
         journal.close();
         assertThatThrownBy(() -> journal.append(RECORD)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(journal::force).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(journal::fsync).isInstanceOf(IllegalStateException.class);
         assertThat(open().lastPosition()).isEqualTo(1);
     }
 
@@ -59,9 +59,9 @@ class JournalFailureTest {
     void forcesNothingForNothing() {
         Journal journal = open();
         journal.append(RECORD);
-        journal.force();
+        journal.fsync();
         byte[] before = disk.bytes(Watermark.NAME).clone();
-        journal.force();
+        journal.fsync();
         assertThat(disk.bytes(Watermark.NAME)).isEqualTo(before);
     }
 
@@ -102,7 +102,7 @@ class JournalFailureTest {
         // The body looks like a record that belongs to this place of this journal.
         Journal journal = open();
         journal.append(RECORD);
-        journal.force();
+        journal.fsync();
         byte[] body = new byte[512];
         java.nio.ByteBuffer forged = java.nio.ByteBuffer.wrap(body);
         long offset = Segment.DATA_BEGINS + RecordFormat.size(100);
@@ -116,7 +116,7 @@ class JournalFailureTest {
                         new JournalRecord(9, 9, 9, 9, Bytes.EMPTY));
         journal.append(new JournalRecord(1, 1, 1, 1, Bytes.wrap(body)));
         journal.append(RECORD);
-        journal.force();
+        journal.fsync();
         List<Integer> kinds = new ArrayList<>();
         OpenedJournal opened =
                 Journal.open(disk, JournalSettings.tiny(), (position, record) -> kinds.add(record.kind()));

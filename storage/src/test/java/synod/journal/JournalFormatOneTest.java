@@ -54,7 +54,7 @@ class JournalFormatOneTest {
                     .journal()) {
                 for (long position = 1; position <= 4; position++) {
                     journal.append(record(position));
-                    journal.force();
+                    journal.fsync();
                 }
             }
             for (String name : new String[] {SEGMENT, Watermark.NAME}) {

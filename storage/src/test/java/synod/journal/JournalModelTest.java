@@ -28,16 +28,16 @@ class JournalModelTest {
                 assertThat(position).isEqualTo(journal.lastPosition());
                 twin.put(position, record);
             } else if (choice < 95) {
-                journal.force();
-                assertThat(journal.forcedPosition()).isEqualTo(journal.lastPosition());
-            } else if (choice < 97 && journal.forcedPosition() > 0) {
-                journal.trimBelow(random.nextLong(journal.forcedPosition() + 1) + 1);
+                journal.fsync();
+                assertThat(journal.syncedPosition()).isEqualTo(journal.lastPosition());
+            } else if (choice < 97 && journal.syncedPosition() > 0) {
+                journal.trimBelow(random.nextLong(journal.syncedPosition() + 1) + 1);
                 twin.headMap(journal.firstPosition()).clear();
             } else {
                 journal.close();
                 journal = open(twin);
                 assertThat(journal.lastPosition()).isEqualTo(twin.isEmpty() ? journal.lastPosition() : twin.lastKey());
-                assertThat(journal.forcedPosition()).isEqualTo(journal.lastPosition());
+                assertThat(journal.syncedPosition()).isEqualTo(journal.lastPosition());
             }
         }
         journal.close();

@@ -60,7 +60,7 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() {}
+    public void fsyncDirectory() {}
 
     @Override
     public long freeBytes() {
@@ -97,7 +97,7 @@ public final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void force() {}
+        public void fsync() {}
 
         @Override
         public long size() {

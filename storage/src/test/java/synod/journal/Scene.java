@@ -68,12 +68,12 @@ final class Scene {
             scene.records.put(scene.last, record);
             written += body.length;
             if (random.nextInt(3) == 0 || written >= bytes) {
-                journal.force();
+                journal.fsync();
                 scene.past.add(scene.disk.copy());
             }
             boolean isDue = trims == 1 ? written > bytes / 2 : scene.segments().size() > 4;
             if (trimmed < trims && isDue) {
-                journal.force();
+                journal.fsync();
                 journal.trimBelow(scene.last);
                 assertThat(journal.firstPosition()).isGreaterThan(scene.first);
                 scene.first = journal.firstPosition();
@@ -156,7 +156,7 @@ final class Scene {
         for (int i = 0; i < 3; i++) {
             JournalRecord record = new JournalRecord(7, i, i, i, Bytes.wrap(new byte[300]));
             read.put(journal.append(record), record);
-            journal.force();
+            journal.fsync();
         }
         TreeMap<Long, JournalRecord> again = new TreeMap<>();
         OpenedJournal reopened = Journal.open(damaged, settings, again::put);

@@ -131,7 +131,7 @@ public final class Participant<M, R> {
             }
         }
         journal.appendIncarnation(incarnation);
-        journal.force();
+        journal.fsync();
         concluded.forEach((transaction, outcome) -> {
             if (outcome == Outcome.COMMITTED) {
                 store.finish(transaction);
@@ -211,7 +211,7 @@ public final class Participant<M, R> {
         runOrStop(() -> {
             while (!waiting.isEmpty()) {
                 if (waiting.getLast().position > journal.forced()) {
-                    journal.force();
+                    journal.fsync();
                 }
                 performWaiting(now);
             }
@@ -316,8 +316,8 @@ public final class Participant<M, R> {
             // With presumed commit the record may not be durable yet: the protocol needs no fsync, but the release of
             // the
             // locks does. One fsync is enough for all transactions that are concluded by then.
-            if (store.awaitsForce(transaction)) {
-                journal.force();
+            if (store.awaitsFsync(transaction)) {
+                journal.fsync();
             }
             store.finish(transaction);
         }

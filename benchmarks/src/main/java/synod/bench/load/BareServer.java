@@ -148,7 +148,7 @@ public final class BareServer implements AutoCloseable {
         while (listener.isOpen()) {
             try (SocketChannel client = listener.accept()) {
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                new Conversation(client, log).run();
+                new ClientHandler(client, log).run();
             } catch (IOException e) {
                 if (listener.isOpen()) {
                     System.err.println("the bare server lost a client: " + e);
@@ -158,7 +158,7 @@ public final class BareServer implements AutoCloseable {
     }
 
     /** Connection of one client. Every request succeeds. */
-    private static final class Conversation {
+    private static final class ClientHandler {
         private final SocketChannel client;
         private final FileChannel log;
         /** The bytes between its position and its limit have arrived and are not answered yet. */
@@ -168,7 +168,7 @@ public final class BareServer implements AutoCloseable {
         private long position;
         private long writes;
 
-        Conversation(SocketChannel client, FileChannel log) {
+        ClientHandler(SocketChannel client, FileChannel log) {
             this.client = client;
             this.log = log;
         }

@@ -93,9 +93,9 @@ public final class LoadGenerator implements AutoCloseable {
     }
 
     private void connect() throws IOException {
-        Scenario scenario = plan.scenario();
+        LoadScenario scenario = plan.scenario();
         // The first server is the leader. The last one is a follower if there are several.
-        int first = scenario == Scenario.FAR ? plan.servers().size() - 1 : 0;
+        int first = scenario == LoadScenario.FAR ? plan.servers().size() - 1 : 0;
         int count = connectionCount(plan);
         int frameBytes = plan.payloadBytes() + paths[0].length() + parents[0].length() + FRAME_OVERHEAD_BYTES;
         for (int i = 0; i < count; i++) {
@@ -126,7 +126,7 @@ public final class LoadGenerator implements AutoCloseable {
     private void prepare() throws IOException {
         LoadConnection connection = connections.get(0);
         create(connection, PARENT);
-        if (plan.scenario() == Scenario.CREATE) {
+        if (plan.scenario() == LoadScenario.CREATE) {
             for (Bytes parent : parents) {
                 create(connection, parent);
             }
@@ -170,7 +170,7 @@ public final class LoadGenerator implements AutoCloseable {
      * idle.
      */
     private void makeZnodes() throws IOException {
-        if (plan.scenario() == Scenario.CREATE) {
+        if (plan.scenario() == LoadScenario.CREATE) {
             return;
         }
         int frameBytes = plan.payloadBytes() + paths[0].length() + FRAME_OVERHEAD_BYTES;
@@ -310,7 +310,7 @@ public final class LoadGenerator implements AutoCloseable {
     private void issue(LoadConnection connection) {
         issued++;
         inFlight++;
-        if (plan.scenario() == Scenario.CREATE) {
+        if (plan.scenario() == LoadScenario.CREATE) {
             connection.create(fresh(parents[connection.number % parents.length], issued), payload);
             connection.sent(now);
             return;

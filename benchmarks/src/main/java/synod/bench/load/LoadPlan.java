@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public record LoadPlan(
         List<InetSocketAddress> servers,
-        Scenario scenario,
+        LoadScenario scenario,
         String run,
         int keys,
         int connections,
@@ -91,9 +91,9 @@ public record LoadPlan(
                 Arrays.stream(value(words, "servers").split(",", -1))
                         .map(LoadPlan::address)
                         .toList(),
-                Scenario.of(scenario)
+                LoadScenario.of(scenario)
                         .orElseThrow(() -> new IllegalArgumentException(
-                                "no scenario \"" + scenario + "\"; there are " + Scenario.ids())),
+                                "no scenario \"" + scenario + "\"; there are " + LoadScenario.ids())),
                 value(words, "run"),
                 Integer.parseInt(value(words, "keys")),
                 Integer.parseInt(value(words, "connections")),

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Mix of requests, with the number of connections and of outstanding requests. */
-public enum Scenario {
+public enum LoadScenario {
     SET("set", "setData, 256 outstanding", 12, 256, 0, 1),
     GET("get", "getData, 256 outstanding", 12, 256, 100, 1),
     MIX("mix", "90 % getData, 10 % setData, 256 outstanding", 12, 256, 90, 1),
@@ -30,7 +30,7 @@ public enum Scenario {
     /** Minimum number of servers. */
     public final int minServers;
 
-    Scenario(String id, String title, int connections, int outstanding, int readPercent, int minServers) {
+    LoadScenario(String id, String title, int connections, int outstanding, int readPercent, int minServers) {
         this.id = id;
         this.title = title;
         this.connections = connections;
@@ -44,7 +44,7 @@ public enum Scenario {
         return outstanding == 1;
     }
 
-    public static Optional<Scenario> of(String id) {
+    public static Optional<LoadScenario> of(String id) {
         return Arrays.stream(values()).filter(each -> each.id.equals(id)).findFirst();
     }
 

@@ -49,8 +49,8 @@ public class JournalBenchmark {
         for (int i = 0; i < GROUP; i++) {
             journal.append(new JournalRecord(KIND, journal.lastPosition() + 1, 1, 1, shared));
         }
-        journal.force();
-        journal.trimBelow(journal.forcedPosition());
+        journal.fsync();
+        journal.trimBelow(journal.syncedPosition());
         return journal.lastPosition();
     }
 }

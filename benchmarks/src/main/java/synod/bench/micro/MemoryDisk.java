@@ -61,7 +61,7 @@ final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void force() {
+        public void fsync() {
             // There is no disk.
         }
 
@@ -124,7 +124,7 @@ final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() {
+    public void fsyncDirectory() {
         // There is no disk.
     }
 

@@ -72,8 +72,8 @@ final class SingleReplica implements Ports {
             replica.onTick(coins.nextLong());
         }
         replica.endOfBatch(now);
-        storage.journal().force();
-        replica.onDurable(storage.journal().forcedPosition());
+        storage.journal().fsync();
+        replica.onDurable(storage.journal().syncedPosition());
         replica.endOfBatch(now);
         replica.endOfTurn(now);
     }
@@ -139,7 +139,7 @@ final class SingleReplica implements Ports {
     @Override
     public void commitSnapshot() {
         long slot = storage.snapshots().commit();
-        storage.journal().force();
+        storage.journal().fsync();
         storage.journal().trimBelow(storage.snapshots().trimmableBelow());
         inputs.add(() -> replica.onSnapshotSaved(slot));
     }

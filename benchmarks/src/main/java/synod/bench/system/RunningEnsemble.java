@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Running servers of one system, in a new folder and on free loopback ports. The servers have indexes from 0. {@link #close}
  * stops the processes and deletes the folder.
  */
-public final class Ensemble implements AutoCloseable {
+public final class RunningEnsemble implements AutoCloseable {
     private static final long READY_NANOS = TimeUnit.SECONDS.toNanos(120);
     private static final long POLL_MILLIS = 20;
     private static final long STOP_SECONDS = 10;
@@ -54,7 +54,7 @@ public final class Ensemble implements AutoCloseable {
     private final List<String> settings;
     private int leader;
 
-    private Ensemble(Contender contender, Path folder, List<String> settings) {
+    private RunningEnsemble(Contender contender, Path folder, List<String> settings) {
         this.settings = List.copyOf(settings);
         this.contender = contender;
         this.folder = folder;
@@ -68,12 +68,12 @@ public final class Ensemble implements AutoCloseable {
      * @param settings further lines of each configuration
      * @throws IOException if a server does not start; the message ends with the last lines of the logs
      */
-    public static Ensemble start(
+    public static RunningEnsemble start(
             Contender contender, int size, Path parent, List<String> javaOptions, List<String> settings)
             throws IOException, InterruptedException {
         Files.createDirectories(parent);
-        Ensemble ensemble =
-                new Ensemble(contender, Files.createTempDirectory(parent, contender.kind().id + "-"), settings);
+        RunningEnsemble ensemble =
+                new RunningEnsemble(contender, Files.createTempDirectory(parent, contender.kind().id + "-"), settings);
         Runtime.getRuntime().addShutdownHook(ensemble.atExit);
         try {
             ensemble.createFolders(size);
@@ -234,7 +234,7 @@ public final class Ensemble implements AutoCloseable {
 
     /** Returns the last lines of all logs. */
     public String logTails() {
-        return members.stream().map(Ensemble::logTail).collect(Collectors.joining("\n"));
+        return members.stream().map(RunningEnsemble::logTail).collect(Collectors.joining("\n"));
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import synod.bench.system.Contender;
-import synod.bench.system.Ensemble;
+import synod.bench.system.RunningEnsemble;
 
 /** Stops the leader of three servers repeatedly with one signal, while clients of all servers write. */
 final class LeaderLossRun implements TrialRun {
@@ -77,7 +77,7 @@ final class LeaderLossRun implements TrialRun {
     }
 
     @Override
-    public void run(Ensemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
+    public void run(RunningEnsemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
             throws IOException, InterruptedException {
         WarmUp.run(ensemble);
         for (int i = 0; i < settings.faultsOfRound(round); i++) {
@@ -97,7 +97,7 @@ final class LeaderLossRun implements TrialRun {
         }
     }
 
-    private void loseLeader(Ensemble ensemble, int leader, Writers writers, Consumer<Figure> figures)
+    private void loseLeader(RunningEnsemble ensemble, int leader, Writers writers, Consumer<Figure> figures)
             throws IOException, InterruptedException {
         switch (trial) {
             case KILL -> measure(writers, "SIGKILL", () -> ensemble.kill(leader), Writers.NONE, figures);
@@ -154,7 +154,7 @@ final class LeaderLossRun implements TrialRun {
         return task;
     }
 
-    private static List<InetSocketAddress> addresses(Ensemble ensemble) {
+    private static List<InetSocketAddress> addresses(RunningEnsemble ensemble) {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (int i = 0; i < ensemble.size(); i++) {
             addresses.add(ensemble.address(i));

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import synod.bench.system.Contender;
-import synod.bench.system.Ensemble;
+import synod.bench.system.RunningEnsemble;
 
 /** Grows, shrinks and replaces an ensemble with {@code reconfig} while clients write. */
 final class MembersRun implements TrialRun {
@@ -66,7 +66,7 @@ final class MembersRun implements TrialRun {
     }
 
     @Override
-    public void run(Ensemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
+    public void run(RunningEnsemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
             throws IOException, InterruptedException {
         try (Writers writers = Writers.open(addresses(ensemble))) {
             Changes changes = new Changes(ensemble, writers, figures);
@@ -97,12 +97,12 @@ final class MembersRun implements TrialRun {
 
     /** The changes of one round. Servers are given by their indexes. */
     private final class Changes {
-        private final Ensemble ensemble;
+        private final RunningEnsemble ensemble;
         private final Writers writers;
         private final Consumer<Figure> figures;
         private List<Integer> present = range(0, SERVERS);
 
-        Changes(Ensemble ensemble, Writers writers, Consumer<Figure> figures) {
+        Changes(RunningEnsemble ensemble, Writers writers, Consumer<Figure> figures) {
             this.ensemble = ensemble;
             this.writers = writers;
             this.figures = figures;
@@ -191,7 +191,7 @@ final class MembersRun implements TrialRun {
         }
     }
 
-    private static List<InetSocketAddress> addresses(Ensemble ensemble) {
+    private static List<InetSocketAddress> addresses(RunningEnsemble ensemble) {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (int i = 0; i < ensemble.size(); i++) {
             addresses.add(ensemble.address(i));

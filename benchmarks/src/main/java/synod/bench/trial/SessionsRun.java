@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import synod.bench.load.LoadConnection;
 import synod.bench.load.Spread;
 import synod.bench.system.Contender;
-import synod.bench.system.Ensemble;
 import synod.bench.system.LiveHeap;
+import synod.bench.system.RunningEnsemble;
 import synod.kernel.Bytes;
 
 /** Measures one server with many sessions: the memory per idle session, and the time to notify all of them of a change. */
@@ -68,7 +68,7 @@ final class SessionsRun implements TrialRun {
     }
 
     @Override
-    public void run(Ensemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
+    public void run(RunningEnsemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
             throws IOException, InterruptedException {
         checkLimit();
         try (LoadConnection writer = LoadConnection.open(0, 1, FRAME_BYTES, ensemble.address(SERVER))) {

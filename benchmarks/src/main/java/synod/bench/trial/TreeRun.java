@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 import synod.bench.load.Spread;
 import synod.bench.system.Contender;
-import synod.bench.system.Ensemble;
 import synod.bench.system.LiveHeap;
 import synod.bench.system.ProcessUsage;
+import synod.bench.system.RunningEnsemble;
 
 /** Measures one server with a large tree: its memory, its restart after SIGKILL, and its writes during a snapshot. */
 final class TreeRun implements TrialRun {
@@ -93,7 +93,7 @@ final class TreeRun implements TrialRun {
     }
 
     @Override
-    public void run(Ensemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
+    public void run(RunningEnsemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
             throws IOException, InterruptedException {
         if (wanted.contains(Trial.HEAP)) {
             long pid = ensemble.pid(SERVER);
@@ -118,7 +118,7 @@ final class TreeRun implements TrialRun {
         }
     }
 
-    private void restart(Ensemble ensemble, Consumer<Figure> figures) throws IOException, InterruptedException {
+    private void restart(RunningEnsemble ensemble, Consumer<Figure> figures) throws IOException, InterruptedException {
         List<String> options = javaOptions(ensemble.contender());
         ensemble.kill(SERVER);
         long begin = System.nanoTime();
@@ -129,7 +129,7 @@ final class TreeRun implements TrialRun {
         figures.accept(Figure.compared(Trial.RESTART, "start to first answered write", "ms", answers.writeMillis()));
     }
 
-    private void snapshot(Ensemble ensemble, Consumer<Figure> figures) throws IOException, InterruptedException {
+    private void snapshot(RunningEnsemble ensemble, Consumer<Figure> figures) throws IOException, InterruptedException {
         ensemble.stop(SERVER);
         List<String> options = new ArrayList<>(javaOptions(ensemble.contender()));
         options.add("-Dzookeeper.snapCount=" + SNAP_COUNT);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import synod.bench.system.Contender;
-import synod.bench.system.Ensemble;
+import synod.bench.system.RunningEnsemble;
 
 /** Runs one or more trials on new servers of one system. */
 interface TrialRun {
@@ -39,6 +39,6 @@ interface TrialRun {
      * @param figures receives the results
      * @throws IOException if a server fails or gives a wrong answer
      */
-    void run(Ensemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
+    void run(RunningEnsemble ensemble, Set<Trial> wanted, int round, Consumer<Figure> figures)
             throws IOException, InterruptedException;
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import synod.bench.system.Contender;
-import synod.bench.system.Ensemble;
+import synod.bench.system.RunningEnsemble;
 
 /** Runs trials of two or more systems in turns, which are interleaved in each round. */
 public final class Trials {
@@ -137,7 +137,7 @@ public final class Trials {
     private void turn(TrialRun run, Contender contender, int place, int round) throws InterruptedException {
         Set<Trial> wanted = EnumSet.copyOf(run.trials());
         wanted.retainAll(settings.trials());
-        try (Ensemble ensemble = Ensemble.start(
+        try (RunningEnsemble ensemble = RunningEnsemble.start(
                 contender, run.servers(), settings.folder(), run.javaOptions(contender), run.settings())) {
             runWithin(run.limit(), ensemble, () -> {
                 run.run(ensemble, wanted, round, figure -> {
@@ -165,7 +165,7 @@ public final class Trials {
     }
 
     /** Runs the work in a separate thread, and interrupts it after the time limit. */
-    private static void runWithin(Duration limit, Ensemble ensemble, Callable<Boolean> work)
+    private static void runWithin(Duration limit, RunningEnsemble ensemble, Callable<Boolean> work)
             throws IOException, InterruptedException {
         FutureTask<Boolean> task = new FutureTask<>(work);
         Thread thread = new Thread(task, "trial");

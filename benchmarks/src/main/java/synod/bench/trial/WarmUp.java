@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadPlan;
-import synod.bench.load.Scenario;
-import synod.bench.system.Ensemble;
+import synod.bench.load.LoadScenario;
+import synod.bench.system.RunningEnsemble;
 
 /** Generates load before a trial, so that Java compiles the code of the servers first. */
 final class WarmUp {
@@ -14,8 +14,17 @@ final class WarmUp {
 
     private WarmUp() {}
 
-    static void run(Ensemble ensemble) throws IOException {
+    static void run(RunningEnsemble ensemble) throws IOException {
         LoadGenerator.run(new LoadPlan(
-                ensemble.servers(), Scenario.SET, "warm-up", KEYS, 0, LargeTree.DATA_BYTES, MILLIS, 1, List.of(), ""));
+                ensemble.servers(),
+                LoadScenario.SET,
+                "warm-up",
+                KEYS,
+                0,
+                LargeTree.DATA_BYTES,
+                MILLIS,
+                1,
+                List.of(),
+                ""));
     }
 }

@@ -16,8 +16,8 @@ import synod.tree.ErrorCode;
 /** Clients of all servers that write continuously, with one thread. */
 final class Writers implements AutoCloseable {
     /** One entry for each client of a server. */
-    private static final List<Writer.Pace> PACES =
-            List.of(Writer.Pace.AFTER_ANSWERS, Writer.Pace.AFTER_ANSWERS, Writer.Pace.PIPELINED);
+    private static final List<WritingClient.Pace> PACES =
+            List.of(WritingClient.Pace.AFTER_ANSWERS, WritingClient.Pace.AFTER_ANSWERS, WritingClient.Pace.PIPELINED);
 
     /** Stands for no server. */
     static final int NONE = -1;
@@ -26,7 +26,7 @@ final class Writers implements AutoCloseable {
     private static final int FRAME_BYTES = 512;
 
     private final Selector selector;
-    private final List<Writer> writers = new ArrayList<>();
+    private final List<WritingClient> writers = new ArrayList<>();
     private final Successes successes = new Successes();
 
     private Writers(Selector selector) {
@@ -48,7 +48,7 @@ final class Writers implements AutoCloseable {
                 if (error != 0 && error != ErrorCode.NODE_EXISTS.code()) {
                     throw new IOException("a writer's znode was refused with error " + error);
                 }
-                writers.writers.add(new Writer(
+                writers.writers.add(new WritingClient(
                         writers.selector,
                         servers,
                         i % servers.size(),
@@ -68,7 +68,7 @@ final class Writers implements AutoCloseable {
     /** Runs the clients until this moment. */
     void runUntil(long nanos) throws IOException {
         while (System.nanoTime() - nanos < 0) {
-            for (Writer writer : writers) {
+            for (WritingClient writer : writers) {
                 writer.onTime(System.nanoTime());
             }
             selector.select(TURN_MILLIS);
@@ -76,7 +76,7 @@ final class Writers implements AutoCloseable {
                 throw new InterruptedIOException("interrupted while writing");
             }
             for (SelectionKey key : selector.selectedKeys()) {
-                ((Writer) key.attachment()).onReady(key);
+                ((WritingClient) key.attachment()).onReady(key);
             }
             selector.selectedKeys().clear();
         }
@@ -97,7 +97,7 @@ final class Writers implements AutoCloseable {
     long longestWait(long from, long to, int silent) {
         long now = System.nanoTime();
         long longest = successes.longestWait(from, to);
-        for (Writer writer : writers) {
+        for (WritingClient writer : writers) {
             OptionalLong since = writer.waitingSince();
             if (since.isPresent() && !writer.isOpenTo(silent)) {
                 longest = Math.max(longest, Successes.wait(since.getAsLong(), now, from, to));
@@ -116,12 +116,12 @@ final class Writers implements AutoCloseable {
 
     /** Returns the number of expired sessions. */
     int expired() {
-        return writers.stream().mapToInt(Writer::expired).sum();
+        return writers.stream().mapToInt(WritingClient::expired).sum();
     }
 
     @Override
     public void close() throws IOException {
-        for (Writer writer : writers) {
+        for (WritingClient writer : writers) {
             writer.close();
         }
         selector.close();

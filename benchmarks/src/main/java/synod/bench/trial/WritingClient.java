@@ -28,7 +28,7 @@ import synod.wire.zookeeper.RequestEncoder;
  * accept it in time, it tries the next server at once. It pauses for a few milliseconds only after all servers have failed. It
  * keeps an open connection even if the server is silent, because the time-out of a client says nothing about the servers.
  */
-final class Writer {
+final class WritingClient {
     /** The way in which a client sends its writes. */
     enum Pace {
         /** Sends a write 5 ms after the last answer, and another one after a second without an answer. */
@@ -92,7 +92,13 @@ final class Writer {
      * @param path znode that only this client writes
      * @param successes receives the successful writes
      */
-    Writer(Selector selector, List<InetSocketAddress> servers, int server, Bytes path, Pace pace, Successes successes) {
+    WritingClient(
+            Selector selector,
+            List<InetSocketAddress> servers,
+            int server,
+            Bytes path,
+            Pace pace,
+            Successes successes) {
         this.selector = selector;
         this.servers = servers;
         this.server = server;

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LoadGeneratorTest {
     @ParameterizedTest
-    @EnumSource(Scenario.class)
-    void countsRepliesOfEveryScenarioAndClosesItsSessions(Scenario scenario) throws IOException {
+    @EnumSource(LoadScenario.class)
+    void countsRepliesOfEveryScenarioAndClosesItsSessions(LoadScenario scenario) throws IOException {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.Fault.NONE)) {
             LoadResult result = LoadGenerator.run(plan(server, scenario, 0));
             // The machine can pause during the measured time. So only the number of all replies is certain.
@@ -22,7 +22,7 @@ class LoadGeneratorTest {
             assertThat(result.seconds()).isGreaterThanOrEqualTo(0.05);
             assertThat(result.p50Micros()).isLessThanOrEqualTo(result.p99Micros());
             assertThat(result.p99Micros()).isLessThanOrEqualTo(result.maxMicros());
-            int makers = scenario == Scenario.CREATE ? 0 : 1;
+            int makers = scenario == LoadScenario.CREATE ? 0 : 1;
             assertThat(server.closedSessions).hasValue(scenario.connections + makers);
         }
     }
@@ -31,8 +31,8 @@ class LoadGeneratorTest {
     @ValueSource(ints = {1, 300})
     void anyNumberOfConnectionsSharesTheOutstandingRequests(int connections) throws IOException {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.Fault.NONE)) {
-            LoadResult result = LoadGenerator.run(plan(server, Scenario.CREATE, connections));
-            assertThat(result.allOperations()).isGreaterThanOrEqualTo(Scenario.CREATE.outstanding);
+            LoadResult result = LoadGenerator.run(plan(server, LoadScenario.CREATE, connections));
+            assertThat(result.allOperations()).isGreaterThanOrEqualTo(LoadScenario.CREATE.outstanding);
             assertThat(server.closedSessions).hasValue(connections);
         }
     }
@@ -55,20 +55,20 @@ class LoadGeneratorTest {
     @Test
     void reportsClosedConnection() throws IOException {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.Fault.HANG_UP)) {
-            assertThatThrownBy(() -> LoadGenerator.run(plan(server, Scenario.GET, 0)))
+            assertThatThrownBy(() -> LoadGenerator.run(plan(server, LoadScenario.GET, 0)))
                     .isInstanceOf(IOException.class);
         }
     }
 
     private static void assertFails(ScriptedServer.Fault fault, String message) throws IOException {
         try (ScriptedServer server = new ScriptedServer(fault)) {
-            assertThatThrownBy(() -> LoadGenerator.run(plan(server, Scenario.GET, 0)))
+            assertThatThrownBy(() -> LoadGenerator.run(plan(server, LoadScenario.GET, 0)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(message);
         }
     }
 
-    private static LoadPlan plan(ScriptedServer server, Scenario scenario, int connections) {
+    private static LoadPlan plan(ScriptedServer server, LoadScenario scenario, int connections) {
         return new LoadPlan(
                 List.of(server.address()),
                 scenario,

@@ -5,18 +5,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Command line of a Java process with the classes of the tests. The processes share an archive of loaded classes, as with {@code
- * bin/synod}. A server then needs a third of the processor time to start, and the tests start about a thousand processes.
+ * bin/synod}. A server then needs a third of the processor time to start, and the tests start hundreds of processes.
  */
 public final class JavaCommand {
     private static final Path FOLDER = Path.of("target", "class-archive").toAbsolutePath();
+    private static final File LOG = FOLDER.resolve("log").toFile();
     private static final List<String> ENTRIES =
             List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
 
@@ -53,16 +52,25 @@ public final class JavaCommand {
         try {
             Files.createDirectories(FOLDER);
             Path list = FOLDER.resolve("classes.txt");
-            Set<String> classes = new LinkedHashSet<>();
-            for (String program : List.of("synod.server.TrainingRun", "synod.cli.CliTrainingRun")) {
-                run(withClasspath(CLASSPATH, "-XX:DumpLoadedClassList=" + list, program));
-                // The ids of the two lists would collide.
-                Files.readAllLines(list).forEach(line -> classes.add(line.replaceFirst(" id: .*", "")));
+            Path ofCommands = FOLDER.resolve("commands.txt");
+            Process server =
+                    start(withClasspath(CLASSPATH, "-XX:DumpLoadedClassList=" + list, "synod.server.TrainingRun"));
+            try {
+                await(start(
+                        withClasspath(CLASSPATH, "-XX:DumpLoadedClassList=" + ofCommands, "synod.cli.CliTrainingRun")));
+            } finally {
+                await(server);
             }
-            Files.write(list, classes);
+            // The ids of the two lists would collide.
+            Files.write(
+                    list,
+                    Stream.concat(Files.readAllLines(list).stream(), Files.readAllLines(ofCommands).stream())
+                            .map(line -> line.replaceFirst(" id: .*", ""))
+                            .distinct()
+                            .toList());
             String option = "-XX:SharedArchiveFile=" + FOLDER.resolve("classes.jsa");
-            run(withClasspath(
-                    String.join(File.pathSeparator, JARS), "-Xshare:dump", "-XX:SharedClassListFile=" + list, option));
+            await(start(withClasspath(
+                    String.join(File.pathSeparator, JARS), "-Xshare:dump", "-XX:SharedClassListFile=" + list, option)));
             return option;
         } catch (IOException e) {
             System.err.println("processes start without a class archive: " + e.getMessage());
@@ -70,19 +78,22 @@ public final class JavaCommand {
         }
     }
 
-    private static void run(List<String> command) throws IOException {
-        File log = FOLDER.resolve("log").toFile();
+    private static Process start(List<String> command) throws IOException {
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(log)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(LOG))
                 .start();
         process.getOutputStream().close();
+        return process;
+    }
+
+    private static void await(Process process) throws IOException {
         process.onExit()
                 .completeOnTimeout(process, Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS)
                 .join();
         if (process.isAlive() || process.exitValue() != 0) {
             process.destroyForcibly();
-            throw new IOException("a step has failed, see " + log);
+            throw new IOException("a step has failed, see " + LOG);
         }
     }
 }

@@ -120,9 +120,7 @@ class ConformanceItemsTest {
     void clientProtocolPageNamesTheTests() throws IOException {
         Map<String, String> rows = rows("zookeeper-client.md");
         assertNamesTheTests(rows, 230, CLIENT_TEST);
-        rows.forEach((item, column) -> assertThat(column.contains(NOT_YET))
-                .as("item %s is a known gap", item)
-                .isEqualTo(KnownGaps.reason(Integer.parseInt(item)).isPresent()));
+        assertThat(rows.values()).noneMatch(column -> column.contains(NOT_YET));
     }
 
     @Test
@@ -168,7 +166,6 @@ class ConformanceItemsTest {
         }
     }
 
-    /** A known gap is listed by the number of its item, so it must be one test. */
     @Test
     void clientProtocolItemsHaveOneTestEach() {
         List<String> items = TESTS.values().stream()

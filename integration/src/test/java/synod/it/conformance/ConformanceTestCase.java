@@ -3,7 +3,6 @@ package synod.it.conformance;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.ClusterTestCase;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Product;
@@ -16,7 +15,6 @@ import synod.it.cluster.Shape;
  * #ensembles} or {@link #all}. The name of each test starts with {@code item} and the three digits of its rule. A test must
  * leave the servers running.
  */
-@ExtendWith(KnownGapExtension.class)
 abstract class ConformanceTestCase extends ClusterTestCase {
     /** Tick of the shared servers. Session timeouts are limited to multiples of it. */
     static final int TICK_MILLIS = 500;

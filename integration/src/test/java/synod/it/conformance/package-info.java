@@ -1,9 +1,6 @@
 /**
  * Tests of the numbered rules in {@code docs/conformance/zookeeper-client.md}. A test method is named after the number of
  * its item. Each test runs on Apache ZooKeeper and on Synod; a test that fails on Apache ZooKeeper is wrong.
- *
- * <p>{@link synod.it.conformance.KnownGaps} lists the items that Synod does not pass yet. Their tests run too, and must
- * fail, so that the list stays correct.
  */
 @NullMarked
 package synod.it.conformance;

@@ -41,9 +41,9 @@ final class FaultyDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() {
+    public void fsyncDirectory() {
         faults.beforeFolderFsync();
-        disk.forceDirectory();
+        disk.fsyncDirectory();
     }
 
     @Override
@@ -78,9 +78,9 @@ final class FaultyDisk implements Disk {
         }
 
         @Override
-        public void force() {
+        public void fsync() {
             faults.beforeFsync(name, !name.contains("snapshot"));
-            file.force();
+            file.fsync();
         }
 
         @Override

@@ -72,7 +72,7 @@ public final class OutgoingBatches {
             return;
         }
         if (incarnation.equals(Incarnation.NONE)) {
-            beginLife(appliedBatches);
+            beginIncarnation(appliedBatches);
         }
         Bytes requests = open.toBytes();
         RequestBatch requestBatch = new RequestBatch(self, incarnation, nextSequence++, openCount, requests);
@@ -142,12 +142,12 @@ public final class OutgoingBatches {
      *
      * @return the number of batches that were renumbered; -1 if this incarnation is still accepted
      */
-    public int reviewLife(AppliedBatches appliedBatches) {
+    public int reviewIncarnation(AppliedBatches appliedBatches) {
         Incarnation known = appliedBatches.incarnation(self);
         if (incarnation.equals(Incarnation.NONE) || incarnation.equals(known) || incarnation.succeeds(known)) {
             return -1;
         }
-        beginLife(appliedBatches);
+        beginIncarnation(appliedBatches);
         for (Sealed next : sealed) {
             next.requestBatch = next.requestBatch.renumbered(incarnation, nextSequence++);
         }
@@ -158,7 +158,7 @@ public final class OutgoingBatches {
         return incarnation.counter();
     }
 
-    private void beginLife(AppliedBatches appliedBatches) {
+    private void beginIncarnation(AppliedBatches appliedBatches) {
         incarnation = new Incarnation(appliedBatches.incarnation(self).counter() + 1, coin);
         nextSequence = 1;
     }

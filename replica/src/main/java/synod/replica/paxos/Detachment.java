@@ -84,10 +84,10 @@ public final class Detachment implements AutoCloseable {
 
     /** Records that this server is the only voter. The record is durable when the method returns. */
     public void detach() {
-        NodeNumbers lives = NodeNumbers.NONE.with(self, identity.diskId());
+        NodeNumbers diskIds = NodeNumbers.NONE.with(self, identity.diskId());
         journal.append(JournalEntries.of(new Record.Identified(new ReplicaIdentity(
-                identity.diskId(), List.of(), lives, new MajorityQuorums(1), NodeNumbers.NONE, true))));
-        journal.force();
+                identity.diskId(), List.of(), diskIds, new MajorityQuorums(1), NodeNumbers.NONE, true))));
+        journal.fsync();
     }
 
     @Override

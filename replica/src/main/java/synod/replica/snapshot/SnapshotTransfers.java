@@ -51,7 +51,7 @@ public final class SnapshotTransfers {
     /** Begins to write a snapshot. */
     public void begin(SnapshotInfo info) {
         if (writer != null) {
-            throw new IllegalStateException("an image is being written already");
+            throw new IllegalStateException("a snapshot is being written already");
         }
         writer = store.begin(info);
     }
@@ -133,7 +133,7 @@ public final class SnapshotTransfers {
 
     private Writer current() {
         if (writer == null) {
-            throw new IllegalStateException("no image is being written");
+            throw new IllegalStateException("no snapshot is being written");
         }
         return writer;
     }

@@ -17,7 +17,7 @@ import synod.tree.SnapshotCursor;
  * </pre>
  */
 final class ZooKeeperSection implements SnapshotSection {
-    private final Sessions.Image sessions;
+    private final Sessions.Snapshot sessions;
     private final SnapshotCursor tree;
     private @Nullable Bytes first;
     private boolean sessionsDone;
@@ -28,7 +28,7 @@ final class ZooKeeperSection implements SnapshotSection {
         out.writeLong(state.zxid());
         out.writeLong(state.attachments());
         first = out.toBytes();
-        sessions = state.sessions().image();
+        sessions = state.sessions().snapshot();
         tree = state.tree().beginSnapshot();
     }
 

@@ -10,8 +10,8 @@ import synod.lab.trace.Trace.Step;
 import synod.lab.trace.Trace.Verdict;
 
 /** Shows a run as one HTML page: legend, picture, controls, current step, rules, and all events as text. */
-public final class Page {
-    private Page() {}
+public final class LabPage {
+    private LabPage() {}
 
     /** Returns the page. */
     public static String of(Trace trace) {

@@ -58,7 +58,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     private record Read(String mode, long appliedSlot) {}
 
     private final Membership configuration;
-    private final NodeNumbers lives;
+    private final NodeNumbers diskIds;
     private final PaxosSettings settings = PaxosSettings.defaults();
     private final List<Server> servers = new ArrayList<>();
     private final TreeMap<Long, Value> log = new TreeMap<>();
@@ -79,7 +79,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
             servers.add(new Server());
             isFounded.add(true);
         }
-        this.lives = numbers;
+        this.diskIds = numbers;
         this.configuration = new Membership(voters, List.of(), new MajorityQuorums(voters.size()));
         startAll();
     }
@@ -91,7 +91,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         isFounded.set(node, false);
         if (isFirst || !journal.isEmpty()) {
             all.add(new Record.Identified(new ReplicaIdentity(
-                    lives.of(id(node)), List.of(), lives, configuration.quorums(), NodeNumbers.NONE, true)));
+                    diskIds.of(id(node)), List.of(), diskIds, configuration.quorums(), NodeNumbers.NONE, true)));
         }
         all.addAll(journal);
         servers.set(node, new Server());

@@ -70,7 +70,7 @@ public final class CommitCluster<M, R> {
             process.concluded().forEach((transaction, outcome) -> checker.concluded(transaction, id, outcome));
         }
 
-        void force() {
+        void fsync() {
             if (!pending.isEmpty()) {
                 durable.addAll(pending);
                 pending.clear();
@@ -444,11 +444,11 @@ public final class CommitCluster<M, R> {
             listener.persisted(host.id, String.valueOf(persist.record()));
         } else if (effect instanceof Effect.Send<M, R, CommitAction> send) {
             if (!send.isAhead()) {
-                host.force();
+                host.fsync();
             }
             post(host, send.to(), send.message());
         } else if (effect instanceof Effect.Deliver<M, R, CommitAction> deliver) {
-            host.force();
+            host.fsync();
             perform(host, deliver.value());
         } else if (effect instanceof Effect.Tell<M, R, CommitAction> told) {
             notes.add(told.note());

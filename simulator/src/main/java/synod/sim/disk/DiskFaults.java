@@ -9,10 +9,10 @@ package synod.sim.disk;
  * @param misdirected writes that go to a wrong place
  * @param vanished writes that are lost without an error
  * @param failedWrites writes that fail with an error
- * @param failedForces fsyncs that fail with an error
+ * @param failedFsyncs fsyncs that fail with an error
  */
 public record DiskFaults(
-        int readErrors, int rot, int zeroed, int misdirected, int vanished, int failedWrites, int failedForces) {
+        int readErrors, int rot, int zeroed, int misdirected, int vanished, int failedWrites, int failedFsyncs) {
     /** No faults: the disk loses only data that was not followed by an fsync. */
     public static final DiskFaults NONE = new DiskFaults(0, 0, 0, 0, 0, 0, 0);
 }

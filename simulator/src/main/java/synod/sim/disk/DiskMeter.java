@@ -6,11 +6,11 @@ final class DiskMeter {
     long readBytes;
     long writes;
     long writtenBytes;
-    long forces;
-    long forcedBytes;
-    long directoryForces;
+    long fsyncs;
+    long syncedBytes;
+    long directoryFsyncs;
 
     DiskUsage read() {
-        return new DiskUsage(reads, readBytes, writes, writtenBytes, forces, forcedBytes, directoryForces);
+        return new DiskUsage(reads, readBytes, writes, writtenBytes, fsyncs, syncedBytes, directoryFsyncs);
     }
 }

@@ -8,18 +8,18 @@ package synod.sim.disk;
  * @param readBytes bytes that were read
  * @param writes writes
  * @param writtenBytes bytes that were written
- * @param forces fsyncs of files
- * @param forcedBytes bytes that the fsyncs made durable, in whole sectors
- * @param directoryForces fsyncs of the folder
+ * @param fsyncs fsyncs of files
+ * @param syncedBytes bytes that the fsyncs made durable, in whole sectors
+ * @param directoryFsyncs fsyncs of the folder
  */
 public record DiskUsage(
         long reads,
         long readBytes,
         long writes,
         long writtenBytes,
-        long forces,
-        long forcedBytes,
-        long directoryForces) {
+        long fsyncs,
+        long syncedBytes,
+        long directoryFsyncs) {
     /** Returns the calls between {@code earlier} and this. */
     public DiskUsage since(DiskUsage earlier) {
         return new DiskUsage(
@@ -27,8 +27,8 @@ public record DiskUsage(
                 readBytes - earlier.readBytes,
                 writes - earlier.writes,
                 writtenBytes - earlier.writtenBytes,
-                forces - earlier.forces,
-                forcedBytes - earlier.forcedBytes,
-                directoryForces - earlier.directoryForces);
+                fsyncs - earlier.fsyncs,
+                syncedBytes - earlier.syncedBytes,
+                directoryFsyncs - earlier.directoryFsyncs);
     }
 }

@@ -29,7 +29,7 @@ public final class SimDisk implements Disk {
     private DiskFaults faults = DiskFaults.NONE;
     private long capacityBytes = Long.MAX_VALUE;
     private @Nullable Probe probe;
-    private boolean isNextForceFailing;
+    private boolean isNextFsyncFailing;
     private boolean isNextWriteFailing;
     private boolean remembersNewest;
     private @Nullable String newestName;
@@ -128,10 +128,10 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() {
+    public void fsyncDirectory() {
         begin("fsync the folder", "");
-        meter.directoryForces++;
-        if (isForceFailing()) {
+        meter.directoryFsyncs++;
+        if (isFsyncFailing()) {
             throw new DiskFailureException("cannot fsync the folder: simulated");
         }
         durableNames.clear();
@@ -197,8 +197,8 @@ public final class SimDisk implements Disk {
     }
 
     /** Makes the next fsync fail. */
-    public void failNextForce() {
-        isNextForceFailing = true;
+    public void failNextFsync() {
+        isNextFsyncFailing = true;
     }
 
     /** Makes the next write fail. Part of its data may be written. */
@@ -230,7 +230,7 @@ public final class SimDisk implements Disk {
     public void put(String name, byte[] bytes) {
         SimFile file = new SimFile();
         file.write(0, 0, ByteBuffer.wrap(bytes));
-        file.force();
+        file.fsync();
         files.put(name, file);
         durableNames.put(name, file);
     }
@@ -341,9 +341,9 @@ public final class SimDisk implements Disk {
         operations++;
     }
 
-    private boolean isForceFailing() {
-        boolean isFailing = isNextForceFailing || chance.happens(faults.failedForces());
-        isNextForceFailing = false;
+    private boolean isFsyncFailing() {
+        boolean isFailing = isNextFsyncFailing || chance.happens(faults.failedFsyncs());
+        isNextFsyncFailing = false;
         return isFailing;
     }
 
@@ -451,12 +451,12 @@ public final class SimDisk implements Disk {
         }
 
         @Override
-        public void force() {
+        public void fsync() {
             requireOpen();
             begin("fsync ", name);
-            meter.forces++;
-            if (isForceFailing()) {
-                file.failForce();
+            meter.fsyncs++;
+            if (isFsyncFailing()) {
+                file.failFsync();
                 throw new DiskFailureException("cannot fsync " + name + ": simulated");
             }
             int[] fresh = remembersNewest || faults.rot() > 0 || faults.zeroed() > 0 ? file.freshSectors() : null;
@@ -466,7 +466,7 @@ public final class SimDisk implements Disk {
             }
             isNewestLost = isWriteDamaged;
             isWriteDamaged = false;
-            meter.forcedBytes += (long) SimFile.SECTOR_BYTES * file.force();
+            meter.syncedBytes += (long) SimFile.SECTOR_BYTES * file.fsync();
             if (fresh != null && chance.happens(faults.rot())) {
                 int sector = fresh[chance.below(fresh.length)];
                 byte[] old = file.sector(sector);

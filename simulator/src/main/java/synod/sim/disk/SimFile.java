@@ -20,7 +20,7 @@ final class SimFile {
 
     private byte[] @Nullable [] sectors = new byte[4][];
     private long size;
-    private final Map<Integer, UnsyncedVersions<byte[]>> unforced = new LinkedHashMap<>();
+    private final Map<Integer, UnsyncedVersions<byte[]>> unsynced = new LinkedHashMap<>();
     private @Nullable UnsyncedVersions<Long> sizes;
     private final TreeSet<Integer> unreadable = new TreeSet<>();
 
@@ -28,7 +28,7 @@ final class SimFile {
         SimFile copy = new SimFile();
         copy.sectors = sectors.clone();
         copy.size = size;
-        unforced.forEach((sector, history) -> copy.unforced.put(sector, history.copy()));
+        unsynced.forEach((sector, history) -> copy.unsynced.put(sector, history.copy()));
         copy.sizes = sizes == null ? null : sizes.copy();
         copy.unreadable.addAll(unreadable);
         return copy;
@@ -44,8 +44,8 @@ final class SimFile {
     }
 
     /** Returns the number of sectors that are not durable. */
-    int unforcedSectors() {
-        return unforced.size();
+    int unsyncedSectors() {
+        return unsynced.size();
     }
 
     int read(long position, ByteBuffer into) {
@@ -113,18 +113,18 @@ final class SimFile {
     }
 
     /** Makes all changes durable, except those that the page cache wrongly believes to be clean. Returns the number of sectors. */
-    int force() {
-        int before = unforced.size();
-        unforced.values().removeIf(history -> !history.isBelievedClean());
+    int fsync() {
+        int before = unsynced.size();
+        unsynced.values().removeIf(history -> !history.isBelievedClean());
         if (sizes != null && !sizes.isBelievedClean()) {
             sizes = null;
         }
-        return before - unforced.size();
+        return before - unsynced.size();
     }
 
     /** Simulates a failed fsync: afterwards the page cache believes that all changes are durable. */
-    void failForce() {
-        unforced.values().forEach(UnsyncedVersions::believeClean);
+    void failFsync() {
+        unsynced.values().forEach(UnsyncedVersions::believeClean);
         if (sizes != null) {
             sizes.believeClean();
         }
@@ -132,8 +132,8 @@ final class SimFile {
 
     /** Simulates a power loss: only durable content remains. */
     void lose(Survival survival) {
-        unforced.forEach((sector, history) -> place(sector, survival.choose(history)));
-        unforced.clear();
+        unsynced.forEach((sector, history) -> place(sector, survival.choose(history)));
+        unsynced.clear();
         if (sizes != null) {
             size = Objects.requireNonNull(survival.choose(sizes));
             sizes = null;
@@ -145,7 +145,7 @@ final class SimFile {
 
     /** Adds the numbers of the operations that are not durable. */
     void openOperations(Set<Long> into) {
-        unforced.values().forEach(history -> addOperations(history, into));
+        unsynced.values().forEach(history -> addOperations(history, into));
         if (sizes != null) {
             addOperations(sizes, into);
         }
@@ -165,7 +165,7 @@ final class SimFile {
     /** Damages a sector by replacing its content. This is durable if the sector was. */
     void damage(int sector, byte @Nullable [] bytes) {
         place(sector, bytes);
-        UnsyncedVersions<byte[]> history = unforced.get(sector);
+        UnsyncedVersions<byte[]> history = unsynced.get(sector);
         if (history != null) {
             history.replaceNewest(bytes);
         }
@@ -173,17 +173,17 @@ final class SimFile {
 
     /** Returns the sectors without an fsync, in the order of their first writes; null if there are none. */
     int @Nullable [] freshSectors() {
-        if (unforced.isEmpty()) {
+        if (unsynced.isEmpty()) {
             return null;
         }
-        return unforced.keySet().stream().mapToInt(Integer::intValue).toArray();
+        return unsynced.keySet().stream().mapToInt(Integer::intValue).toArray();
     }
 
     private void change(long operation, int sector, byte @Nullable [] bytes) {
-        UnsyncedVersions<byte[]> history = unforced.get(sector);
+        UnsyncedVersions<byte[]> history = unsynced.get(sector);
         if (history == null) {
             history = new UnsyncedVersions<>(sector(sector));
-            unforced.put(sector, history);
+            unsynced.put(sector, history);
         }
         history.add(operation, bytes);
         place(sector, bytes);

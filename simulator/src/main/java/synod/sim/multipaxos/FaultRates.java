@@ -82,8 +82,8 @@ record FaultRates(
         long delayMin =
                 isSlow ? logUniform(random, MILLISECOND, 15 * MILLISECOND) : logUniform(random, 20_000, MILLISECOND);
         long delayMean = delayMin + (isSlow ? logUniform(random, 2 * MILLISECOND, 85 * MILLISECOND) : 200_000);
-        long forceMin = logUniform(random, 50_000, isDiskSlow ? 20 * MILLISECOND : 2 * MILLISECOND);
-        long forceMean = forceMin + (isDiskSlow ? logUniform(random, MILLISECOND, 1_000 * MILLISECOND) : 500_000);
+        long fsyncMin = logUniform(random, 50_000, isDiskSlow ? 20 * MILLISECOND : 2 * MILLISECOND);
+        long fsyncMean = fsyncMin + (isDiskSlow ? logUniform(random, MILLISECOND, 1_000 * MILLISECOND) : 500_000);
         return new FaultRates(
                 kinds,
                 ifAny(kinds, FaultKind.LOSS, logUniform(random, 1_000, 300_000)),
@@ -103,8 +103,8 @@ record FaultRates(
                 ifAny(kinds, FaultKind.LOST_DISK, 30),
                 ifAny(kinds, FaultKind.BIT_ROT, logUniform(random, 200, 20_000)),
                 ifAny(kinds, FaultKind.FAILED_FSYNC, logUniform(random, 50, 20_000)),
-                forceMin,
-                forceMean,
+                fsyncMin,
+                fsyncMean,
                 ifAny(kinds, FaultKind.CLOCK_DRIFT, 4_500),
                 random.nextInt(4) == 0,
                 spare == 0 ? 0 : random.nextInt(spare + 1));

@@ -85,7 +85,7 @@ final class StormServer implements Ports {
         SimDisk disk = new SimDisk(Chance.of(random.split()));
         ReplicaStart loader = new ReplicaStart(settings);
         NodeStorage storage = NodeStorage.open(disk, disk, JournalSettings.tiny(), loader);
-        persisted = storage.journal().forcedPosition();
+        persisted = storage.journal().syncedPosition();
         replica = loader.start(storage.opened(), this, now(), wallMillis(), random.nextLong());
     }
 
@@ -241,7 +241,7 @@ final class StormServer implements Ports {
         List<Runnable> leaving = effects;
         effects = new ArrayList<>();
         storm.at(busyUntil, () -> leaving.forEach(Runnable::run));
-        force();
+        fsync();
         planTurn(inbox.isEmpty() ? Math.max(began + MICROSECOND, node.deadline()) : busyUntil);
     }
 
@@ -250,7 +250,7 @@ final class StormServer implements Ports {
         return before >>> 32 == after >>> 32 ? after - before : after & 0xffffffffL;
     }
 
-    private void force() {
+    private void fsync() {
         if (isSyncing || persisted == 0) {
             return;
         }
@@ -260,7 +260,7 @@ final class StormServer implements Ports {
             isSyncing = false;
             input(node -> node.onDurable(position));
             if (persisted > position) {
-                force();
+                fsync();
             }
         });
     }

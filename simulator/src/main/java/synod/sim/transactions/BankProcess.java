@@ -87,10 +87,10 @@ final class BankProcess<M, R> implements ParticipantPort<M> {
         style = how;
     }
 
-    void failForce(CrashStyle how) {
+    void failFsync(CrashStyle how) {
         if (participant != null) {
             style = how;
-            disk.failNextForce();
+            disk.failNextFsync();
         }
     }
 

@@ -208,7 +208,7 @@ public final class BankWorld<M, R> {
         } else if (drawn < 93) {
             process.crashSoon(1 + random.nextInt(12), style());
         } else if (drawn < 94) {
-            process.failForce(style());
+            process.failFsync(style());
         } else {
             process.start(random.nextInt(4) == 0);
         }

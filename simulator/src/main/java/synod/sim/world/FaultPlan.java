@@ -23,9 +23,9 @@ import synod.sim.disk.DiskFaults;
  * @param longestPauseNanos the maximum duration of a pause
  * @param driftPerMille the maximum difference in speed between two clocks, per thousand
  * @param wallJumps true if wall clocks jump by up to a day
- * @param forceNanos the mean duration of an fsync
+ * @param fsyncNanos the mean duration of an fsync
  * @param slowDiskPerMille fsyncs that take a hundred times as long, per thousand
- * @param failedForcePerMillion failed fsyncs, per million
+ * @param failedFsyncPerMillion failed fsyncs, per million
  * @param badDisks the number of nodes whose disks may lose or damage durable data
  * @param diskFaults the probabilities of faults on these disks
  * @param reformatPerMille restarts of these nodes with an empty disk, per thousand
@@ -48,9 +48,9 @@ record FaultPlan(
         long longestPauseNanos,
         int driftPerMille,
         boolean wallJumps,
-        long forceNanos,
+        long fsyncNanos,
         int slowDiskPerMille,
-        int failedForcePerMillion,
+        int failedFsyncPerMillion,
         int badDisks,
         DiskFaults diskFaults,
         int reformatPerMille,

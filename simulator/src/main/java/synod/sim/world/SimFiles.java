@@ -56,7 +56,7 @@ final class SimFiles {
     }
 
     /** Appends all waiting records and starts an fsync, unless one is running. */
-    void force() {
+    void fsync() {
         if (isSyncing || hasNoRoom || waiting.isEmpty()) {
             return;
         }
@@ -64,16 +64,16 @@ final class SimFiles {
             return;
         }
         isSyncing = true;
-        after(world.drawForceNanos(), () -> {
-            if (world.drawFailedForce()) {
-                node.disk().failNextForce();
+        after(world.drawFsyncNanos(), () -> {
+            if (world.drawFailedFsync()) {
+                node.disk().failNextFsync();
             }
             storage.journal().force(position -> {
                 world.checker().onForced(node, position);
                 node.input(replica -> replica.onDurable(position));
             });
             isSyncing = false;
-            force();
+            fsync();
         });
     }
 
@@ -90,7 +90,7 @@ final class SimFiles {
             hasNoRoom = true;
             after(ROOM_POLL_NANOS, () -> {
                 hasNoRoom = false;
-                force();
+                fsync();
             });
         }
         waiting.subList(0, appended).clear();
@@ -125,7 +125,7 @@ final class SimFiles {
     }
 
     void commitSnapshot() {
-        after(world.drawForceNanos(), () -> {
+        after(world.drawFsyncNanos(), () -> {
             long[] slot = {0};
             if (isWriting) {
                 unlessFull(() -> slot[0] = storage.snapshots().commit());
@@ -135,9 +135,9 @@ final class SimFiles {
                 return;
             }
             isWriting = false;
-            storage.journal().force();
+            storage.journal().fsync();
             // Records that were persisted after the start of the snapshot may not be in the journal yet.
-            long durable = storage.journal().forcedPosition() + 1;
+            long durable = storage.journal().syncedPosition() + 1;
             storage.journal().trimBelow(Math.min(storage.snapshots().trimmableBelow(), durable));
             world.checker().onSnapshotSaved(node, slot[0]);
             node.input(replica -> replica.onSnapshotSaved(slot[0]));

@@ -401,7 +401,7 @@ final class SimNode implements Ports {
             planTurn();
         }
         planTick(own);
-        files().force();
+        files().fsync();
         if (reopening) {
             reopen();
         }

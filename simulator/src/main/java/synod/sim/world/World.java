@@ -276,8 +276,8 @@ final class World {
 
     // ---- random decisions
 
-    long drawForceNanos() {
-        long nanos = (long) (plan.forceNanos() * (0.5 + diskRandom.nextDouble()));
+    long drawFsyncNanos() {
+        long nanos = (long) (plan.fsyncNanos() * (0.5 + diskRandom.nextDouble()));
         if (plan.slowDiskPerMille() > 0 && diskRandom.nextInt(1_000) < plan.slowDiskPerMille()) {
             count("slow fsync");
             return nanos * 100;
@@ -285,10 +285,10 @@ final class World {
         return nanos;
     }
 
-    boolean drawFailedForce() {
+    boolean drawFailedFsync() {
         boolean fails = hasFaults
-                && plan.failedForcePerMillion() > 0
-                && diskRandom.nextInt(1_000_000) < plan.failedForcePerMillion();
+                && plan.failedFsyncPerMillion() > 0
+                && diskRandom.nextInt(1_000_000) < plan.failedFsyncPerMillion();
         if (fails) {
             count("failed fsync");
         }

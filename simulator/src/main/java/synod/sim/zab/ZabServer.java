@@ -233,8 +233,8 @@ final class ZabServer implements ZabPorts {
         waiting.clear();
         after(random.nextLong(5 * MILLISECOND), () -> {
             isSyncing = false;
-            open.journal().force();
-            long position = open.journal().forcedPosition();
+            open.journal().fsync();
+            long position = open.journal().syncedPosition();
             input(server -> server.onDurable(position));
             sync();
         });
@@ -269,8 +269,8 @@ final class ZabServer implements ZabPorts {
             }
             isWriting = false;
             long slot = open.snapshots().commit();
-            open.journal().force();
-            long durable = open.journal().forcedPosition() + 1;
+            open.journal().fsync();
+            long durable = open.journal().syncedPosition() + 1;
             open.journal().trimBelow(Math.min(open.snapshots().trimmableBelow(), durable));
             input(server -> server.onSnapshotSaved(slot));
         });

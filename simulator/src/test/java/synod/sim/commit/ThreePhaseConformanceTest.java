@@ -10,6 +10,7 @@ import static synod.sim.commit.CommitScenario.COORDINATOR;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -399,6 +400,7 @@ final class ThreePhaseConformanceTest {
 
     /** Five participants without a coordinator, and all sequences of three majorities. The first two are interrupted. */
     @Test
+    @Tag("full")
     void c49_minorityNeverDecidesWhileTheMajorityChangesThreeTimes() {
         List<List<NodeId>> majorities = majoritiesOfFive();
         assertThat(majorities).hasSize(10);

@@ -54,11 +54,11 @@ class JournalCrashTest {
             disk.probe(what -> snap());
             journal.append(record(1, 100));
             appended.put(1L, record(1, 100));
-            journal.force();
+            journal.fsync();
         }
 
         private void snap() {
-            moments.add(new Moment(disk.copy(bound -> 0), journal.forcedPosition(), last(), trimmedTo));
+            moments.add(new Moment(disk.copy(bound -> 0), journal.syncedPosition(), last(), trimmedTo));
         }
 
         private long last() {
@@ -74,10 +74,10 @@ class JournalCrashTest {
                 case SMALL -> append(60);
                 case HALF_SEGMENT -> append(1500);
                 case LARGER_THAN_A_SEGMENT -> append(5000);
-                case FORCE -> journal.force();
+                case FORCE -> journal.fsync();
                 case TRIM -> {
-                    journal.force();
-                    trimmedTo = journal.forcedPosition();
+                    journal.fsync();
+                    trimmedTo = journal.syncedPosition();
                     journal.trimBelow(trimmedTo);
                 }
                 case REOPEN -> {
@@ -171,7 +171,7 @@ class JournalCrashTest {
             assertThat(journal.lastPosition()).as(what).isEqualTo(last);
         }
         assertThat(journal.append(next)).isEqualTo(last + 1);
-        journal.force();
+        journal.fsync();
         disk.crash(states % 3 == 0 ? CrashStyle.REORDERED : CrashStyle.LOST);
         TreeMap<Long, JournalRecord> again = new TreeMap<>();
         OpenedJournal reopened = Journal.open(disk, SETTINGS, again::put);

@@ -81,8 +81,8 @@ class JournalFaultTest {
                 appended.put(journal.lastPosition() + 1, record);
                 journal.append(record);
                 if (i % 2 == 1) {
-                    journal.force();
-                    forced = journal.forcedPosition();
+                    journal.fsync();
+                    forced = journal.syncedPosition();
                 }
                 if (i == 9) {
                     first = forced;
@@ -133,11 +133,11 @@ class JournalFaultTest {
     }
 
     @Test
-    void refusesEverythingAfterAFailedForce() {
+    void refusesEverythingAfterAFailedFsync() {
         Journal journal = open();
         append(journal, 1);
-        disk.failNextForce();
-        assertThatThrownBy(journal::force).isInstanceOf(DiskFailureException.class);
+        disk.failNextFsync();
+        assertThatThrownBy(journal::fsync).isInstanceOf(DiskFailureException.class);
         refusesEverything(journal);
     }
 
@@ -146,31 +146,31 @@ class JournalFaultTest {
         Journal journal = open();
         append(journal, 1);
         disk.failNextWrite();
-        assertThatThrownBy(journal::force).isInstanceOf(DiskFailureException.class);
+        assertThatThrownBy(journal::fsync).isInstanceOf(DiskFailureException.class);
         refusesEverything(journal);
     }
 
     private void refusesEverything(Journal journal) {
-        assertThat(journal.forcedPosition()).isZero();
-        long forces = disk.usage().forces();
+        assertThat(journal.syncedPosition()).isZero();
+        long fsyncs = disk.usage().fsyncs();
         long writes = disk.usage().writes();
         assertThatThrownBy(() -> append(journal, 1)).isInstanceOf(DiskFailureException.class);
-        assertThatThrownBy(journal::force).isInstanceOf(DiskFailureException.class);
+        assertThatThrownBy(journal::fsync).isInstanceOf(DiskFailureException.class);
         assertThatThrownBy(() -> journal.trimBelow(1)).isInstanceOf(DiskFailureException.class);
         journal.close();
-        assertThat(disk.usage().forces()).isEqualTo(forces);
+        assertThat(disk.usage().fsyncs()).isEqualTo(fsyncs);
         assertThat(disk.usage().writes()).isEqualTo(writes);
     }
 
     /** The page cache can show data that is not durable. The journal must make it durable before it returns it after opening. */
     @Test
-    void doesNotBelieveTheCacheAfterAFailedForce() {
+    void doesNotBelieveTheCacheAfterAFailedFsync() {
         Journal journal = open();
         append(journal, 100);
-        journal.force();
+        journal.fsync();
         append(journal, 100);
-        disk.failNextForce();
-        assertThatThrownBy(journal::force).isInstanceOf(DiskFailureException.class);
+        disk.failNextFsync();
+        assertThatThrownBy(journal::fsync).isInstanceOf(DiskFailureException.class);
         disk.restart();
         List<Long> seen = positions();
         assertThat(seen).containsExactly(1L, 2L);
@@ -182,7 +182,7 @@ class JournalFaultTest {
     void goesOnWhenThereIsRoomAgain() {
         Journal journal = open();
         append(journal, 100);
-        journal.force();
+        journal.fsync();
         disk.capacity(0);
         assertThat(journal.isCramped()).isFalse();
         long last = 1;
@@ -190,7 +190,7 @@ class JournalFaultTest {
         while (full == null) {
             try {
                 last = append(journal, 1000);
-                journal.force();
+                journal.fsync();
             } catch (DiskFullException expected) {
                 full = expected;
             }
@@ -198,11 +198,11 @@ class JournalFaultTest {
         assertThat(last).isGreaterThan(3);
         assertThat(journal.isCramped()).isTrue();
         assertThat(journal.lastPosition()).isEqualTo(last);
-        assertThat(journal.forcedPosition()).isEqualTo(last);
+        assertThat(journal.syncedPosition()).isEqualTo(last);
         assertThatThrownBy(() -> append(journal, 1000)).isInstanceOf(DiskFullException.class);
         disk.capacity(1 << 20);
         assertThat(append(journal, 1000)).isEqualTo(last + 1);
-        journal.force();
+        journal.fsync();
         assertThat(journal.isCramped()).isFalse();
         disk.crash(CrashStyle.LOST);
         assertThat(positions()).hasSize((int) last + 1);
@@ -237,14 +237,14 @@ class JournalFaultTest {
         Journal journal = Journal.open(disk, JournalSettings.defaults(), (position, record) -> {})
                 .journal();
         append(journal, 100);
-        journal.force();
+        journal.fsync();
         DiskUsage before = disk.usage();
         for (int i = 0; i < 100; i++) {
             append(journal, 100);
         }
-        journal.force();
+        journal.fsync();
         DiskUsage used = disk.usage().since(before);
-        assertThat(used.forces()).isEqualTo(1);
+        assertThat(used.fsyncs()).isEqualTo(1);
         // One run of records, and the watermark, which is not forced.
         assertThat(used.writes()).isEqualTo(2);
         assertThat(used.writtenBytes()).isLessThan(100 * 160 + 1024);

@@ -23,8 +23,8 @@ class SimDiskTest {
     void keepsWhatWasForced(CrashStyle style) {
         DiskFile file = disk.open("a");
         file.write(300, filled(1000, 7));
-        file.force();
-        disk.forceDirectory();
+        file.fsync();
+        disk.fsyncDirectory();
         disk.crash(style);
         byte[] content = disk.contents("a");
         assertThat(content).hasSize(1300);
@@ -49,7 +49,7 @@ class SimDiskTest {
     }
 
     @Test
-    void keepsTheNoteAboutALostForce() {
+    void keepsTheNoteAboutALostFsync() {
         disk.rememberNewest();
         forced("a", 512, 1);
         disk.open("note").write(0, filled(512, 2));
@@ -72,8 +72,8 @@ class SimDiskTest {
             SimDisk torn = new SimDisk(Chance.of(new SplittableRandom(seed)));
             DiskFile file = torn.open("a");
             file.write(0, filled(1536, 1));
-            file.force();
-            torn.forceDirectory();
+            file.fsync();
+            torn.fsyncDirectory();
             file.write(0, filled(1024, 2));
             file.write(1024, filled(512, 3));
             torn.crash(CrashStyle.TORN);
@@ -89,8 +89,8 @@ class SimDiskTest {
             SimDisk torn = new SimDisk(Chance.of(new SplittableRandom(seed)));
             DiskFile file = torn.open("a");
             file.write(0, filled(1024, 1));
-            file.force();
-            torn.forceDirectory();
+            file.fsync();
+            torn.fsyncDirectory();
             file.write(0, filled(1024, 2));
             file.write(0, filled(1024, 3));
             torn.crash(CrashStyle.REORDERED);
@@ -106,7 +106,7 @@ class SimDiskTest {
             SimDisk torn = new SimDisk(Chance.of(new SplittableRandom(seed)));
             torn.open("old").close();
             torn.open("gone").close();
-            torn.forceDirectory();
+            torn.fsyncDirectory();
             torn.open("new").close();
             torn.rename("new", "old");
             torn.delete("gone");
@@ -119,13 +119,13 @@ class SimDiskTest {
     @Test
     void losesLengthsToo() {
         DiskFile file = disk.open("a");
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         file.preallocate(5000);
         assertThat(file.size()).isEqualTo(5000);
         SimDisk copy = disk.copy(bound -> 0);
         copy.crash(CrashStyle.LOST);
         assertThat(copy.contents("a")).isEmpty();
-        file.force();
+        file.fsync();
         file.truncate(100);
         disk.crash(CrashStyle.LOST);
         assertThat(disk.contents("a")).hasSize(5000);
@@ -143,20 +143,20 @@ class SimDiskTest {
     }
 
     @Test
-    void believesInAFailedForce() {
+    void believesInAFailedFsync() {
         DiskFile file = forced("a", 512, 1);
         file.write(0, filled(512, 2));
-        disk.failNextForce();
-        assertThatThrownBy(file::force).isInstanceOf(DiskFailureException.class);
+        disk.failNextFsync();
+        assertThatThrownBy(file::fsync).isInstanceOf(DiskFailureException.class);
         // The cache shows it, and the next force, which succeeds, does not write it.
         assertThat(disk.contents("a")).startsWith(2);
-        file.force();
+        file.fsync();
         SimDisk lost = disk.copy(bound -> 0);
         lost.crash(CrashStyle.LOST);
         assertThat(lost.contents("a")).startsWith(1);
         // Only writing it again helps.
         file.write(0, filled(512, 2));
-        file.force();
+        file.fsync();
         disk.crash(CrashStyle.LOST);
         assertThat(disk.contents("a")).startsWith(2);
     }
@@ -166,7 +166,7 @@ class SimDiskTest {
         DiskFile file = forced("a", 512, 1);
         file.write(0, filled(512, 2));
         disk.restart();
-        assertThatThrownBy(file::force).isInstanceOf(PowerLossException.class);
+        assertThatThrownBy(file::fsync).isInstanceOf(PowerLossException.class);
         assertThat(disk.contents("a")).startsWith(2);
         disk.crash(CrashStyle.LOST);
         assertThat(disk.contents("a")).startsWith(1);
@@ -236,7 +236,7 @@ class SimDiskTest {
         DiskFile file = forced("a", 2048, 1);
         disk.faults(faults);
         file.write(0, filled(2048, 2));
-        file.force();
+        file.fsync();
         return !Arrays.equals(disk.contents("a"), filled(2048, 2).array());
     }
 
@@ -281,11 +281,11 @@ class SimDiskTest {
         SimDisk disk = new SimDisk(Chance.of(new SplittableRandom(seed)));
         disk.faults(new DiskFaults(0, 300_000, 100_000, 200_000, 100_000, 0, 0));
         DiskFile file = disk.open("a");
-        disk.forceDirectory();
+        disk.fsyncDirectory();
         for (int i = 1; i < 100; i++) {
             file.write(i * 100L, filled(300, i));
             if (i % 7 == 0) {
-                file.force();
+                file.fsync();
             }
         }
         disk.crash(CrashStyle.REORDERED);
@@ -295,8 +295,8 @@ class SimDiskTest {
     private DiskFile forced(String name, int length, int value) {
         DiskFile file = disk.open(name);
         file.write(0, filled(length, value));
-        file.force();
-        disk.forceDirectory();
+        file.fsync();
+        disk.fsyncDirectory();
         return file;
     }
 

@@ -62,6 +62,7 @@ final class LogSimTest {
     }
 
     @Test
+    @Tag("full")
     void theSameSeedGivesTheSameRun() {
         for (long seed = 1001; seed <= 1050; seed++) {
             LogRun once = run(SETTINGS, seed);

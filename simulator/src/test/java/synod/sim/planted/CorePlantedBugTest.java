@@ -52,10 +52,7 @@ final class CorePlantedBugTest {
                                 LOG + "Acceptor.java",
                                 "        if (ballot.isBelow(promised)) {\n            throw LogRule.PROMISE_KEPT.broken(\"promised \" + promised + \", would accept",
                                 "        if (ballot.isBelow(Ballot.ZERO)) {\n            throw LogRule.PROMISE_KEPT.broken(\"promised \" + promised + \", would accept")
-                        .and(
-                                LOG + "MultiPaxos.java",
-                                "        if (ballot.isBelow(known)) {\n            prepareHandler.refuse(from, ballot, known, out);\n            return false;\n        }\n",
-                                ""),
+                        .and(LOG + "PrepareHandler.java", "ballot.isBelow(known)", "ballot.isBelow(Ballot.ZERO)"),
                 PlantedBug.of(
                         "a candidate does not learn of what was accepted",
                         LOG + "Acceptor.java",

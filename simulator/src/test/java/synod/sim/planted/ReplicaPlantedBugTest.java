@@ -46,8 +46,8 @@ final class ReplicaPlantedBugTest {
                 PlantedBug.of(
                         "a snapshot is without the sessions",
                         REPLICA + "zookeeper/ZooKeeperSection.java",
-                        "        sessions = state.sessions().image();",
-                        "        sessions = new Sessions(Bytes.EMPTY).image();"),
+                        "        sessions = state.sessions().snapshot();",
+                        "        sessions = new Sessions(Bytes.EMPTY).snapshot();"),
                 PlantedBug.of(
                         "a container is removed though a child has come since the leader looked",
                         REPLICA + "zookeeper/ZooKeeperCommands.java",

@@ -70,8 +70,8 @@ final class TransactionsPlantedBugTest {
                 PlantedBug.of(
                                 "a failed fsync is ignored",
                                 PARTICIPANT,
-                                "                if (waiting.getLast().position > journal.forced()) {\n                    journal.force();\n                }\n                performWaiting(now);\n",
-                                "                long durable = journal.last();\n                try {\n                    journal.force();\n                } catch (DiskFailureException ignored) {\n                    durable = waiting.getLast().position;\n                }\n                performWaiting(now, durable);\n")
+                                "                if (waiting.getLast().position > journal.forced()) {\n                    journal.fsync();\n                }\n                performWaiting(now);\n",
+                                "                long durable = journal.last();\n                try {\n                    journal.fsync();\n                } catch (DiskFailureException ignored) {\n                    durable = waiting.getLast().position;\n                }\n                performWaiting(now, durable);\n")
                         .and(
                                 PARTICIPANT,
                                 "    private void performWaiting(long now) {",
@@ -83,7 +83,7 @@ final class TransactionsPlantedBugTest {
                 PlantedBug.of(
                                 "a page is written before its changes are durable",
                                 HERE + "store/StorePages.java",
-                                "        if (position > journal.forced()) {\n            journal.force();\n        }\n",
+                                "        if (position > journal.forced()) {\n            journal.fsync();\n        }\n",
                                 "")
                         .and(
                                 HERE + "store/StorePages.java",

@@ -79,13 +79,13 @@ final class Ledger implements StoreListener, StoreJournal.Listener {
 
     Vote prepare(long number) {
         Vote vote = store.prepare(id(number), true);
-        journal.force();
+        journal.fsync();
         return vote;
     }
 
     void commit(long number) {
         store.commit(id(number));
-        journal.force();
+        journal.fsync();
         store.finish(id(number));
     }
 

@@ -216,7 +216,7 @@ public final class ParticipantConformanceTest {
         scene.start(false);
         scene.work();
         scene.it().receive(1, BANK, new Prepare(ID, MEMBERS));
-        scene.disk.failNextForce();
+        scene.disk.failNextFsync();
         assertThatThrownBy(() -> scene.it().flush(1)).isInstanceOf(DiskFailureException.class);
         assertThat(scene.sent).isEmpty();
         assertThatThrownBy(() -> scene.it().flush(1)).isInstanceOf(DiskFailureException.class);

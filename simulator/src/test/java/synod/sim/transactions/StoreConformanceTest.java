@@ -40,7 +40,7 @@ public final class StoreConformanceTest {
         for (int i = 1; i <= 6; i++) {
             first.write(2, "k", "new " + i);
         }
-        first.journal.force();
+        first.journal.fsync();
         first.store.storePages(Ledger.PAGES);
         disk.crash(CrashStyle.LOST);
         // Each restart writes one more compensation record, and then loses power.
@@ -152,7 +152,7 @@ public final class StoreConformanceTest {
                 open.remove(ended);
                 if (random.nextInt(3) == 0) {
                     ledger.store.abort(Ledger.id(ended));
-                    ledger.journal.force();
+                    ledger.journal.fsync();
                     twin.prepared.remove(Ledger.id(ended));
                 } else {
                     ledger.commit(ended);
@@ -169,6 +169,7 @@ public final class StoreConformanceTest {
     }
 
     @Test
+    @Tag("full")
     void c101_storeContainsExactlyTheCommittedTransactionsAfterAnyCrash() {
         Run run = new Run(true);
         int states = 0;
@@ -286,7 +287,7 @@ public final class StoreConformanceTest {
                         continue;
                     }
                     if (--countdown == 0) {
-                        ledger.disk.failNextForce();
+                        ledger.disk.failNextFsync();
                     }
                     try {
                         if (isVote) {

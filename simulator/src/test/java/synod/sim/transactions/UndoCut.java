@@ -36,7 +36,7 @@ final class UndoCut implements StoreListener, StoreJournal.Listener {
     @Override
     public void wrote(Object record) {
         if (record instanceof Compensation && ++seen == allowed && journal != null) {
-            journal.force();
+            journal.fsync();
             throw new PowerLossException();
         }
     }

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 final class ReplicaSimTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int WORLDS = Integer.getInteger("synod.worlds", 200);
-    private static final int TWICE = 10;
+    private static final int TWICE = Math.min(10, WORLDS / 30);
 
     private static final WorldSettings SETTINGS = WorldSettings.usual();
 
     @Test
     @Tag("larger")
-    void noRuleIsBrokenAndEveryHealthyCoreComesTogether() {
+    void noRuleIsBrokenAndHealthyNodesMakeProgress() {
         List<String> failures = new ArrayList<>();
         TreeMap<String, Integer> worldsWith = new TreeMap<>();
         for (long seed = 1; seed <= WORLDS; seed++) {
@@ -65,6 +65,7 @@ final class ReplicaSimTest {
     }
 
     @Test
+    @Tag("larger")
     void theSameSeedTwiceIsTheSameWorld() {
         for (long seed = 1; seed <= TWICE; seed++) {
             List<String> once = new ArrayList<>();

@@ -122,9 +122,9 @@ public final class StoreJournal {
     }
 
     /** Runs an fsync, unless all records are durable already. */
-    public void force() {
-        if (journal.forcedPosition() < journal.lastPosition()) {
-            journal.force();
+    public void fsync() {
+        if (journal.syncedPosition() < journal.lastPosition()) {
+            journal.fsync();
             listener.forced();
         }
     }
@@ -136,7 +136,7 @@ public final class StoreJournal {
 
     /** Returns the position up to which all records are durable. */
     public long forced() {
-        return journal.forcedPosition();
+        return journal.syncedPosition();
     }
 
     /** Returns the oldest available position. */

@@ -306,7 +306,7 @@ public final class Store {
         }
         List<PageMark> marks = pages.marks();
         long needed = journal.append(new Checkpoint(incarnation, List.copyOf(open), marks, protocol));
-        journal.force();
+        journal.fsync();
         for (OpenTransaction checkpointed : open) {
             needed = Math.min(needed, checkpointed.first());
         }
@@ -324,7 +324,7 @@ public final class Store {
     }
 
     /** Returns true if the commit of {@code transaction} is not durable yet, so that {@link #finish} must wait. */
-    public boolean awaitsForce(TransactionId transaction) {
+    public boolean awaitsFsync(TransactionId transaction) {
         StoreTransaction work = works.get(transaction);
         return work != null && work.concluded > journal.forced();
     }

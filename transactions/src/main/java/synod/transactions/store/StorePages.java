@@ -56,7 +56,7 @@ final class StorePages {
                 disk.delete(name);
             }
         }
-        disk.forceDirectory();
+        disk.fsyncDirectory();
     }
 
     private static Bytes read(Disk disk, String name) {
@@ -109,7 +109,7 @@ final class StorePages {
     private void store(StorePage page, StoreJournal journal) {
         long position = page.changed();
         if (position > journal.forced()) {
-            journal.force();
+            journal.fsync();
         }
         if (position > journal.forced()) {
             throw StoreRule.W1.broken(
@@ -120,10 +120,10 @@ final class StorePages {
         try (DiskFile file = disk.open(name)) {
             Bytes content = page.encode(pages.size());
             file.write(0, ByteBuffer.wrap(content.array(), content.offset(), content.length()));
-            file.force();
+            file.fsync();
         }
         if (isNew) {
-            disk.forceDirectory();
+            disk.fsyncDirectory();
         }
         page.stored(position);
     }

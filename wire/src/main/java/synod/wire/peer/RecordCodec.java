@@ -122,32 +122,32 @@ public final class RecordCodec {
 
     private static ReplicaIdentity decodeIdentity(Bytes body) throws MalformedBytesException {
         ByteReader in = new ByteReader(body);
-        long life = in.readLong();
+        long diskId = in.readLong();
         int count = in.readCount(Long.BYTES);
-        List<Long> pledges = new ArrayList<>(count);
+        List<Long> founderDiskIds = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            pledges.add(in.readLong());
+            founderDiskIds.add(in.readLong());
         }
-        NodeNumbers lives = Fields.readNumbers(in);
+        NodeNumbers diskIds = Fields.readNumbers(in);
         ChosenMembership membership = ValueCodec.decodeChosen(in);
-        Quorums quorums = Fields.readFlag(in) ? decodeQuorums(lives.size(), in) : null;
+        Quorums quorums = Fields.readFlag(in) ? decodeQuorums(diskIds.size(), in) : null;
         NodeNumbers generations = Fields.readNumbers(in);
         boolean isVoting = Fields.readFlag(in);
         in.end();
-        return identity(life, pledges, lives, quorums, membership, generations, isVoting);
+        return identity(diskId, founderDiskIds, diskIds, quorums, membership, generations, isVoting);
     }
 
     private static ReplicaIdentity identity(
-            long life,
-            List<Long> pledges,
-            NodeNumbers lives,
+            long diskId,
+            List<Long> founderDiskIds,
+            NodeNumbers diskIds,
             @Nullable Quorums quorums,
             @Nullable ChosenMembership membership,
             NodeNumbers generations,
             boolean isVoting)
             throws MalformedBytesException {
         try {
-            return new ReplicaIdentity(life, pledges, lives, quorums, membership, generations, isVoting);
+            return new ReplicaIdentity(diskId, founderDiskIds, diskIds, quorums, membership, generations, isVoting);
         } catch (IllegalArgumentException contradiction) {
             throw new MalformedBytesException("invalid identity: " + contradiction.getMessage());
         }

@@ -65,12 +65,12 @@ class PeerCodecTest {
     }
 
     private ReplicaIdentity identity() {
-        NodeNumbers lives = numbers();
+        NodeNumbers diskIds = numbers();
         return new ReplicaIdentity(
                 random.nextLong(),
                 List.of(random.nextLong(), random.nextLong()),
-                lives,
-                lives.isEmpty() ? null : quorums(lives.size()),
+                diskIds,
+                diskIds.isEmpty() ? null : quorums(diskIds.size()),
                 numbers(),
                 random.nextBoolean());
     }
