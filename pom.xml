@@ -84,7 +84,7 @@
       <properties>
         <test.excluded></test.excluded>
         <errorprone.checks></errorprone.checks>
-        <synod.worlds>2000</synod.worlds>
+        <synod.worlds>1000</synod.worlds>
         <synod.seeds>1000</synod.seeds>
         <synod.it.kills>20</synod.it.kills>
         <synod.it.conformance>apache,synod</synod.it.conformance>

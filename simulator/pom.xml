@@ -13,6 +13,16 @@
     <test.compilerLevel>4</test.compilerLevel>
   </properties>
 
+  <profiles>
+    <!-- No other module runs next to the long simulations, so they use two cores. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <forkCount>2</forkCount>
+      </properties>
+    </profile>
+  </profiles>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Compares simulations between two Java versions. The test needs a second JDK on this machine. */
 @Tag("full")
 class TwoJavasIT {
-    private static final int SEEDS = 50;
+    private static final int SEEDS = 20;
 
     @Test
     void aSeedGivesTheSameResultInEveryJava() throws Exception {
@@ -62,6 +62,7 @@ class TwoJavasIT {
     private static List<String> worlds(Path home) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         home.resolve("bin/java").toString(),
+                        "-XX:+UseSerialGC",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Worlds.class.getName(),

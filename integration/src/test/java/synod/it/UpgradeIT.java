@@ -78,7 +78,7 @@ class UpgradeIT {
     void keepsAllWritesAndRaisesTheLevelAtTheEnd(@TempDir Path folder) throws Exception {
         Path nextRelease = NextRelease.compile(folder);
         Path authFile = Files.writeString(folder.resolve("auth"), "digest:super:test");
-        try (Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of())) {
+        try (Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of("maxSessionTimeout=60000"))) {
             int adminPort = openAdminPort(cluster.servers().get(0));
             cluster.startAll();
             cluster.awaitServing();

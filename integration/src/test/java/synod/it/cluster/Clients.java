@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
+import org.awaitility.Awaitility;
 
 /** Creates connected instances of ZooKeeper's own client. */
 public final class Clients {
@@ -44,5 +46,14 @@ public final class Clients {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while connecting", e);
         }
+    }
+
+    /** Waits until a client has a connection again, after its server was restarted. */
+    public static ZooKeeper reconnected(ZooKeeper client) {
+        Awaitility.await("the client is connected again")
+                .atMost(Cluster.MAX_WAIT)
+                .ignoreException(KeeperException.ConnectionLossException.class)
+                .until(() -> client.exists("/", false) != null);
+        return client;
     }
 }

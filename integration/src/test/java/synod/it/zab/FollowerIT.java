@@ -26,7 +26,7 @@ class FollowerIT {
     }
 
     private static void write(ZooKeeper client, String root) throws Exception {
-        client.create(root, bytes("x"), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        Clients.reconnected(client).create(root, bytes("x"), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         for (int i = 0; i < 20; i++) {
             client.create(root + "/s-", bytes("" + i), ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
         }
@@ -43,8 +43,10 @@ class FollowerIT {
 
     @Test
     void followerKeepsItsHistoryAndItsVoteCounts() throws Exception {
-        Cluster cluster =
-                Cluster.startMixed(List.of(Product.ZAB, Product.APACHE, Product.APACHE), List.of(), List.of());
+        Cluster cluster = Cluster.startMixed(
+                List.of(Product.ZAB, Product.APACHE, Product.APACHE),
+                List.of(),
+                List.of("minSessionTimeout=60000", "maxSessionTimeout=60000"));
         ServerProcess own = cluster.servers().get(0);
         ServerProcess leader = cluster.moveLeadership(Product.APACHE);
         ServerProcess other = cluster.servers().get(leader.id() == 2 ? 2 : 1);
@@ -67,7 +69,9 @@ class FollowerIT {
         // It has no data any more, and copies the state of the leader.
         own.kill();
         own.wipe();
-        write(Clients.connect(other.address()), "/d");
+        ZooKeeper writer = Clients.connect(other.address());
+        write(writer, "/d");
+        writer.close();
         own.start();
         cluster.awaitServing();
         write(client, "/e");

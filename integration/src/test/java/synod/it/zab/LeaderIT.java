@@ -23,12 +23,15 @@ import synod.it.cluster.ServerProcess;
 @Tag("full")
 @ExtendWith(ClusterLogs.class)
 class LeaderIT {
+    /** Sessions must outlast restarts on a slow machine. */
+    private static final List<String> LONG_SESSIONS = List.of("minSessionTimeout=60000", "maxSessionTimeout=60000");
+
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private static void write(ZooKeeper client, String root) throws Exception {
-        client.create(root, bytes("x"), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        Clients.reconnected(client).create(root, bytes("x"), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         for (int i = 0; i < 20; i++) {
             client.create(root + "/s-", bytes("" + i), ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
         }
@@ -50,7 +53,7 @@ class LeaderIT {
     @Test
     void apacheServersFollow() throws Exception {
         Cluster cluster =
-                Cluster.startMixed(List.of(Product.APACHE, Product.APACHE, Product.ZAB), List.of(), List.of());
+                Cluster.startMixed(List.of(Product.APACHE, Product.APACHE, Product.ZAB), List.of(), LONG_SESSIONS);
         assertThat(cluster.moveLeadership(Product.ZAB))
                 .isEqualTo(cluster.servers().get(2));
         ZooKeeper here = Clients.connect(cluster.servers().get(2).address());
@@ -84,18 +87,21 @@ class LeaderIT {
 
     @Test
     void leadershipMovesBetweenTheProducts() throws Exception {
-        Cluster cluster = Cluster.startMixed(List.of(Product.ZAB, Product.APACHE, Product.ZAB), List.of(), List.of());
+        Cluster cluster =
+                Cluster.startMixed(List.of(Product.ZAB, Product.APACHE, Product.ZAB), List.of(), LONG_SESSIONS);
         ZooKeeper client = Clients.connect(cluster.connectString());
         for (int round = 0; round < 4; round++) {
             ServerProcess leader = cluster.awaitLeader();
             leader.kill();
             cluster.awaitServing();
-            write(Clients.connect(cluster.awaitLeader().address()), "/r" + round);
+            ZooKeeper writer = Clients.connect(cluster.awaitLeader().address());
+            write(writer, "/r" + round);
+            writer.close();
             cluster.startAll();
             cluster.awaitServing();
             assertSameTrees(cluster);
         }
-        assertThat(client.exists("/r3", false)).isNotNull();
+        assertThat(Clients.reconnected(client).exists("/r3", false)).isNotNull();
         client.close();
     }
 }
