@@ -19,8 +19,12 @@ public interface StateMachine {
     /** The members are these from this slot on. */
     default void onMembership(Turn turn, Membership membership) {}
 
-    /** Tells the present members after a start. The state does not change. */
-    default void restoreMembership(Membership membership) {}
+    /**
+     * Passes the present members after a start. The digest does not change.
+     *
+     * @param isFirst true if the log has never changed their list. Other members in the state then come from a backup
+     */
+    default void restoreMembership(Membership membership, boolean isFirst) {}
 
     /** Returns 64 bits that depend on everything applied so far. */
     long digest();

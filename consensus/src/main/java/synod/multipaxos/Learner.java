@@ -93,7 +93,7 @@ final class Learner {
     }
 
     long deadline() {
-        return isBehind() && !members.others().isEmpty() ? nextAskAt : Long.MAX_VALUE;
+        return isBehind() && !sources().isEmpty() ? nextAskAt : Long.MAX_VALUE;
     }
 
     boolean isDown(NodeId peer) {
@@ -210,9 +210,20 @@ final class Learner {
     }
 
     private void ask(long now, Effects<Message, Record, Value> out) {
-        if (isBehind() && now >= nextAskAt && !members.others().isEmpty()) {
-            ask(now, choosePeer(members.others()), out);
+        if (isBehind() && now >= nextAskAt && !sources().isEmpty()) {
+            ask(now, choosePeer(sources()), out);
         }
+    }
+
+    /** Returns the nodes that may have missing slots. All known members may be gone, so an unknown leader is among them. */
+    private List<NodeId> sources() {
+        NodeId leader = NodeId.of(watermarkBallot.node());
+        if (watermark <= chosenUpTo || members.isMember(leader)) {
+            return members.others();
+        }
+        List<NodeId> all = new ArrayList<>(members.others());
+        all.add(leader);
+        return all;
     }
 
     private void ask(long now, NodeId peer, Effects<Message, Record, Value> out) {
@@ -222,7 +233,7 @@ final class Learner {
     }
 
     /** Returns a random one of these replicas, preferably a connected one. */
-    NodeId choosePeer(List<NodeId> others) {
+    private NodeId choosePeer(List<NodeId> others) {
         int start = (int) random.below(others.size());
         for (int i = 0; i < others.size(); i++) {
             NodeId peer = others.get((start + i) % others.size());

@@ -366,6 +366,10 @@ final class VotingStatus {
             out.note(Ignored.of(IgnoreReason.OTHER_FOUNDER));
             return;
         }
+        if (!identity.isFormed() && restored.seed() != 0 && diskIds.of(members.self()) != identity.diskId()) {
+            onOutcome(now, Bootstrap.Outcome.WRONG_SEED, out);
+            return;
+        }
         if (!identity.isFormed()) {
             bootstrap = null;
             identityStore.save(identity.joined(diskIds, membership), out);

@@ -270,4 +270,16 @@ class BootstrapTest {
             }
         }
     }
+
+    @Test
+    void aSeedIsAlsoRejectedIfTheMembersHaveChanged() {
+        TestReplica joiner = seeded(2, 7);
+        ChosenMembership changed =
+                new ChosenMembership(5, TestReplica.ballot(1, 1), THREE, TestReplica.DISK_IDS, NodeNumbers.NONE);
+
+        joiner.receive(3, new Message.IdentityReply(TestReplica.DISK_IDS, NodeNumbers.NONE, changed));
+
+        assertThat(joiner.notes()).contains(new ConsensusNote.SeedRejected());
+        assertThat(joiner.core.identity().isFormed()).isFalse();
+    }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
@@ -218,6 +219,79 @@ class MemberIT {
             assertThat(original.logTail(20)).contains("server 3 has used another data folder since this one");
             create(servers.get(0), "/undisturbed");
         }
+    }
+
+    @Test
+    void onlyEditsAfterTheLastChangeCount(@TempDir Path folder) throws Exception {
+        try (Cluster cluster = prepare(folder, 3)) {
+            cluster.startAll();
+            cluster.awaitServing();
+            ServerProcess one = cluster.servers().get(0);
+            cluster.list(one, 1, 2);
+            change(1, "demote", "3");
+
+            restart(one);
+            awaitLine(one, "the members have changed since their last edit");
+
+            cluster.list(one, 1, 2, 3);
+            change(1, "remove", "3");
+            cluster.list(one, 1, 2);
+            restart(one);
+            cluster.list(one, 1, 2, 3);
+            restart(one);
+            awaitServing(cluster.servers().get(2));
+        }
+    }
+
+    @Test
+    void backupDoesNotBringItsMembersToANewServer(@TempDir Path folder) throws Exception {
+        try (Cluster cluster = prepare(folder, 2)) {
+            cluster.startAll();
+            cluster.awaitServing();
+            change(1, "demote", "2");
+            Path backups = Files.createDirectory(folder.resolve("backups"));
+            Commands.Outcome saved = commands.run(
+                    "",
+                    "backup",
+                    "save",
+                    backups.toString(),
+                    "--admin",
+                    "127.0.0.1:" + adminPorts.get(0),
+                    "--auth-file",
+                    authFile.toString());
+            assertThat(saved.code()).as("%s", saved).isZero();
+            cluster.servers().forEach(ServerProcess::kill);
+            ServerProcess alone = cluster.servers().get(0);
+            alone.wipe();
+            cluster.list(alone);
+
+            String backup;
+            try (Stream<Path> files = Files.list(backups)) {
+                backup = files.map(Path::toString)
+                        .filter(name -> name.endsWith(".backup"))
+                        .findFirst()
+                        .orElseThrow();
+            }
+            Commands.Outcome seeded = commands.run(
+                    "",
+                    "seed",
+                    "--from",
+                    backup,
+                    "--data-dir",
+                    alone.folder().resolve("data").toString());
+            assertThat(seeded.code()).as("%s", seeded).isZero();
+            alone.start();
+
+            try (ZooKeeper zk = Clients.connect(alone.address())) {
+                assertThat(zk.getConfig(false, null)).isEmpty();
+            }
+        }
+    }
+
+    private static void restart(ServerProcess server) {
+        assertThat(server.stop()).isZero();
+        server.start();
+        awaitServing(server);
     }
 
     private static void awaitLine(ServerProcess server, String text) {

@@ -104,8 +104,10 @@ class ReconfigClientsIT {
         String[] versionAndServers = ConfigUtils.getClientConfigStr(new String(reply, StandardCharsets.UTF_8))
                 .split(" ", -1);
         assertThat(versionAndServers[0]).isEqualTo(Long.toHexString(stat.getMzxid()));
+        // The utility replaces addresses by names. A client would take them for other servers than its present ones.
+        String servers = versionAndServers[1].replaceAll("[^,:]+:", "127.0.0.1:");
         for (ZooKeeper client : clients) {
-            client.updateServerList(versionAndServers[1]);
+            client.updateServerList(servers);
         }
     }
 

@@ -106,7 +106,6 @@ public final class Replica implements Node {
                 settings.snapshots(), ports, ports::note, log, applier, zookeeper::zxid, start.coin());
         this.fetch = new SnapshotFetch(settings.snapshots(), ports, ports, ports::note);
         this.serving = new ServingState(settings, ports, ports::note, this::onServing, now);
-        applier.restoreMembership(log.deliveredMembership());
         this.members = new MemberChanges(
                 self,
                 settings.members(),
@@ -116,6 +115,7 @@ public final class Replica implements Node {
                 ports::note,
                 settings.log().retransmitNanos(),
                 now);
+        applier.restoreMembership(log.deliveredMembership(), members.version() == 0);
         clients.changeMembersWith(members);
         this.reports = new ServerReports(self, ports, log, clients);
         log.start(new LogListener());
@@ -537,7 +537,7 @@ public final class Replica implements Node {
 
         @Override
         public void onFormed() {
-            applier.restoreMembership(log.deliveredMembership());
+            applier.restoreMembership(log.deliveredMembership(), members.version() == 0);
         }
 
         @Override

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.Member;
 import synod.kernel.Membership;
@@ -23,6 +24,7 @@ import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberChanges.Outcome;
 import synod.replica.members.MemberSettings;
 import synod.replica.members.MembersNote;
+import synod.replica.paxos.Detachment;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.wire.peer.PeerMessage;
@@ -374,7 +376,7 @@ final class MemberRequestsTest {
         ensemble.run(10_000);
 
         assertThat(voters(leader())).containsExactly(1, 2, 3);
-        assertThat(leader().notes).contains(new MembersNote.FileIgnored(true));
+        assertThat(leader().notes).contains(new MembersNote.FileIgnored(MembersNote.IgnoreReason.OUTDATED));
     }
 
     @Test
@@ -519,5 +521,59 @@ final class MemberRequestsTest {
                 .hasMessageContaining("server 3 has used another data folder");
         voter.crash();
         assertThat(root(leader()).create("/still-works", "", 0).error()).isZero();
+    }
+
+    @Test
+    void voterThatMissedTheExchangeOfAllOthersCatchesUp() {
+        ensemble.runUntilServing();
+        ensemble.node(3).crash();
+        ensemble.join(4, list(1, 2, 3, 4).membership());
+        ensemble.join(5, list(1, 2, 3, 5).membership());
+        ensemble.run(100);
+        change(list(3, 4, 5));
+        ensemble.node(1).crash();
+        ensemble.node(2).crash();
+
+        ensemble.node(3).start();
+
+        awaitVoters(3, 4, 5);
+    }
+
+    @Test
+    void serverThatIsBehindDoesNotConfirmItsOutdatedList() {
+        ensemble.runUntilServing();
+        Ensemble.Node behind = ensemble.follower();
+        behind.cut = true;
+        ensemble.join(4, list(1, 2, 3, 4).membership());
+        change(ServerList.parse(list(1, 2, 3).text() + line(4).replace("participant", "observer")));
+        List<Outcome> outcomes = new ArrayList<>();
+
+        behind.replica().members().begin(ensemble.nanos(), list(1, 2, 3), outcomes::add);
+        behind.cut = false;
+
+        ensemble.runUntil("answered", () -> !outcomes.isEmpty());
+        assertThat(outcomes).containsExactly(Outcome.CONFLICT);
+    }
+
+    @Test
+    void fileThatRemovesAQuorumIsExplained() {
+        ensemble.runUntilServing();
+
+        edit(ensemble.node(1), list(1));
+        ensemble.run(3_000);
+
+        assertThat(ensemble.node(1).notes)
+                .contains(new MembersNote.FileIgnored(MembersNote.IgnoreReason.TOO_MANY_LEAVE));
+    }
+
+    @Test
+    void detachRefusesAFolderWithChangedMembers() {
+        ensemble.runUntilServing();
+        change(list(1, 2));
+        Ensemble.Node node = ensemble.node(1);
+        node.crash();
+
+        assertThatThrownBy(() -> Detachment.open(node.disk, JournalSettings.tiny(), node.id))
+                .hasMessageContaining("bin/synod recover");
     }
 }

@@ -92,7 +92,7 @@ final class ReplayTest {
         ReplicaSettings settings = ReplicaSettings.tiny(SELF, VOTERS);
         Services services = Services.all(settings.zookeeper());
         LogApplier applier = new StateLoader(settings.upgrade().levels(), services.hosted()).finish();
-        applier.restoreMembership(VOTERS);
+        applier.restoreMembership(VOTERS, true);
         OutgoingBatches none = new OutgoingBatches(SELF, 0, 1);
         List<String> lines = new ArrayList<>();
         accepted.headMap(chosen[0], true).forEach((slot, value) -> {

@@ -7,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +74,8 @@ public final class NodeHost {
 
     /** The last known version of the list of members; -1 before the data is loaded. */
     private long version = -1;
+
+    private volatile Supplier<@Nullable String> currentLines = () -> null;
 
     /** Creates the node without starting it. */
     public NodeHost(Sockets sockets, NodeSettings settings, FatalExit fatalExit) {
@@ -322,16 +326,34 @@ public final class NodeHost {
         return data == null ? "" : new String(data.toArray(), StandardCharsets.UTF_8);
     }
 
+    /**
+     * Sets the source of the server lines that the configuration file has at the moment. It may have been edited since the start.
+     *
+     * @param source runs in the background; returns null if the file cannot be read
+     */
+    public void readServerLinesFrom(Supplier<@Nullable String> source) {
+        currentLines = source;
+    }
+
     private void onFormed() {
-        recordFile();
+        recordFile(() -> null);
         useMembers();
     }
 
-    /** Records the present server lines, so that they do not count as an edit after the next start. */
-    private void recordFile() {
+    /**
+     * Records server lines, so that they do not count as an edit after the next start.
+     *
+     * @param source returns the lines, or null for those with which this server has started
+     */
+    private void recordFile(Supplier<@Nullable String> source) {
         file = file.withListed(file.listed(), false);
-        String lines = new String(file.listed().toArray(), StandardCharsets.UTF_8);
-        names.execute(() -> new MembersFile(settings.eventsFolder()).write(lines));
+        String atStart = new String(file.listed().toArray(), StandardCharsets.UTF_8);
+        names.execute(() ->
+                new MembersFile(settings.eventsFolder()).write(Objects.requireNonNullElse(source.get(), atStart)));
+    }
+
+    private boolean isFileInForce() {
+        return file.listed().length() == 0 || file.listed().equals(servers().addresses());
     }
 
     /** Connects to new members, and no longer to former ones. */
@@ -340,7 +362,10 @@ public final class NodeHost {
         MemberChanges changes = node == null ? null : node.members();
         if (changes != null) {
             if (version >= 0 && version != changes.newestVersion()) {
-                recordFile();
+                recordFile(currentLines);
+            } else if (version < 0 && changes.newestVersion() > 0 && isFileInForce()) {
+                // The operator has adapted the file to the members. A later return to the recorded lines is an edit.
+                recordFile(() -> null);
             }
             version = changes.newestVersion();
         }
@@ -351,12 +376,12 @@ public final class NodeHost {
 
         ServerList listed = ServerList.parse(new String(file.listed().toArray(), StandardCharsets.UTF_8));
         SortedMap<NodeId, HostPort> others = new TreeMap<>();
-        if (list.find(self()) == null) {
-            // A server that was removed does not learn later members. It finds them with the addresses in its file.
-            listed.servers().forEach(server -> others.put(server.id(), server.peerAddress()));
-        }
         list.servers().forEach(server -> others.put(server.id(), server.peerAddress()));
-        if (file.isNew()) {
+        if (list.find(self()) == null) {
+            // A server that joins or was removed may know outdated addresses. The operator can correct those in its
+            // file.
+            listed.servers().forEach(server -> others.put(server.id(), server.peerAddress()));
+        } else if (file.isNew()) {
             // The servers may have moved. Only edited files can say so while the servers do not find each other.
             listed.servers().forEach(server -> others.replace(server.id(), server.peerAddress()));
         }

@@ -153,9 +153,7 @@ final class OperatorLog {
                 log.info(
                         "the server lines in the configuration differ from the members and have no effect: {}. bin/synod member"
                                 + " lists and changes the members",
-                        ((MembersNote.FileIgnored) note).isOutdated()
-                                ? "the members have changed since their last edit"
-                                : "reconfigEnabled or synod.membership says so");
+                        text(((MembersNote.FileIgnored) note).reason()));
             case LIST_UNREADABLE -> {
                 MembersNote.ListUnreadable list = (MembersNote.ListUnreadable) note;
                 log.warn(
@@ -164,6 +162,15 @@ final class OperatorLog {
                         list.reason());
             }
         }
+    }
+
+    private static String text(MembersNote.IgnoreReason reason) {
+        return switch (reason) {
+            case OUTDATED -> "the members have changed since their last edit";
+            case NOT_FOLLOWED -> "reconfigEnabled or synod.membership says so";
+            case TOO_MANY_LEAVE ->
+                "the servers that stay are no quorum. Keep the others running, and remove them with a command";
+        };
     }
 
     private static String text(MemberChanges.Outcome outcome) {

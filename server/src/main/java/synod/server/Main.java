@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.tls.TlsConfigurationException;
@@ -68,6 +69,7 @@ public final class Main {
                     address -> !Sockets.resolve(address).isUnresolved(),
                     () -> pause(NAME_POLL_MILLIS));
             Server server = Server.start(configuration, new ProcessEnd(), environment);
+            server.readServerLinesFrom(() -> serverLines(log, arguments));
             if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
                 server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))));
             }
@@ -94,6 +96,17 @@ public final class Main {
             log.error("cannot start the server: unexpected error. Report it with this log", e);
             Logs.flush();
             return ExitCode.UNEXPECTED.code();
+        }
+    }
+
+    /** Reads the server lines again. Returns null if the configuration is not valid at the moment. */
+    private static @Nullable String serverLines(Logger log, List<String> arguments) {
+        try {
+            Ensemble ensemble = read(arguments).ensemble();
+            return ensemble == null ? "" : ensemble.list().text();
+        } catch (ConfigurationException e) {
+            log.info("the configuration has changed, and this server could not start with it: {}", e.getMessage());
+            return null;
         }
     }
 

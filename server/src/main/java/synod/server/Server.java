@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -208,6 +209,11 @@ public final class Server implements AutoCloseable {
             places.add("locks on port " + locks.number());
         }
         return String.join(" and ", places);
+    }
+
+    /** See {@link NodeHost#readServerLinesFrom}. */
+    void readServerLinesFrom(Supplier<@Nullable String> source) {
+        node.readServerLinesFrom(source);
     }
 
     /** Keeps the members in the configuration files up to date, as ZooKeeper does. */

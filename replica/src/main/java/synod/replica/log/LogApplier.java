@@ -139,8 +139,8 @@ public final class LogApplier implements Turn {
     }
 
     /** Tells the state machine the members after a restart. */
-    public void restoreMembership(Membership membership) {
-        machine.restoreMembership(membership);
+    public void restoreMembership(Membership membership, boolean isFirst) {
+        machine.restoreMembership(membership, isFirst);
     }
 
     /** Begins a command of request batches, which must follow. */

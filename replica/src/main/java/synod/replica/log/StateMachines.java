@@ -65,8 +65,8 @@ public final class StateMachines implements StateMachine {
     }
 
     @Override
-    public void restoreMembership(Membership membership) {
-        services.forEach(service -> service.state().restoreMembership(membership));
+    public void restoreMembership(Membership membership, boolean isFirst) {
+        services.forEach(service -> service.state().restoreMembership(membership, isFirst));
     }
 
     @Override

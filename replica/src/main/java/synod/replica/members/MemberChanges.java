@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
@@ -340,11 +341,7 @@ public final class MemberChanges {
             return Verdict.OUTDATED;
         }
         Membership members = wanted.members();
-        long connected = 0;
-        for (int i = 0; i < members.voters().size(); i++) {
-            connected |= isHere(members.voters().get(i).id()) ? 1L << i : 0;
-        }
-        if (!members.quorums().isAcceptQuorum(connected) || !members.quorums().isPrepareQuorum(connected)) {
+        if (!isQuorum(members, this::isHere)) {
             return Verdict.NO_QUORUM;
         }
         ServerList names = ServerList.of(members);
@@ -356,6 +353,14 @@ public final class MemberChanges {
             }
         }
         return verdict(log.changeMembership(now, members, wanted.isCheck()));
+    }
+
+    private static boolean isQuorum(Membership members, Predicate<NodeId> isCounted) {
+        long set = 0;
+        for (int i = 0; i < members.voters().size(); i++) {
+            set |= isCounted.test(members.voters().get(i).id()) ? 1L << i : 0;
+        }
+        return members.quorums().isAcceptQuorum(set) && members.quorums().isPrepareQuorum(set);
     }
 
     private boolean isHere(NodeId node) {
@@ -440,12 +445,14 @@ public final class MemberChanges {
                 here.stream().filter(voter -> !own.equals(listed.of(voter))).toList();
         if (!settings.followsFiles()) {
             if (isFileNew()) {
-                noteOnce(new MembersNote.FileIgnored(false));
+                noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.NOT_FOLLOWED));
             }
         } else if (others.isEmpty() && here.stream().anyMatch(this::hasNewFile)) {
-            followFiles(now, own, here);
+            followFiles(now, own);
         } else if (!isFileNew()) {
-            noteOnce(new MembersNote.FileIgnored(true));
+            noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.OUTDATED));
+        } else if (!isQuorum(log.deliveredMembership(), voter -> own.find(voter) != null)) {
+            noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.TOO_MANY_LEAVE));
         } else if (!others.isEmpty()) {
             noteOnce(new MembersNote.FileWaits(others, now - startedAt >= RESTARTS_NANOS));
         }
@@ -459,13 +466,8 @@ public final class MemberChanges {
     }
 
     /** Begins a change to the list that all connected voters have, if they are a quorum and this server leads. */
-    private void followFiles(long now, ServerList agreed, List<NodeId> voters) {
-        Membership current = log.deliveredMembership();
-        long connected = 0;
-        for (NodeId voter : voters) {
-            connected |= 1L << current.indexOf(voter);
-        }
-        if (!log.isLeading() || now < refusedFileUntil || !current.quorums().isAcceptQuorum(connected)) {
+    private void followFiles(long now, ServerList agreed) {
+        if (!log.isLeading() || now < refusedFileUntil || !isQuorum(log.deliveredMembership(), this::isHere)) {
             return;
         }
         try {

@@ -57,6 +57,9 @@ final class MemberRequest {
 
     private Step step;
 
+    /** True after the log has delivered a proposal of the wanted members. */
+    private boolean isChosen;
+
     /** Answers with a lower token belong to an earlier step. */
     private long firstToken = NEVER;
 
@@ -113,12 +116,13 @@ final class MemberRequest {
         if (outcome != null || step == Step.CHECK) {
             return;
         }
-        if (step == Step.AWAIT_COMPLETION) {
+        if (isChosen) {
             // A leader proposes a membership only after the previous change is complete.
             outcome = Outcome.DONE;
         } else if (ServerList.version(membership, slot) == version) {
             start(membership);
         } else if (!proposals.isEmpty() && wanted.equals(ServerList.of(membership))) {
+            isChosen = true;
             moveTo(Step.AWAIT_COMPLETION);
         } else {
             // The wanted list would undo the other change.

@@ -47,12 +47,18 @@ public sealed interface MembersNote extends Note {
         }
     }
 
-    /**
-     * The configuration file of this server differs from the members, and has no effect on them.
-     *
-     * @param isOutdated true if the members have changed since its last edit; false if they never follow files
-     */
-    record FileIgnored(boolean isOutdated) implements MembersNote {
+    /** Reason to ignore a configuration file. */
+    enum IgnoreReason {
+        /** The members have changed since its last edit. */
+        OUTDATED,
+        /** The members never follow files. */
+        NOT_FOLLOWED,
+        /** The voters that stay are no quorum, and a server that leaves cannot run with the new lines. */
+        TOO_MANY_LEAVE
+    }
+
+    /** The configuration file of this server differs from the members, and has no effect on them. */
+    record FileIgnored(IgnoreReason reason) implements MembersNote {
         @Override
         public Kind kind() {
             return Kind.FILE_IGNORED;

@@ -13,6 +13,7 @@ import synod.kernel.NodeId;
 import synod.multipaxos.NodeNumbers;
 import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
+import synod.multipaxos.Value;
 import synod.multipaxos.VoterList;
 import synod.replica.log.UnusableStateException;
 import synod.wire.peer.RecordCodec;
@@ -26,11 +27,19 @@ public final class Detachment implements AutoCloseable {
     private final Journal journal;
     private ReplicaIdentity identity = ReplicaIdentity.UNKNOWN;
     private long lastAccepted;
+    private boolean hasMemberChange;
 
     private Detachment(Disk journalDisk, JournalSettings settings, NodeId self) {
         this.self = self;
         OpenedJournal opened = Journal.open(journalDisk, settings, this::onRecord);
         this.journal = opened.journal();
+        if (hasMemberChange || identity.membership() != null) {
+            // The log would bring the other voters back.
+            journal.close();
+            throw new UnusableStateException(
+                    "nothing was changed: the members of this ensemble have changed since its first"
+                            + " start, so this folder cannot run alone. Save its data with bin/synod recover");
+        }
         boolean isVoter = identity.isVoting() && identity.diskIds().size() > 1;
         if (!isVoter || !opened.damage().isEmpty()) {
             journal.close();
@@ -64,6 +73,7 @@ public final class Detachment implements AutoCloseable {
         if (decoded instanceof Record.Identified identified) {
             identity = identified.identity();
         }
+        hasMemberChange |= decoded instanceof Record.Accepted accepted && accepted.value() instanceof Value.Configure;
         lastAccepted = Math.max(lastAccepted, RecordCodec.slot(decoded));
     }
 

@@ -106,8 +106,7 @@ public final class ZabReplica extends ZooKeeperNode {
 
     private ZooKeeperClients clientSide(ZooKeeperCommands commands) {
         // Each server writes its own configuration file to /zookeeper/config, as in ZooKeeper.
-        commands.restoreMembership(settings.membership());
-        commands.restoreMembership(settings.membership());
+        commands.restoreMembership(settings.membership(), false);
         ZooKeeperClients side = new ZooKeeperService(settings.zookeeper()).clientSide(commands, writes, ports, start);
         side.reportTouched(this::onTouched);
         side.advance(now, wallMillis);

@@ -76,13 +76,15 @@ public final class ZooKeeperCommands implements StateMachine {
 
     /** Shows the members of the configuration file until the log has others. */
     @Override
-    public void restoreMembership(Membership membership) {
+    public void restoreMembership(Membership membership, boolean isFirst) {
         isEnsemble = membership.voters().size() > 1;
-        boolean isFirst = tree.find(Paths.CONFIG, found) && found.mzxid() == 0;
+        boolean hasVersion = tree.find(Paths.CONFIG, found) && found.mzxid() != 0;
         Bytes lines = ServerList.of(membership).addresses();
-        if (isFirst && lines.length() > 0) {
-            changes.clear();
+        changes.clear();
+        if (lines.length() > 0 && (isFirst || !hasVersion)) {
             showMembership(lines, 0, 0);
+        } else if (isFirst && hasVersion) {
+            tree.showMembership(Bytes.EMPTY, 0, 0, changes);
         }
     }
 

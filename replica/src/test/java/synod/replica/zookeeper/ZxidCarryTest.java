@@ -81,7 +81,7 @@ final class ZxidCarryTest {
     @Test
     void itGoesOnAsOneNumber() {
         commands.setResults(new Results());
-        applier.restoreMembership(Membership.ofVoters(1, 2, 3));
+        applier.restoreMembership(Membership.ofVoters(1, 2, 3), true);
         ByteWriter sessions = new ByteWriter(64);
         RequestWriter.createSession(sessions, 4_000);
         applier.apply(1, command(1, sessions, 1), outgoing);
