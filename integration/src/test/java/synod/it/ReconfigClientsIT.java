@@ -3,6 +3,7 @@ package synod.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.ClusterLogs;
 import synod.it.cluster.Product;
@@ -63,7 +65,7 @@ class ReconfigClientsIT {
             try (CuratorFramework curator = CuratorFrameworkFactory.newClient(first, new RetryForever(100));
                     ZooKeeperAdmin admin = new ZooKeeperAdmin(servers.get(2).address(), SESSION_MILLIS, event -> {})) {
                 curator.start();
-                connect(first);
+                connect(named(first));
                 cluster.startAll();
 
                 follow(admin, cluster.serverLines(1, 2, 3, 4, 5));
@@ -84,6 +86,11 @@ class ReconfigClientsIT {
         }
     }
 
+    /** Replaces addresses by host names. The client looks for its present server in a new list by name. */
+    private static String named(String servers) throws IOException {
+        return servers.replace("127.0.0.1", InetAddress.getByName("127.0.0.1").getHostName());
+    }
+
     /** Connects the clients. Each one chooses its servers by chance, with a fixed seed. */
     private void connect(String servers) throws IOException, KeeperException, InterruptedException {
         SplittableRandom seeds = new SplittableRandom(1);
@@ -92,7 +99,7 @@ class ReconfigClientsIT {
                     new StaticHostProvider(new ConnectStringParser(servers).getServerAddresses(), seeds.nextLong());
             ZooKeeper client = new ZooKeeper(servers, SESSION_MILLIS, event -> {}, false, hosts);
             clients.add(client);
-            client.create("/client" + i, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            Clients.reconnected(client).create("/client" + i, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         }
     }
 
@@ -104,8 +111,7 @@ class ReconfigClientsIT {
         String[] versionAndServers = ConfigUtils.getClientConfigStr(new String(reply, StandardCharsets.UTF_8))
                 .split(" ", -1);
         assertThat(versionAndServers[0]).isEqualTo(Long.toHexString(stat.getMzxid()));
-        // The utility replaces addresses by names. A client would take them for other servers than its present ones.
-        String servers = versionAndServers[1].replaceAll("[^,:]+:", "127.0.0.1:");
+        String servers = named(versionAndServers[1]);
         for (ZooKeeper client : clients) {
             client.updateServerList(servers);
         }
