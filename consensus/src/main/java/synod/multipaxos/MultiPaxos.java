@@ -202,7 +202,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
 
     @Override
     public void onReceived(long now, Event.Received event, Effects<Message, Record, Value> out) {
-        if (votingStatus.mayHandle(event.message())) {
+        if (votingStatus.mayHandle(event.from(), event.message(), out)) {
             event.message().handle(this, now, event.from(), out);
         }
     }

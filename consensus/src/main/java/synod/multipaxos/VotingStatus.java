@@ -204,7 +204,11 @@ final class VotingStatus {
      *
      * @throws DiskReplacedException if the message shows that a later disk has the number of this voter
      */
-    boolean mayHandle(Message message) {
+    boolean mayHandle(NodeId from, Message message, Effects<Message, Record, Value> out) {
+        if (bootstrap != null && message instanceof Message.Heartbeat && !members.isVoter(from)) {
+            // The configuration may list only former voters, which do not answer.
+            out.send(from, new Message.IdentityRequest(0));
+        }
         if (!isVoting()) {
             return identityStore.identity().isFormed() || isAboutIdentity(message);
         }

@@ -282,4 +282,11 @@ class BootstrapTest {
         assertThat(joiner.notes()).contains(new ConsensusNote.SeedRejected());
         assertThat(joiner.core.identity().isFormed()).isFalse();
     }
+
+    @Test
+    void anEmptyNodeAsksALeaderThatItsConfigurationDoesNotList() {
+        List<Object> effects = blank(2).receive(5, new Message.Heartbeat(TestReplica.ballot(9, 5), 1, 30, List.of()));
+
+        assertThat(effects).contains(new Sent(5, new Message.IdentityRequest(0)));
+    }
 }
