@@ -41,7 +41,7 @@ public final class BenchCommand {
 
             compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about 55 minutes, 9 with --quick.
                       Scenarios of load: set, get, mix, one, far, peek, create.
-                      Trials: heap, restart, snapshot, sessions, watchers, members (servers leave and return), and
+                      Trials: heap, restart, snapshot, sessions, watchers, members (servers join and leave), and
                       three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,
                       then SIGCONT).
                       Without arguments it runs all of them and rewrites the results in docs/benchmarks.md.
@@ -55,7 +55,7 @@ public final class BenchCommand {
               --payload BYTES     size of the scenarios' values (100)
               --znodes N          size of the large tree (1000000; quick 100000)
               --sessions N        idle sessions, and watching sessions (10000; quick 1000)
-              --trials N          how often each of kill, terminate, stop and members runs, in all rounds (10; quick 2)
+              --trials N          how often each of kill, terminate and stop runs, in all rounds (10; quick 2)
               --systems A,B[,C]   two or three of apache, baseline, synod (apache,synod; with --baseline all three).
                                   The report compares the last one with the others: two builds of Synod in
                                   percent with the noise, different products as a ratio.

@@ -15,14 +15,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import synod.bench.system.Contender;
+import synod.bench.system.FourLetters;
 import synod.bench.system.RunningEnsemble;
+import synod.tree.ErrorCode;
 
 /** Grows, shrinks and replaces an ensemble with {@code reconfig} while clients write. */
 final class MembersRun implements TrialRun {
     private static final int SERVERS = 6;
+    private static final int MAX_TRIES = 20;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CALM_NANOS = 2 * SECOND_NANOS;
-    private static final long START_NANOS = 4 * SECOND_NANOS;
+
     private static final long AFTER_NANOS = SECOND_NANOS;
     private static final long STEP_NANOS = SECOND_NANOS / 50;
 
@@ -132,7 +135,7 @@ final class MembersRun implements TrialRun {
             for (int server : next) {
                 if (!present.contains(server)) {
                     ensemble.launchEmpty(server, present, settings.javaOptions());
-                    write(START_NANOS);
+                    whileWriting(() -> awaitPort(ensemble.address(server)));
                 }
             }
             write(CALM_NANOS);
@@ -178,10 +181,27 @@ final class MembersRun implements TrialRun {
         }
     }
 
+    /** Waits until a new server answers at its client port, so that its start is not part of the measurement. */
+    private static boolean awaitPort(InetSocketAddress server) throws InterruptedException {
+        while (true) {
+            try {
+                FourLetters.ask(server, "srvr");
+                return true;
+            } catch (IOException e) {
+                TimeUnit.NANOSECONDS.sleep(STEP_NANOS);
+            }
+        }
+    }
+
     /** Returns false if the server has closed the connection instead of a reply, as a leaving leader of ZooKeeper may do. */
-    private static boolean reconfig(InetSocketAddress server, String lines) throws IOException {
+    private static boolean reconfig(InetSocketAddress server, String lines) throws IOException, InterruptedException {
         try (BlockingClient client = BlockingClient.open(server)) {
             int error = client.reconfig(lines);
+            for (int tries = 1; error == ErrorCode.NEW_CONFIG_NO_QUORUM.code() && tries < MAX_TRIES; tries++) {
+                // New servers have not connected yet.
+                TimeUnit.SECONDS.sleep(1);
+                error = client.reconfig(lines);
+            }
             if (error != 0) {
                 throw new IOException("reconfig was refused with error " + error);
             }

@@ -14,7 +14,7 @@ public enum Trial {
     KILL("kill", "SIGKILL of the leader"),
     TERMINATE("terminate", "SIGTERM of the leader, a clean stop"),
     STOP("stop", "SIGSTOP of the leader"),
-    MEMBERS("members", "Servers leave and return");
+    MEMBERS("members", "Changes of the members");
 
     /** Name on the command line. */
     public final String id;
