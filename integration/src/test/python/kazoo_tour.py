@@ -156,6 +156,8 @@ def permissions(client, other):
     # The id of the scheme "auth" is an empty string, which kazoo sends as null.
     own = ROOT + "/own"
     owner.create(own, b"o", acl=CREATOR_ALL_ACL)
+    client.sync(own)
+    other.sync(own)
     check("the creator's identity", [make_digest_acl("alice", "wonder", all=True)], client.get_acls(own)[0])
     refused(NoAuthError, other.get, own)
     owner.set_acls(own, CREATOR_ALL_ACL)

@@ -17,6 +17,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +70,7 @@ class LocksIT {
     }
 
     private static String lockAddress(ServerProcess server) {
+        Awaitility.await("the lock port").atMost(Cluster.MAX_WAIT).until(() -> server.countInLog("locks on port") > 0);
         Matcher port = PORT.matcher(server.logTail(LOG_LINES));
         assertThat(port.find()).as("the server logs its lock port").isTrue();
         return "127.0.0.1:" + port.group(1);
@@ -93,6 +95,7 @@ class LocksIT {
             assertThat(two.tryAcquire(LOCK, Duration.ZERO)).isEmpty();
             assertThat(one.state()).isEqualTo(LockClient.State.SAFE);
             assertThat(held.isHeld()).isTrue();
+            Clients.reconnected(zookeeper);
             write(fence, "after");
             held.close();
             assertThat(two.tryAcquire(LOCK, Duration.ofMinutes(1))).isPresent();

@@ -7,8 +7,10 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ class OperationPagesIT {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```\n(.*?)^```$");
 
     /** The first digits of the ports in the pages. The last digit is the number of the server. */
-    private static final List<String> PORTS = List.of("218", "808", "288");
+    private static final Pattern PORT = Pattern.compile("\\b(218|808|288)(?=\\d\\b|\\$n)");
 
     private static final int SERVERS = 5;
     private static final int MAX_MINUTES = 15;
@@ -36,10 +38,10 @@ class OperationPagesIT {
     private final Random random = new Random();
 
     /** Returns four digits that make a free port with each number of a server. */
-    private String freePorts() {
+    private String freePorts(Collection<String> taken) {
         while (true) {
             int first = 1_100 + random.nextInt(2_000);
-            boolean isFree = true;
+            boolean isFree = !taken.contains(Integer.toString(first));
             for (int number = 1; number <= SERVERS; number++) {
                 try (ServerSocket socket = new ServerSocket(10 * first + number)) {
                     isFree &= socket.isBound();
@@ -64,11 +66,10 @@ class OperationPagesIT {
                     .results()
                     .forEach(block -> script.append(block.group(1)));
         }
-        String text = script.toString();
-        for (String digits : PORTS) {
-            text = text.replaceAll("\\b" + digits + "(?=\\d\\b|\\$n)", freePorts());
-        }
-        return text;
+        // One pass, because a new port can begin with the digits of another one.
+        Map<String, String> free = new TreeMap<>();
+        return PORT.matcher(script)
+                .replaceAll(port -> free.computeIfAbsent(port.group(), digits -> freePorts(free.values())));
     }
 
     private void writeCommand() throws IOException {

@@ -88,7 +88,7 @@ class ReconfigClientsIT {
 
     /** Replaces addresses by host names. The client looks for its present server in a new list by name. */
     private static String named(String servers) throws IOException {
-        return servers.replace("127.0.0.1", InetAddress.getByName("127.0.0.1").getHostName());
+        return servers.replace("127.0.0.1", InetAddress.getAllByName("127.0.0.1")[0].getHostName());
     }
 
     /** Connects the clients. Each one chooses its servers by chance, with a fixed seed. */
