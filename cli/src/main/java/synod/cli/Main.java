@@ -98,6 +98,9 @@ public final class Main implements Runnable {
 
     /** Runs one command and exits with its exit code. */
     public static void main(String[] args) {
+        if (args.length == 0 || !"server".equals(args[0])) {
+            silenceLibraries();
+        }
         System.exit(run(args));
     }
 
@@ -110,6 +113,14 @@ public final class Main implements Runnable {
             // The reader has closed the pipe, for example "| head".
             System.err.println("synod: " + e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;
+        }
+    }
+
+    /** Disables the log of libraries unless the user has configured one. It would be mixed with the output of the command. */
+    private static void silenceLibraries() {
+        if (System.getProperty("logback.configurationFile") == null) {
+            System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+            System.setProperty("slf4j.internal.verbosity", "WARN");
         }
     }
 

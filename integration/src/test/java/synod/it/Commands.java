@@ -32,7 +32,7 @@ final class Commands {
     }
 
     Process start(String... words) throws IOException {
-        List<String> command = JavaCommand.of("-Xmx128m", "synod.cli.Main");
+        List<String> command = JavaCommand.ofSynod();
         command.addAll(Arrays.asList(words));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("SYNOD_SERVER", servers);

@@ -39,6 +39,11 @@ public final class JavaCommand {
         return command;
     }
 
+    /** Returns the command of {@code bin/synod}. It lacks the resources of the tests, which would configure its log. */
+    public static List<String> ofSynod() {
+        return withClasspath(String.join(File.pathSeparator, JARS), ARCHIVE_OPTION, "-Xmx128m", "synod.cli.Main");
+    }
+
     /** Returns a command with other classes, which cannot use the archive. */
     static List<String> withClasspath(String classpath, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
