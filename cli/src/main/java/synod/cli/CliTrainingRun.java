@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import synod.server.Logs;
 
 /**
  * Runs some commands against a simulated server, so that the launcher can save the classes they load. With saved classes a
@@ -24,6 +25,7 @@ public final class CliTrainingRun {
 
     /** Runs the commands once. */
     public static void main(String[] args) throws IOException {
+        Logs.installForCommand();
         try (ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
             Thread thread = new Thread(() -> answerAll(server), "synod-training-run");
             thread.setDaemon(true);

@@ -24,6 +24,7 @@ import synod.cli.shell.Verbs;
 import synod.cli.transfer.RecoverVerb;
 import synod.cli.transfer.SnapshotVerb;
 import synod.cli.tx.TxVerb;
+import synod.server.Logs;
 import synod.server.Release;
 
 /** Command line of Synod. Exit codes: 0 success, 1 failure, 2 invalid command line. A server has more exit codes. */
@@ -98,8 +99,8 @@ public final class Main implements Runnable {
 
     /** Runs one command and exits with its exit code. */
     public static void main(String[] args) {
-        if (args.length == 0 || !"server".equals(args[0])) {
-            silenceLibraries();
+        if (System.getProperty("logback.configurationFile") == null) {
+            Logs.installForCommand();
         }
         System.exit(run(args));
     }
@@ -113,14 +114,6 @@ public final class Main implements Runnable {
             // The reader has closed the pipe, for example "| head".
             System.err.println("synod: " + e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;
-        }
-    }
-
-    /** Disables the log of libraries unless the user has configured one. It would be mixed with the output of the command. */
-    private static void silenceLibraries() {
-        if (System.getProperty("logback.configurationFile") == null) {
-            System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-            System.setProperty("slf4j.internal.verbosity", "WARN");
         }
     }
 

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Log of the server on standard output. A queue separates it from the callers. If the output is slow or blocked, lines
  * are lost and the server continues.
  */
-final class Logs {
+public final class Logs {
     private static final int QUEUE = 4096;
     private static final int FLUSH_MILLIS = 1000;
 
@@ -22,14 +22,8 @@ final class Logs {
     static void install() {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-        encoder.setContext(context);
-        encoder.setPattern("%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %msg%n");
-        encoder.start();
-        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
-        console.setContext(context);
-        console.setEncoder(encoder);
-        console.start();
+        ConsoleAppender<ILoggingEvent> console =
+                console(context, "System.out", "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %msg%n");
         AsyncAppender queue = new AsyncAppender();
         queue.setContext(context);
         queue.setQueueSize(QUEUE);
@@ -43,6 +37,28 @@ final class Logs {
         root.setLevel(Level.INFO);
         root.addAppender(queue);
         context.getLogger("io.netty").setLevel(Level.WARN);
+    }
+
+    /** Installs the log of a command instead: only warnings, on standard error, so that its output has nothing else. */
+    public static void installForCommand() {
+        LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        ch.qos.logback.classic.Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        root.setLevel(Level.WARN);
+        root.addAppender(console(context, "System.err", "synod: %msg%n"));
+    }
+
+    private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String target, String pattern) {
+        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        encoder.setContext(context);
+        encoder.setPattern(pattern);
+        encoder.start();
+        ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+        console.setContext(context);
+        console.setTarget(target);
+        console.setEncoder(encoder);
+        console.start();
+        return console;
     }
 
     /** Writes the waiting lines, for at most a second. */
