@@ -87,4 +87,12 @@ public record Membership(List<Member> voters, List<NodeId> observers, Quorums qu
     public boolean contains(NodeId node) {
         return indexOf(node) >= 0 || observers.contains(node);
     }
+
+    /** Returns the voters, followed by the observers. */
+    public List<NodeId> all() {
+        List<NodeId> all = new ArrayList<>();
+        voters.forEach(voter -> all.add(voter.id()));
+        all.addAll(observers);
+        return all;
+    }
 }

@@ -14,7 +14,7 @@ final class Epochs {
             switch (entry.kind()) {
                 case ACCEPTED_EPOCH -> accepted = ((Record.AcceptedEpoch) entry).epoch();
                 case CURRENT_EPOCH -> current = ((Record.CurrentEpoch) entry).epoch();
-                case APPENDED, TRUNCATED, REPLACED -> {}
+                case APPENDED, TRUNCATED, REPLACED, CONFIGURED -> {}
             }
         }
     }

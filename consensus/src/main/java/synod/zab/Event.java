@@ -1,7 +1,9 @@
 package synod.zab;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Effects;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
 
 /** Input of a server. */
@@ -41,8 +43,14 @@ public sealed interface Event {
      * is dropped and reported with {@link ZabNote.ProposalDropped}.
      *
      * @param data must not change
+     * @param members the new members if the transaction changes them, otherwise null. See {@link Zab#canChangeTo}
      */
-    record Propose(Bytes data) implements Event {
+    record Propose(Bytes data, @Nullable Membership members) implements Event {
+        /** Proposes a transaction that keeps the members. */
+        public Propose(Bytes data) {
+            this(data, null);
+        }
+
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Transaction> out) {
             handler.onPropose(now, this, out);

@@ -3,7 +3,9 @@ package synod.zab;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Effects;
@@ -17,24 +19,20 @@ import synod.kernel.NodeId;
  * <p>The leader acknowledges its own records through messages to itself, which wait for its disk.
  */
 final class Leader {
-    private static final class Open {
-        private final Transaction transaction;
-        private long votes;
 
-        private Open(Transaction transaction) {
-            this.transaction = transaction;
-        }
-    }
+    private static final String NO_VOTER = "this server is no voter any more";
 
     private final NodeId self;
-    private final Membership members;
+    private final MemberVersions members;
     private final ZabSettings settings;
     private final Epochs epochs;
     private final ZabHistory history;
 
     private final Map<NodeId, LearnerLink> links = new TreeMap<>();
-    private final ArrayDeque<Open> open = new ArrayDeque<>();
-    private final long ownBit;
+    private final ArrayDeque<Transaction> open = new ArrayDeque<>();
+
+    /** The last proposal that each follower, and this server, has acknowledged. */
+    private final Map<NodeId, Long> acknowledged = new TreeMap<>();
 
     /** Epoch and end of the own history at the start. No voter of the quorum may have a newer history. */
     private final long firstEpoch;
@@ -44,9 +42,9 @@ final class Leader {
     /** Epoch of this leadership. It is a candidate until a quorum has connected. */
     private long epoch;
 
-    private long connected;
-    private long promised;
-    private long synced;
+    private final Set<NodeId> connected = new TreeSet<>();
+    private final Set<NodeId> promised = new TreeSet<>();
+    private final Set<NodeId> synced = new TreeSet<>();
     private boolean isEpochFixed;
     private boolean isDiscovered;
     private boolean isEstablished;
@@ -57,18 +55,19 @@ final class Leader {
 
     private long nextTick;
     private @Nullable String failure;
+    private @Nullable NodeId successor;
 
-    Leader(long now, NodeId self, Membership members, ZabSettings settings, Epochs epochs, ZabHistory history) {
+    Leader(long now, NodeId self, MemberVersions members, ZabSettings settings, Epochs epochs, ZabHistory history) {
         this.self = self;
         this.members = members;
         this.settings = settings;
         this.epochs = epochs;
         this.history = history;
-        this.ownBit = bit(self);
+
         this.firstEpoch = epochs.current();
         this.firstZxid = history.last();
         this.epoch = epochs.accepted() + 1;
-        this.connected = ownBit;
+        this.connected.add(self);
         this.quorumDeadline = now + settings.initNanos();
         this.nextTick = now + settings.tickNanos() / 2;
     }
@@ -77,6 +76,24 @@ final class Leader {
     @Nullable
     String failure() {
         return failure;
+    }
+
+    /** Returns the next leader if this role has ended because the members have changed, otherwise null. */
+    @Nullable
+    NodeId successor() {
+        return successor;
+    }
+
+    /** Returns true for this server, and for a connected learner that has the initial history. */
+    boolean isInSync(NodeId server) {
+        LearnerLink link = links.get(server);
+        return server.equals(self) || (link != null && link.phase == LearnerLink.Phase.SYNCED);
+    }
+
+    /** Returns true for this server, and for a connected learner that acknowledges proposals. */
+    boolean isFollowing(NodeId server) {
+        LearnerLink link = links.get(server);
+        return server.equals(self) || (link != null && !link.isObserver);
     }
 
     boolean isEstablished() {
@@ -107,7 +124,7 @@ final class Leader {
             return;
         }
         nextTick = now + settings.tickNanos() / 2;
-        long heard = ownBit;
+
         Iterator<Map.Entry<NodeId, LearnerLink>> each = links.entrySet().iterator();
         while (each.hasNext()) {
             Map.Entry<NodeId, LearnerLink> entry = each.next();
@@ -118,14 +135,14 @@ final class Leader {
                 each.remove();
                 continue;
             }
-            heard |= link.bit;
+
             if (link.isForwarding()) {
                 toLearner(entry.getKey(), new Message.Ping(link.connection, history.last()), out);
             }
         }
         if (!isEstablished && now > quorumDeadline) {
             failure = "no quorum has followed in time";
-        } else if (isEstablished && !isQuorum(heard)) {
+        } else if (isEstablished && !members.isQuorum(this::isFollowing)) {
             failure = "the quorum is lost";
         }
     }
@@ -140,8 +157,11 @@ final class Leader {
     // Discovery.
 
     void onLearnerInfo(long now, NodeId from, Message.LearnerInfo message, Effects<Message, Record, Transaction> out) {
-        LearnerLink link =
-                new LearnerLink(message.connection(), message.isObserver(), message.isObserver() ? 0 : bit(from));
+        LearnerLink link = new LearnerLink(message.connection(), message.isObserver(), message.membersVersion());
+        if (!acceptsMembersOf(link)) {
+            close(from, link, out);
+            return;
+        }
         link.deadline = now + settings.initNanos() + settings.syncNanos();
         links.put(from, link);
         if (isEpochFixed) {
@@ -149,18 +169,30 @@ final class Leader {
             return;
         }
         epoch = Math.max(epoch, message.acceptedEpoch() + 1);
-        connected |= link.bit;
+        if (!link.isObserver) {
+            connected.add(from);
+        }
         checkConnected(now, out);
     }
 
+    /**
+     * A learner with newer members may have transactions that were committed without the voters of this leader. One with
+     * older members must not skip a version, and must not help to establish a leader. It learns the version in an election.
+     */
+    private boolean acceptsMembersOf(LearnerLink link) {
+        long version = members.active().version();
+        boolean mayBeOlder = !members.isChangeable() || (isEstablished && !members.isChanging());
+        return link.membersVersion == version || (link.membersVersion < version && mayBeOlder);
+    }
+
     private void checkConnected(long now, Effects<Message, Record, Transaction> out) {
-        if (!isQuorum(connected)) {
+        if (!members.isQuorum(connected::contains)) {
             return;
         }
         isEpochFixed = true;
         quorumDeadline = now + settings.initNanos();
         epochs.accept(epoch, out);
-        promised = ownBit;
+        promised.add(self);
         links.forEach((learner, link) -> out.send(learner, new Message.LeaderInfo(link.connection, epoch)));
         checkPromised(now, out);
     }
@@ -174,6 +206,11 @@ final class Leader {
             reject(from, link, message + " in phase " + link.phase, out);
             return;
         }
+        if (!acceptsMembersOf(link)) {
+            links.remove(from);
+            close(from, link, out);
+            return;
+        }
         link.phase = LearnerLink.Phase.PROMISED;
         link.peerZxid = message.zxid();
         if (isDiscovered) {
@@ -183,24 +220,29 @@ final class Leader {
         if (message.currentEpoch() == Message.EpochAck.ALREADY_PROMISED) {
             return;
         }
-        if (message.currentEpoch() > firstEpoch
-                || (message.currentEpoch() == firstEpoch && message.zxid() > firstZxid)) {
+        boolean isNewer = message.currentEpoch() > firstEpoch
+                || (message.currentEpoch() == firstEpoch && message.zxid() > firstZxid);
+        if (isNewer && members.active().mayLead(from)) {
             failure = from + " has a newer history";
             return;
         }
-        if (message.zxid() != Zxid.UNKNOWN) {
-            promised |= link.bit;
+        if (message.zxid() != Zxid.UNKNOWN && !link.isObserver) {
+            promised.add(from);
             checkPromised(now, out);
         }
     }
 
     private void checkPromised(long now, Effects<Message, Record, Transaction> out) {
-        if (!isQuorum(promised)) {
+        if (!members.isQuorum(promised::contains)) {
             return;
         }
         isDiscovered = true;
         quorumDeadline = now + settings.initNanos();
         committed = history.last();
+        if (members.newest().version() == 0) {
+            // The version makes these members newer than those in the file of a server that joins.
+            members.announce(new ZabMembers(Zxid.of(epoch, 0), members.active().membership()), out);
+        }
         epochs.enter(epoch, out);
         out.send(self, new Message.Ack(Message.NO_CONNECTION, Zxid.of(epoch, 0)));
         links.forEach((learner, link) -> {
@@ -231,21 +273,24 @@ final class Leader {
             toLearner(learner, new Message.Commit(link.connection, transaction.zxid()), out);
         }
         link.phase = LearnerLink.Phase.SYNCING;
-        for (Open proposal : open) {
-            // The learner removes open proposals from its history and logs them again. So its earlier answers are void.
-            proposal.votes &= ~link.bit;
+        // The learner removes open proposals from its history and logs them again. So its earlier answers are void.
+        acknowledged.remove(learner);
+        for (Transaction proposal : open) {
             if (!link.isObserver) {
-                propose(now, learner, link, proposal.transaction, out);
+                propose(now, learner, link, proposal, out);
             }
         }
-        toLearner(learner, new Message.NewLeader(link.connection, epoch), out);
+        toLearner(
+                learner,
+                new Message.NewLeader(link.connection, epoch, members.isChangeable() ? members.newest() : null),
+                out);
     }
 
     void onAck(long now, NodeId from, Message.Ack message, Effects<Message, Record, Transaction> out) {
         long zxid = message.zxid();
         if (from.equals(self)) {
             if (Zxid.epoch(zxid) == epoch && isDiscovered) {
-                count(zxid, ownBit, out);
+                count(zxid, self, out);
             }
             return;
         }
@@ -259,40 +304,51 @@ final class Leader {
             if (isEstablished) {
                 toLearner(from, new Message.UpToDate(link.connection), out);
             }
-            count(zxid, link.bit, out);
+            count(zxid, from, out);
         } else if (link.phase != LearnerLink.Phase.SYNCED) {
             reject(from, link, "answer to " + Zxid.text(zxid) + " in phase " + link.phase, out);
         } else if (Zxid.counter(zxid) != 0) {
             if (link.acknowledge(zxid)) {
-                count(zxid, link.bit, out);
+                count(zxid, from, out);
             } else {
                 reject(from, link, "answer to " + Zxid.text(zxid) + " out of order", out);
             }
         }
     }
 
-    private void count(long zxid, long voter, Effects<Message, Record, Transaction> out) {
+    private void count(long zxid, NodeId server, Effects<Message, Record, Transaction> out) {
+        if (!isFollowing(server)) {
+            return;
+        }
         if (Zxid.counter(zxid) == 0) {
-            synced |= voter;
-            if (!isEstablished && isQuorum(synced)) {
+            synced.add(server);
+            if (!isEstablished && members.isQuorum(synced::contains)) {
                 establish(out);
             }
             return;
         }
-        for (Open proposal : open) {
-            if (proposal.transaction.zxid() == zxid) {
-                proposal.votes |= voter;
-            }
-        }
-        while (!open.isEmpty() && isQuorum(open.element().votes)) {
+        acknowledged.put(server, zxid);
+        while (!open.isEmpty() && hasQuorum(open.element())) {
             commit(open.remove(), out);
         }
+    }
+
+    private boolean hasQuorum(Transaction proposal) {
+        return members.isQuorum(voter -> hasAcknowledged(voter, proposal));
+    }
+
+    private boolean hasAcknowledged(NodeId server, Transaction proposal) {
+        return acknowledged.getOrDefault(server, Zxid.UNKNOWN) >= proposal.zxid();
     }
 
     /** A quorum has the initial history, so all of it is committed. */
     private void establish(Effects<Message, Record, Transaction> out) {
         isEstablished = true;
         history.deliver(committed, out);
+        members.activate(members.newest(), out);
+        if (!members.active().mayLead(self)) {
+            failure = NO_VOTER;
+        }
         out.note(new ZabNote.Established(epoch));
         links.forEach((learner, link) -> {
             if (link.phase == LearnerLink.Phase.SYNCED) {
@@ -308,11 +364,12 @@ final class Leader {
         return Zxid.of(epoch, Zxid.epoch(last) == epoch ? Zxid.counter(last) + 1 : 1);
     }
 
+    /** Nothing is proposed during a change of the members. So the new voters know the change when they acknowledge more. */
     boolean hasRoom() {
-        return isEstablished && failure == null && open.size() < settings.windowTransactions();
+        return isEstablished && failure == null && !members.isChanging() && open.size() < settings.windowTransactions();
     }
 
-    void onPropose(long now, Bytes data, Effects<Message, Record, Transaction> out) {
+    void onPropose(long now, Bytes data, @Nullable Membership newMembers, Effects<Message, Record, Transaction> out) {
         long next = nextZxid();
         if (Zxid.counter(next) > settings.maxCounter()) {
             failure = "the epoch has no more zxids";
@@ -325,9 +382,9 @@ final class Leader {
             throw ZabRule.PRIMARY_INTEGRITY.broken(
                     "delivered " + Zxid.text(history.deliveredUpTo()) + ", committed " + Zxid.text(committed));
         }
-        Transaction transaction = new Transaction(next, data);
+        Transaction transaction = new Transaction(next, data, newMembers);
         history.append(transaction, out);
-        open.add(new Open(transaction));
+        open.add(transaction);
         links.forEach((learner, link) -> {
             if (link.isForwarding() && !link.isObserver) {
                 propose(now, learner, link, transaction, out);
@@ -346,23 +403,39 @@ final class Leader {
         toLearner(learner, new Message.Proposal(link.connection, transaction), out);
     }
 
-    private void commit(Open proposal, Effects<Message, Record, Transaction> out) {
-        Transaction transaction = proposal.transaction;
-        if (!isQuorum(proposal.votes)) {
-            throw ZabRule.COMMIT_NEEDS_QUORUM.broken(transaction + " has the votes " + proposal.votes);
+    private void commit(Transaction transaction, Effects<Message, Record, Transaction> out) {
+        if (!hasQuorum(transaction)) {
+            throw ZabRule.COMMIT_NEEDS_QUORUM.broken(transaction + " has the answers " + acknowledged);
         }
+        NodeId next = transaction.members() == null ? null : nextLeader(transaction);
         committed = transaction.zxid();
         links.forEach((learner, link) -> {
             if (link.isForwarding()) {
                 toLearner(
                         learner,
                         link.isObserver
-                                ? new Message.Inform(link.connection, transaction)
-                                : new Message.Commit(link.connection, transaction.zxid()),
+                                ? new Message.Inform(link.connection, transaction, next)
+                                : new Message.Commit(link.connection, transaction.zxid(), next),
                         out);
             }
         });
         history.deliver(committed, out);
+        members.activateDelivered(out);
+        if (next != null && !next.equals(self)) {
+            successor = next;
+            failure = NO_VOTER;
+        }
+    }
+
+    /** Returns this server if it stays a voter, and otherwise a new voter that has the whole history. */
+    private NodeId nextLeader(Transaction change) {
+        ZabMembers next = members.newest();
+        return next.mayLead(self)
+                ? self
+                : acknowledged.keySet().stream()
+                        .filter(server -> next.mayLead(server) && hasAcknowledged(server, change))
+                        .findFirst()
+                        .orElseThrow();
     }
 
     // Connections.
@@ -396,14 +469,5 @@ final class Leader {
      */
     private static void toLearner(NodeId learner, Message message, Effects<Message, Record, Transaction> out) {
         out.sendAhead(learner, message);
-    }
-
-    private boolean isQuorum(long voters) {
-        return members.quorums().isAcceptQuorum(voters);
-    }
-
-    private long bit(NodeId node) {
-        int index = members.indexOf(node);
-        return index < 0 ? 0 : 1L << index;
     }
 }

@@ -3,7 +3,6 @@ package synod.zab;
 import java.util.Map;
 import java.util.TreeMap;
 import synod.kernel.Effects;
-import synod.kernel.Membership;
 import synod.kernel.NodeId;
 
 /**
@@ -14,7 +13,7 @@ import synod.kernel.NodeId;
  */
 final class LeaderElection {
     private final NodeId self;
-    private final Membership members;
+    private final MemberVersions members;
     private final ZabSettings settings;
 
     /** Votes of the current round. */
@@ -25,6 +24,7 @@ final class LeaderElection {
 
     private ServerState state = ServerState.LOOKING;
     private long round;
+    private boolean hasData;
     private ElectionVote firstVote;
     private ElectionVote proposal;
 
@@ -35,7 +35,7 @@ final class LeaderElection {
     private long resendAt = Long.MAX_VALUE;
     private long resendNanos;
 
-    LeaderElection(NodeId self, Membership members, ZabSettings settings, long zxid, long currentEpoch) {
+    LeaderElection(NodeId self, MemberVersions members, ZabSettings settings, long zxid, long currentEpoch) {
         this.self = self;
         this.members = members;
         this.settings = settings;
@@ -61,7 +61,8 @@ final class LeaderElection {
     void start(long now, long zxid, long currentEpoch, Effects<Message, Record, Transaction> out) {
         state = ServerState.LOOKING;
         round++;
-        firstVote = isVoter(self.value())
+        hasData = zxid != Zxid.UNKNOWN;
+        firstVote = members.active().mayLead(self)
                 ? new ElectionVote(self.value(), zxid, round, currentEpoch)
                 : ElectionVote.ofObserver(round);
         votes.clear();
@@ -93,16 +94,23 @@ final class LeaderElection {
     void onNotification(
             long now, NodeId from, Message.Notification received, Effects<Message, Record, Transaction> out) {
         boolean isSenderLooking = received.state() == ServerState.LOOKING;
-        if (!isVoter(from.value())) {
-            send(from, settledVote.withRound(round), out);
+        if (!isVoter(from)) {
+            ZabMembers known = received.members();
+            // Two servers without a vote must not answer each other without end.
+            if (isSenderLooking
+                    && (isVoter(self)
+                            || (known != null
+                                    && known.version() < members.active().version()))) {
+                send(from, settledVote.withRound(round), out);
+            }
         } else if (state != ServerState.LOOKING) {
             if (isSenderLooking) {
                 send(from, settledVote, out);
             }
-        } else if (isVoter(received.vote().leader()) && received.vote().zxid() != Zxid.UNKNOWN) {
+        } else if (mayLead(received.vote().leader()) && received.vote().zxid() != Zxid.UNKNOWN) {
             if (!isSenderLooking) {
                 onSettledVote(from, received);
-            } else if (firstVote.zxid() != Zxid.UNKNOWN) {
+            } else if (hasData) {
                 onVote(now, from, received, out);
             }
         }
@@ -112,7 +120,7 @@ final class LeaderElection {
             long now, NodeId from, Message.Notification received, Effects<Message, Record, Transaction> out) {
         ElectionVote vote = received.vote();
         if (vote.round() < round) {
-            if (isVoter(self.value())) {
+            if (isVoter(self)) {
                 send(from, proposal, out);
             }
             return;
@@ -140,7 +148,7 @@ final class LeaderElection {
 
     private void propose(long now, Effects<Message, Record, Transaction> out) {
         finalizeAt = Long.MAX_VALUE;
-        if (firstVote.zxid() != Zxid.UNKNOWN) {
+        if (hasData) {
             votes.put(self, new Message.Notification(ServerState.LOOKING, proposal));
         }
         broadcast(out);
@@ -149,13 +157,11 @@ final class LeaderElection {
 
     /** Waits a short time after a quorum has agreed, because a better vote may be on its way. */
     private void checkQuorum(long now) {
-        long agreed = 0;
-        for (Map.Entry<NodeId, Message.Notification> entry : votes.entrySet()) {
-            if (entry.getValue().vote().equals(proposal)) {
-                agreed |= bit(entry.getKey());
-            }
-        }
-        if (!members.quorums().isAcceptQuorum(agreed)) {
+        boolean isAgreed = members.active().isQuorum(voter -> {
+            Message.Notification other = votes.get(voter);
+            return other != null && other.vote().equals(proposal);
+        });
+        if (!isAgreed) {
             finalizeAt = Long.MAX_VALUE;
         } else if (finalizeAt == Long.MAX_VALUE) {
             finalizeAt = now + settings.finalizeNanos();
@@ -180,17 +186,14 @@ final class LeaderElection {
     }
 
     private boolean isFollowed(Map<NodeId, Message.Notification> known, ElectionVote vote) {
-        long followers = 0;
-        for (Map.Entry<NodeId, Message.Notification> entry : known.entrySet()) {
-            Message.Notification other = entry.getValue();
-            boolean isSame = other.state() == ServerState.LOOKING
-                    ? other.vote().equals(vote)
-                    : other.vote().isSameLeadership(vote);
-            if (isSame) {
-                followers |= bit(entry.getKey());
-            }
-        }
-        return members.quorums().isAcceptQuorum(followers) && isConfirmed(known, vote);
+        boolean hasQuorum = members.active().isQuorum(voter -> {
+            Message.Notification other = known.get(voter);
+            return other != null
+                    && (other.state() == ServerState.LOOKING
+                            ? other.vote().equals(vote)
+                            : other.vote().isSameLeadership(vote));
+        });
+        return hasQuorum && isConfirmed(known, vote);
     }
 
     /** Without this check, the servers could elect a leader that has crashed, again and again (ZOOKEEPER-569). */
@@ -202,9 +205,14 @@ final class LeaderElection {
         return leader != null && leader.state() == ServerState.LEADING;
     }
 
+    /** Takes the leader that the last one has named at a change of the members, without an election. */
+    void designate(NodeId leader) {
+        settle(new ElectionVote(leader.value(), settledVote.zxid(), settledVote.round(), settledVote.peerEpoch()));
+    }
+
     private void settle(ElectionVote vote) {
         settledVote = vote;
-        if (!isVoter(self.value())) {
+        if (members.isObserver(self)) {
             state = ServerState.OBSERVING;
         } else {
             state = vote.leader() == self.value() ? ServerState.LEADING : ServerState.FOLLOWING;
@@ -216,8 +224,7 @@ final class LeaderElection {
     }
 
     private void broadcast(Effects<Message, Record, Transaction> out) {
-        for (int i = 0; i < members.voters().size(); i++) {
-            NodeId voter = members.voters().get(i).id();
+        for (NodeId voter : members.voters()) {
             if (!voter.equals(self)) {
                 send(voter, proposal, out);
             }
@@ -227,15 +234,14 @@ final class LeaderElection {
     private void send(NodeId to, ElectionVote vote, Effects<Message, Record, Transaction> out) {
         // A vote may name a transaction that is not durable yet. Votes only suggest a leader: discovery compares the
         // histories again, with messages that wait for the disk.
-        out.sendAhead(to, new Message.Notification(state, vote));
+        out.sendAhead(to, new Message.Notification(state, vote, members.isChangeable() ? members.active() : null));
     }
 
-    private boolean isVoter(long number) {
-        return number >= 0 && number <= NodeId.MAX_VALUE && members.indexOf(NodeId.of((int) number)) >= 0;
+    private boolean isVoter(NodeId server) {
+        return members.voters().contains(server);
     }
 
-    private long bit(NodeId voter) {
-        int index = members.indexOf(voter);
-        return index < 0 ? 0 : 1L << index;
+    private boolean mayLead(long number) {
+        return number >= 0 && number <= NodeId.MAX_VALUE && members.mayLead(NodeId.of((int) number));
     }
 }

@@ -26,6 +26,7 @@ final class Learner {
 
     private final NodeId leader;
     private final boolean isObserver;
+    private final MemberVersions members;
     private final ZabSettings settings;
     private final Epochs epochs;
     private final ZabHistory history;
@@ -53,6 +54,7 @@ final class Learner {
 
     private boolean isSnapshotNeeded;
     private @Nullable String failure;
+    private @Nullable NodeId successor;
 
     /**
      * @param connection number of the previous connection of this server
@@ -62,6 +64,7 @@ final class Learner {
             long now,
             NodeId leader,
             boolean isObserver,
+            MemberVersions members,
             ZabSettings settings,
             Epochs epochs,
             ZabHistory history,
@@ -69,6 +72,7 @@ final class Learner {
             boolean asksForSnapshot) {
         this.leader = leader;
         this.isObserver = isObserver;
+        this.members = members;
         this.settings = settings;
         this.epochs = epochs;
         this.history = history;
@@ -118,7 +122,13 @@ final class Learner {
             attempts++;
             phase = Phase.CONNECTING;
             deadline = now + settings.initNanos();
-            out.send(leader, new Message.LearnerInfo(connection, epochs.accepted(), isObserver));
+            out.send(
+                    leader,
+                    new Message.LearnerInfo(
+                            connection,
+                            epochs.accepted(),
+                            isObserver,
+                            members.active().version()));
         } else {
             fail("the leader sends nothing", out);
         }
@@ -194,6 +204,10 @@ final class Learner {
                 ? start
                 : committed.get(committed.size() - 1).zxid();
         List<Transaction> initial = withOpenOnes(committed);
+        ZabMembers newest = message.members();
+        if (newest != null) {
+            members.announce(newest, out);
+        }
         if (mode == SyncPlan.Mode.SNAP) {
             history.replace(syncZxid, initial, out);
         } else {
@@ -248,7 +262,8 @@ final class Learner {
         phase = Phase.SERVING;
         deadline = now + settings.syncNanos();
         // The leader is established, so the whole initial history is committed.
-        history.deliver(initialEnd, out);
+        deliver(initialEnd, out);
+        members.activateAnnounced(epoch, out);
         out.send(leader, new Message.Ack(connection, Zxid.of(epoch, 0)));
         for (Transaction transaction : pending) {
             if (transaction.zxid() > history.last()) {
@@ -256,9 +271,34 @@ final class Learner {
             } else if (!isObserver) {
                 out.send(leader, new Message.Ack(connection, transaction.zxid()));
             }
+            // New members must be durable before the answer to a later proposal.
+            deliver(Math.min(transaction.zxid(), committedUpTo), out);
         }
         pending.clear();
-        history.deliver(committedUpTo, out);
+    }
+
+    private void deliver(long zxid, Effects<Message, Record, Transaction> out) {
+        history.deliver(zxid, out);
+        members.activateDelivered(out);
+    }
+
+    /** Ends this role if the active members have another leader, or another role for this server. */
+    void checkRole(NodeId self, Effects<Message, Record, Transaction> out) {
+        if (phase != Phase.SERVING || failure != null) {
+            return;
+        }
+        if (successor != null || !members.active().mayLead(leader)) {
+            fail("the new members have another leader", out);
+        } else if (members.isObserver(self) != isObserver) {
+            successor = leader;
+            fail("this server has a new role", out);
+        }
+    }
+
+    /** Returns the next leader if this role has ended because the members have changed, otherwise null. */
+    @Nullable
+    NodeId successor() {
+        return successor;
     }
 
     // Broadcast.
@@ -279,7 +319,7 @@ final class Learner {
         }
     }
 
-    void onCommit(long now, long zxid, Effects<Message, Record, Transaction> out) {
+    void onCommit(long now, long zxid, @Nullable NodeId nextLeader, Effects<Message, Record, Transaction> out) {
         long expected = phase == Phase.SERVING ? history.nextToDeliver() : nextPending();
         if (!isReceiving() || zxid != expected) {
             reject(
@@ -290,7 +330,12 @@ final class Learner {
         }
         hear(now);
         if (phase == Phase.SERVING) {
-            history.deliver(zxid, out);
+            deliver(zxid, out);
+            if (nextLeader != null
+                    && !nextLeader.equals(leader)
+                    && members.active().mayLead(nextLeader)) {
+                successor = nextLeader;
+            }
         } else {
             committedUpTo = zxid;
         }

@@ -19,8 +19,8 @@ final class LearnerLink {
     final long connection;
     final boolean isObserver;
 
-    /** Index among the voters as a bit; 0 for a learner without a vote. */
-    final long bit;
+    /** Version of the active members of the learner when it connected. */
+    final long membersVersion;
 
     Phase phase = Phase.CONNECTED;
 
@@ -37,10 +37,10 @@ final class LearnerLink {
 
     private final ArrayDeque<Sent> unacknowledged = new ArrayDeque<>();
 
-    LearnerLink(long connection, boolean isObserver, long bit) {
+    LearnerLink(long connection, boolean isObserver, long membersVersion) {
         this.connection = connection;
         this.isObserver = isObserver;
-        this.bit = bit;
+        this.membersVersion = membersVersion;
     }
 
     /** Returns true if the learner receives new transactions. */

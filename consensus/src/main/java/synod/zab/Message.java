@@ -1,5 +1,6 @@
 package synod.zab;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
 import synod.kernel.NodeId;
 
@@ -77,8 +78,15 @@ public sealed interface Message {
      *
      * @param state state of the sender
      * @param vote vote of the sender
+     * @param members active members of the sender; null if they cannot change
      */
-    record Notification(ServerState state, ElectionVote vote) implements Message {
+    record Notification(
+            ServerState state, ElectionVote vote, @Nullable ZabMembers members) implements Message {
+        /** Creates a vote of an ensemble with fixed members. */
+        public Notification(ServerState state, ElectionVote vote) {
+            this(state, vote, null);
+        }
+
         @Override
         public long connection() {
             return NO_CONNECTION;
@@ -100,8 +108,15 @@ public sealed interface Message {
      *
      * @param acceptedEpoch highest epoch that the learner has promised
      * @param isObserver true if the learner is an observer
+     * @param membersVersion version of the active members of the learner
      */
-    record LearnerInfo(long connection, long acceptedEpoch, boolean isObserver) implements Message {
+    record LearnerInfo(long connection, long acceptedEpoch, boolean isObserver, long membersVersion)
+            implements Message {
+        /** Creates the message of a learner with the first members. */
+        public LearnerInfo(long connection, long acceptedEpoch, boolean isObserver) {
+            this(connection, acceptedEpoch, isObserver, 0);
+        }
+
         @Override
         public Kind kind() {
             return Kind.LEARNER_INFO;
@@ -223,8 +238,14 @@ public sealed interface Message {
      * Commits the oldest open proposal (COMMIT).
      *
      * @param zxid id of that proposal
+     * @param nextLeader leader of the new members (COMMITANDACTIVATE); null if the members stay
      */
-    record Commit(long connection, long zxid) implements Message {
+    record Commit(long connection, long zxid, @Nullable NodeId nextLeader) implements Message {
+        /** Commits a proposal that keeps the members. */
+        public Commit(long connection, long zxid) {
+            this(connection, zxid, null);
+        }
+
         @Override
         public Kind kind() {
             return Kind.COMMIT;
@@ -240,8 +261,17 @@ public sealed interface Message {
      * Sends a committed transaction to an observer (INFORM).
      *
      * @param transaction the next committed transaction
+     * @param nextLeader leader of the new members (INFORMANDACTIVATE); null if the members stay
      */
-    record Inform(long connection, Transaction transaction) implements Message {
+    record Inform(
+            long connection,
+            Transaction transaction,
+            @Nullable NodeId nextLeader) implements Message {
+        /** Sends a transaction that keeps the members. */
+        public Inform(long connection, Transaction transaction) {
+            this(connection, transaction, null);
+        }
+
         @Override
         public Kind kind() {
             return Kind.INFORM;
@@ -257,8 +287,14 @@ public sealed interface Message {
      * Ends the initial history (NEWLEADER). The learner makes it durable before it answers.
      *
      * @param epoch epoch of the leader
+     * @param members newest members of the leader; null if they cannot change
      */
-    record NewLeader(long connection, long epoch) implements Message {
+    record NewLeader(long connection, long epoch, @Nullable ZabMembers members) implements Message {
+        /** Creates the message of an ensemble with fixed members. */
+        public NewLeader(long connection, long epoch) {
+            this(connection, epoch, null);
+        }
+
         @Override
         public Kind kind() {
             return Kind.NEW_LEADER;

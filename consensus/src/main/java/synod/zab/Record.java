@@ -14,7 +14,8 @@ public sealed interface Record {
         CURRENT_EPOCH,
         APPENDED,
         TRUNCATED,
-        REPLACED
+        REPLACED,
+        CONFIGURED
     }
 
     /** The server follows no leader of a lower epoch. The record is durable before the promise is sent. */
@@ -65,6 +66,18 @@ public sealed interface Record {
         @Override
         public Kind kind() {
             return Kind.REPLACED;
+        }
+    }
+
+    /**
+     * The members have changed. The last record of this kind counts.
+     *
+     * @param announced the newest members of the last leader; without meaning unless they are newer than the active ones
+     */
+    record Configured(ZabMembers active, ZabMembers announced) implements Record {
+        @Override
+        public Kind kind() {
+            return Kind.CONFIGURED;
         }
     }
 }

@@ -1,5 +1,6 @@
 package synod.zab;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Core;
 import synod.kernel.Effects;
@@ -13,7 +14,7 @@ import synod.kernel.Quorums;
  */
 public final class Zab implements Core<Event, Message, Record, Transaction>, Event.Handler, Message.Handler {
     private final NodeId self;
-    private final Membership members;
+    private final MemberVersions members;
     private final ZabSettings settings;
     private final Epochs epochs;
     private final ZabHistory history;
@@ -36,14 +37,15 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
      * @throws IllegalArgumentException if the quorums of one phase may have no common voter
      */
     public Zab(NodeId self, ZabSettings settings, RestoredHistory restored) {
-        if (restored.members().quorums().kind() == Quorums.Kind.FLEXIBLE) {
+        if (restored.members().membership().quorums().kind() == Quorums.Kind.FLEXIBLE) {
             throw new IllegalArgumentException("ZAB needs quorums of which any two have a common voter");
         }
         this.self = self;
-        this.members = restored.members();
+
         this.settings = settings;
         this.epochs = new Epochs(restored.records());
         this.history = new ZabHistory(restored.snapshotZxid(), restored.records());
+        this.members = new MemberVersions(restored, history, settings.isReconfigurable());
         this.election = new LeaderElection(self, members, settings, history.last(), epochs.current());
         this.connection = restored.coin();
     }
@@ -100,6 +102,36 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         return history.deliveredUpTo();
     }
 
+    /** Returns the logged transactions that are not delivered, in order. */
+    public List<Transaction> undelivered() {
+        return history.between(history.deliveredUpTo(), history.last());
+    }
+
+    /** Returns the active members. */
+    public ZabMembers members() {
+        return members.active();
+    }
+
+    /** Returns the newest members that this server knows. They may never become active. */
+    public ZabMembers newestMembers() {
+        return members.newest();
+    }
+
+    /** Returns true if this server leads, and the other one is connected and has its history. */
+    public boolean isInSync(NodeId server) {
+        return leader != null && leader.isInSync(server);
+    }
+
+    /** Returns true if this server leads, and a quorum of the new voters follows it. Observers do not count. */
+    public boolean canChangeTo(Membership next) {
+        Leader leading = leader;
+        return members.isChangeable()
+                && leading != null
+                && new ZabMembers(nextZxid(), next)
+                        .isQuorum(voter ->
+                                leading.isInSync(voter) && leading.isFollowing(voter) && !members.isObserver(voter));
+    }
+
     // Events.
 
     @Override
@@ -142,7 +174,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
     @Override
     public void onPropose(long now, Event.Propose event, Effects<Message, Record, Transaction> out) {
         if (leader != null) {
-            leader.onPropose(now, event.data(), out);
+            leader.onPropose(now, event.data(), event.members(), out);
         } else {
             out.note(new ZabNote.ProposalDropped(event.data()));
         }
@@ -164,16 +196,18 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
             if (leading.failure() != null) {
                 leading.end(out);
                 leader = null;
-                look(now, leading.failure(), out);
+                look(now, leading.failure(), leading.successor(), out);
             }
         } else if (learning != null) {
+            learning.checkRole(self, out);
             if (learning.failure() != null) {
                 connection = learning.connection();
                 needsSnapshot = learning.isSnapshotNeeded();
                 learner = null;
-                look(now, learning.failure(), out);
+                look(now, learning.failure(), learning.successor(), out);
             }
-        } else if (election.state() != ServerState.LOOKING) {
+        }
+        if (leader == null && learner == null && election.state() != ServerState.LOOKING) {
             out.note(new ZabNote.Elected(election.leader()));
             if (election.state() == ServerState.LEADING) {
                 leader = new Leader(now, self, members, settings, epochs, history);
@@ -181,15 +215,28 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
             } else {
                 boolean isObserver = election.state() == ServerState.OBSERVING;
                 learner = new Learner(
-                        now, election.leader(), isObserver, settings, epochs, history, connection, needsSnapshot);
+                        now,
+                        election.leader(),
+                        isObserver,
+                        members,
+                        settings,
+                        epochs,
+                        history,
+                        connection,
+                        needsSnapshot);
                 learner.onTick(now, out);
             }
         }
     }
 
-    private void look(long now, @Nullable String reason, Effects<Message, Record, Transaction> out) {
+    private void look(
+            long now, @Nullable String reason, @Nullable NodeId successor, Effects<Message, Record, Transaction> out) {
         out.note(new ZabNote.LookingAgain(String.valueOf(reason)));
-        election.start(now, history.last(), epochs.current(), out);
+        if (successor == null) {
+            election.start(now, history.last(), epochs.current(), out);
+        } else {
+            election.designate(successor);
+        }
     }
 
     // Messages.
@@ -197,6 +244,10 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
     @Override
     public void onNotification(
             long now, NodeId from, Message.Notification message, Effects<Message, Record, Transaction> out) {
+        ZabMembers committed = message.members();
+        if (committed != null && election.state() == ServerState.LOOKING && members.activate(committed, out)) {
+            election.start(now, history.last(), epochs.current(), out);
+        }
         election.onNotification(now, from, message, out);
     }
 
@@ -272,7 +323,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
     @Override
     public void onCommit(long now, NodeId from, Message.Commit message, Effects<Message, Record, Transaction> out) {
         if (learner != null && learner.isCurrent(from, message)) {
-            learner.onCommit(now, message.zxid(), out);
+            learner.onCommit(now, message.zxid(), message.nextLeader(), out);
         }
     }
 
@@ -282,7 +333,7 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
             learner.onProposal(now, message.transaction(), out);
         }
         if (learner != null && learner.isCurrent(from, message)) {
-            learner.onCommit(now, message.transaction().zxid(), out);
+            learner.onCommit(now, message.transaction().zxid(), message.nextLeader(), out);
         }
     }
 

@@ -3,6 +3,7 @@ package synod.zab;
 import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.Effects;
+import synod.kernel.Membership;
 
 /**
  * History of a server: a snapshot and the transactions after it, in order and without gaps. The end of the history may
@@ -10,6 +11,7 @@ import synod.kernel.Effects;
  */
 final class ZabHistory {
     private final List<Transaction> entries = new ArrayList<>();
+    private final List<ZabMembers> changes = new ArrayList<>();
     private long base;
     private long deliveredUpTo;
 
@@ -27,15 +29,28 @@ final class ZabHistory {
                     entries.clear();
                     entries.addAll(((Record.Replaced) entry).transactions());
                 }
-                case ACCEPTED_EPOCH, CURRENT_EPOCH -> {}
+                case ACCEPTED_EPOCH, CURRENT_EPOCH, CONFIGURED -> {}
             }
         }
         entries.removeIf(transaction -> transaction.zxid() <= snapshotZxid);
+        entries.forEach(this::addChange);
         long previous = base;
         for (Transaction transaction : entries) {
             requireNext(previous, transaction.zxid());
             previous = transaction.zxid();
         }
+    }
+
+    private void addChange(Transaction transaction) {
+        Membership members = transaction.members();
+        if (members != null) {
+            changes.add(new ZabMembers(transaction.zxid(), members));
+        }
+    }
+
+    /** Returns the changes of the members among the transactions in memory, in order. The caller must not change the list. */
+    List<ZabMembers> changes() {
+        return changes;
     }
 
     /** Returns the position before the first transaction in memory. */
@@ -85,6 +100,7 @@ final class ZabHistory {
     void append(Transaction transaction, Effects<Message, Record, Transaction> out) {
         requireNext(last(), transaction.zxid());
         entries.add(transaction);
+        addChange(transaction);
         out.persist(new Record.Appended(transaction));
     }
 
@@ -95,6 +111,7 @@ final class ZabHistory {
                     + Zxid.text(last()) + ", would truncate to " + Zxid.text(zxid));
         }
         entries.subList(indexAfter(zxid), entries.size()).clear();
+        changes.removeIf(change -> change.version() > zxid);
         out.persist(new Record.Truncated(zxid));
     }
 
@@ -107,6 +124,8 @@ final class ZabHistory {
         }
         entries.clear();
         entries.addAll(transactions);
+        changes.clear();
+        entries.forEach(this::addChange);
         base = snapshotZxid;
         deliveredUpTo = snapshotZxid;
         out.persist(new Record.Replaced(snapshotZxid, transactions));
@@ -132,6 +151,7 @@ final class ZabHistory {
         if (count > 0) {
             base = entries.get(count - 1).zxid();
             entries.subList(0, count).clear();
+            changes.removeIf(change -> change.version() <= base);
         }
     }
 

@@ -16,7 +16,8 @@ public sealed interface ZabNote extends Note {
         IN_SYNC,
         LOOKING_AGAIN,
         PROPOSAL_DROPPED,
-        PEER_ERROR
+        PEER_ERROR,
+        MEMBERS_ACTIVATED
     }
 
     /** An election has ended. */
@@ -64,6 +65,14 @@ public sealed interface ZabNote extends Note {
         @Override
         public Kind kind() {
             return Kind.PEER_ERROR;
+        }
+    }
+
+    /** This server uses newer members from now on. */
+    record MembersActivated(ZabMembers members) implements ZabNote {
+        @Override
+        public Kind kind() {
+            return Kind.MEMBERS_ACTIVATED;
         }
     }
 }

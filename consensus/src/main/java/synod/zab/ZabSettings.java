@@ -14,6 +14,7 @@ package synod.zab;
  * @param windowTransactions maximum number of transactions that the leader has proposed and not committed
  * @param retainedTransactions number of transactions below the snapshot that a server keeps for others
  * @param maxCounter highest counter in an epoch; at most {@link Zxid#MAX_COUNTER}
+ * @param isReconfigurable true if transactions may change the members (reconfigEnabled); the same on all servers
  */
 public record ZabSettings(
         long tickNanos,
@@ -26,7 +27,8 @@ public record ZabSettings(
         long connectDelayNanos,
         int windowTransactions,
         int retainedTransactions,
-        long maxCounter) {
+        long maxCounter,
+        boolean isReconfigurable) {
     private static final long MILLISECOND = 1_000_000L;
 
     /** @throws IllegalArgumentException if a value is out of range */
@@ -66,7 +68,8 @@ public record ZabSettings(
                 100 * MILLISECOND,
                 1_000,
                 500,
-                Zxid.MAX_COUNTER);
+                Zxid.MAX_COUNTER,
+                false);
     }
 
     /** Returns settings with very small limits, so that short tests reach them. */
@@ -82,7 +85,25 @@ public record ZabSettings(
                 20 * MILLISECOND,
                 8,
                 5,
-                300);
+                300,
+                false);
+    }
+
+    /** Returns the same settings for members that may change, or for fixed ones. */
+    public ZabSettings withReconfiguration(boolean isEnabled) {
+        return new ZabSettings(
+                tickNanos,
+                initTicks,
+                syncTicks,
+                finalizeNanos,
+                resendMinNanos,
+                resendMaxNanos,
+                connectAttempts,
+                connectDelayNanos,
+                windowTransactions,
+                retainedTransactions,
+                maxCounter,
+                isEnabled);
     }
 
     long initNanos() {

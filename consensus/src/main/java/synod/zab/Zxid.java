@@ -34,7 +34,7 @@ public final class Zxid {
     }
 
     /** Returns true if a transaction with the id {@code next} may follow directly after the position {@code previous}. */
-    static boolean isNext(long previous, long next) {
+    public static boolean isNext(long previous, long next) {
         return epoch(next) == epoch(previous)
                 ? counter(next) == counter(previous) + 1
                 : epoch(next) > epoch(previous) && counter(next) == 1;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import synod.kernel.HierarchicalQuorums;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
@@ -88,8 +89,8 @@ class LeaderElectionTest {
 
     @Test
     void serverWithoutDataDoesNotVote() {
-        LeaderElection election =
-                new LeaderElection(NodeId.of(1), Membership.ofVoters(1, 2, 3), ServerScript.SETTINGS, Zxid.UNKNOWN, 0);
+        LeaderElection election = new LeaderElection(
+                NodeId.of(1), fixed(Membership.ofVoters(1, 2, 3)), ServerScript.SETTINGS, Zxid.UNKNOWN, 0);
         ServerScript effects = new ServerScript(1);
         election.start(0, Zxid.UNKNOWN, 0, effects);
         election.onNotification(0, NodeId.of(2), vote(LOOKING, 2, 0, 1, 0), effects);
@@ -104,7 +105,7 @@ class LeaderElectionTest {
                 List.of(new Member(NodeId.of(1), 0), new Member(NodeId.of(2), 0)),
                 List.of(NodeId.of(3)),
                 new MajorityQuorums(2));
-        LeaderElection election = new LeaderElection(NodeId.of(3), members, ServerScript.SETTINGS, 0, 0);
+        LeaderElection election = new LeaderElection(NodeId.of(3), fixed(members), ServerScript.SETTINGS, 0, 0);
         ServerScript effects = new ServerScript(1);
         election.start(0, 0, 0, effects);
         election.onNotification(0, NodeId.of(1), vote(ServerState.FOLLOWING, 2, 0, 1, 1), effects);
@@ -112,5 +113,27 @@ class LeaderElectionTest {
         election.onNotification(0, NodeId.of(2), vote(ServerState.LEADING, 2, 0, 1, 1), effects);
         assertThat(election.state()).isEqualTo(ServerState.OBSERVING);
         assertThat(election.leader()).isEqualTo(NodeId.of(2));
+    }
+
+    @Test
+    void voterWithoutWeightIsNotElected() {
+        Membership members = new Membership(
+                Membership.ofVoters(1, 2, 3).voters(),
+                List.of(),
+                new HierarchicalQuorums(List.of(1, 1, 1), List.of(1, 1, 0)));
+        LeaderElection election = new LeaderElection(NodeId.of(1), fixed(members), ServerScript.SETTINGS, 0, 0);
+        ServerScript effects = new ServerScript(1);
+        election.start(0, 0, 0, effects);
+
+        election.onNotification(0, NodeId.of(3), vote(LOOKING, 3, 99, 1, 0), effects);
+        election.onNotification(0, NodeId.of(2), vote(LOOKING, 2, 0, 1, 0), effects);
+        election.onTick(ServerScript.SETTINGS.finalizeNanos(), effects);
+
+        assertThat(election.leader()).isEqualTo(NodeId.of(2));
+    }
+
+    private static MemberVersions fixed(Membership members) {
+        return new MemberVersions(
+                new RestoredHistory(new ZabMembers(0, members), 0, List.of(), 0), new ZabHistory(0, List.of()), false);
     }
 }

@@ -21,7 +21,8 @@ final class ServerScript implements Effects<Message, Record, Transaction> {
         core = new Zab(
                 NodeId.of(number),
                 SETTINGS,
-                new RestoredHistory(Membership.ofVoters(1, 2, 3), 0, List.of(records), CONNECTION - 1));
+                new RestoredHistory(
+                        new ZabMembers(0, Membership.ofVoters(1, 2, 3)), 0, List.of(records), CONNECTION - 1));
         tick();
     }
 

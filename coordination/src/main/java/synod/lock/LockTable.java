@@ -436,4 +436,9 @@ public final class LockTable implements StateMachine {
     public SnapshotSection snapshot() {
         return new LockSection(state);
     }
+
+    /** Returns the number of nodes and sessions, without the two directories of a new cell. */
+    public int itemsOfClients() {
+        return nodes().size() - 2 + sessions().size();
+    }
 }

@@ -28,6 +28,9 @@ public final class Sessions {
      */
     private static final long HIGH_BYTE = 0x01L << 56;
 
+    /** The high byte of the ids from {@link #createPortable}. */
+    private static final long PORTABLE = 0x7fL << 56;
+
     /** The bits of an id that depend on the ensemble. With 15 bits, two ensembles usually have different ids. */
     private static final long ENSEMBLE_MASK = 0x7fffL << 40;
 
@@ -79,6 +82,19 @@ public final class Sessions {
             put(id, isZooKeeper ? timeoutMillis : timeoutMillis | IMPORTED, attachment);
         }
         fold(5, zxid, id, timeoutMillis, attachment);
+    }
+
+    /**
+     * Creates a session that servers of Apache ZooKeeper can continue, and returns its id. Its password is theirs. The id
+     * comes from the zxid, because the number of created sessions does not survive a switch of the protocol.
+     */
+    public long createPortable(int timeoutMillis, long attachment, long zxid) {
+        long id = PORTABLE | zxid;
+        while (contains(id)) {
+            id++;
+        }
+        open(id, timeoutMillis, attachment, zxid);
+        return id;
     }
 
     /** Moves a session to another connection and changes its timeout. Returns false if the session does not exist. */

@@ -8,13 +8,17 @@ import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.members.ServerLine;
+import synod.members.ServerList;
 import synod.replica.admission.Admission;
 import synod.replica.members.MemberChanges;
+import synod.replica.migration.Switcher;
 import synod.replica.zookeeper.SaslStep;
 import synod.replica.zookeeper.WriteLimit;
 import synod.session.Sessions;
 import synod.tree.Identity;
 import synod.tree.Tree;
+import synod.wire.quorum.ElectionMessage;
 
 /**
  * One server without its threads, sockets and files, as the event loop sees it. The messages of other servers are inputs of
@@ -133,10 +137,8 @@ public interface Node {
     /** Returns the sessions, for checks. They must not be changed. */
     Sessions sessions();
 
-    /** Returns the newest members that this server knows; null if the protocol has only those of the configuration. */
-    default @Nullable Membership membership() {
-        return null;
-    }
+    /** Returns the newest members that this server knows. */
+    Membership membership();
 
     /** Returns the changes of the members that this server was asked for; null if the protocol cannot change them. */
     default @Nullable MemberChanges members() {
@@ -150,4 +152,15 @@ public interface Node {
 
     /** Asks the leader to raise the feature level, if the protocol has feature levels. */
     default void finishUpgrade() {}
+
+    /** Returns the switch to the other protocol. */
+    Switcher switcher();
+
+    /** A message has arrived at the election port. */
+    void onElectionMessage(NodeId from, ElectionMessage message);
+
+    /** Returns the addresses of a member; null for another server. */
+    default @Nullable ServerLine lineOf(NodeId server) {
+        return ServerList.of(membership()).find(server);
+    }
 }

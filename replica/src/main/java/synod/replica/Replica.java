@@ -1,6 +1,5 @@
 package synod.replica;
 
-import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -27,16 +26,15 @@ import synod.replica.log.Service;
 import synod.replica.log.ServiceLog;
 import synod.replica.log.ServingMode;
 import synod.replica.members.MemberChanges;
+import synod.replica.migration.LogSwitcher;
+import synod.replica.migration.Switcher;
+import synod.replica.migration.WayBack;
 import synod.replica.snapshot.SnapshotFetch;
 import synod.replica.snapshot.SnapshotSchedule;
-import synod.replica.zookeeper.SaslStep;
-import synod.replica.zookeeper.WriteLimit;
 import synod.replica.zookeeper.ZooKeeperClients;
 import synod.replica.zookeeper.ZooKeeperState;
-import synod.session.Sessions;
-import synod.tree.Identity;
-import synod.tree.Tree;
 import synod.wire.peer.PeerMessage;
+import synod.wire.quorum.ElectionMessage;
 
 /**
  * One server without its threads, sockets and files. A batch of inputs begins with {@link #advance} and ends with {@link
@@ -45,7 +43,7 @@ import synod.wire.peer.PeerMessage;
  * <p>Time is an input. {@link #endOfBatch} needs a time that was read after the inputs of its batch had arrived, because the
  * replica checks at that time whether its lease is valid.
  */
-public final class Replica implements Node {
+public final class Replica extends ZooKeeperNode {
     private final ReplicaSettings settings;
     private final Ports ports;
     private final OrderedLog log;
@@ -58,6 +56,7 @@ public final class Replica implements Node {
     private final DigestComparison digests;
     private final MemberChanges members;
     private final ServerReports reports;
+    private final LogSwitcher switcher;
     private final ZooKeeperClients clients;
     private final Admission admission;
 
@@ -80,7 +79,9 @@ public final class Replica implements Node {
             OrderedLog log,
             LogApplier applier,
             Services services,
-            ServerStart start) {
+            ServerStart start,
+            long diskId,
+            @Nullable WayBack wayBack) {
         NodeId self = settings.self();
         this.settings = settings;
         this.ports = ports;
@@ -118,6 +119,12 @@ public final class Replica implements Node {
         applier.restoreMembership(log.deliveredMembership(), members.version() == 0);
         clients.changeMembersWith(members);
         this.reports = new ServerReports(self, ports, log, clients);
+        LogSwitcher.Host host = new LogSwitcher.Host(
+                zookeeper,
+                commandLog(Service.ZOOKEEPER),
+                services::lockItems,
+                () -> serving.isServing() && !members.isBusy());
+        this.switcher = new LogSwitcher(self, diskId, wayBack, ports, log, applier, host);
         log.start(new LogListener());
     }
 
@@ -153,6 +160,7 @@ public final class Replica implements Node {
                 barriers.onAnswered(reply.token(), reply.slot());
             }
             case SERVER_REPORT -> reports.onReceived(now, from, (PeerMessage.ServerReport) message);
+            case SWITCH_REPORT -> switcher.onReport(from, (PeerMessage.SwitchReport) message);
             case CHANGE_MEMBERS -> members.onQuestion(now, from, (PeerMessage.ChangeMembers) message);
             case MEMBERS_ANSWER -> members.onAnswer(now, (PeerMessage.MembersAnswer) message);
             case LISTED_SERVERS -> members.onListed(from, (PeerMessage.ListedServers) message);
@@ -186,6 +194,7 @@ public final class Replica implements Node {
     public void onLinkDown(NodeId peer) {
         levels.onLinkDown(peer);
         members.onLinkDown(peer);
+        switcher.onLinkDown(peer);
         log.onLink(now, peer, false);
         releaseReads();
     }
@@ -211,33 +220,8 @@ public final class Replica implements Node {
     }
 
     @Override
-    public void onClientConnected(long connection, Bytes address, List<Identity> proved) {
-        admission.onConnected(connection, address, proved);
-    }
-
-    @Override
-    public void onClientFrame(long connection, Bytes frame) {
-        admission.onRequest(connection, frame);
-    }
-
-    @Override
     public void onLateClientFrame(long connection, Bytes frame) {
         admission.onLateRequest(connection, frame);
-    }
-
-    @Override
-    public void onSaslStep(long connection, SaslStep step) {
-        clients.onSaslStep(connection, step);
-    }
-
-    @Override
-    public void limitWrites(WriteLimit limit) {
-        clients.limitWrites(limit);
-    }
-
-    @Override
-    public void onClientGone(long connection) {
-        admission.onGone(connection);
     }
 
     @Override
@@ -295,6 +279,7 @@ public final class Replica implements Node {
         barriers.endOfBatch(now);
         log.run(now);
         releaseReads();
+        switcher.endOfBatch(now, inFlightCommands == 0);
         propose();
         if (isLevelNew) {
             // An older release must notice the level at its start: the other servers refuse its connection.
@@ -316,7 +301,7 @@ public final class Replica implements Node {
         due = Math.min(
                 due,
                 Math.min(batches.deadline(), barriers.deadline(settings.log().retransmitNanos())));
-        return Math.min(log.deadline(), due);
+        return Math.min(log.deadline(), Math.min(due, switcher.deadline()));
     }
 
     @Override
@@ -327,6 +312,16 @@ public final class Replica implements Node {
     /** Proposes other members, if this server leads. Every new voter must be an observer that has caught up. */
     public void changeMembership(Membership membership) {
         log.changeMembership(now, membership, false);
+    }
+
+    @Override
+    public Switcher switcher() {
+        return switcher;
+    }
+
+    @Override
+    public void onElectionMessage(NodeId from, ElectionMessage message) {
+        switcher.onElectionMessage(from, message);
     }
 
     @Override
@@ -418,13 +413,18 @@ public final class Replica implements Node {
     }
 
     @Override
-    public Tree tree() {
-        return zookeeper.tree();
+    protected ZooKeeperClients clients() {
+        return clients;
     }
 
     @Override
-    public Sessions sessions() {
-        return zookeeper.sessions();
+    protected ClientSide entrance() {
+        return admission;
+    }
+
+    @Override
+    protected ZooKeeperState state() {
+        return zookeeper;
     }
 
     /** Answers the reads whose barriers the applied state has passed. */
@@ -465,7 +465,7 @@ public final class Replica implements Node {
 
     /** Proposes the waiting request batches while there is room. Commands grow while earlier ones are in flight. */
     private void propose() {
-        if (!batches.leads()) {
+        if (!batches.leads() || switcher.holdsProposals()) {
             return;
         }
         int level = levels.due(now, applier.featureLevel(), log.membership());
@@ -505,9 +505,7 @@ public final class Replica implements Node {
     private final class LogListener implements OrderedLog.Listener {
         @Override
         public void onCommand(long slot, Bytes command) {
-            if (inFlightCommands > 0) {
-                inFlightCommands--;
-            }
+            inFlightCommands = Math.max(0, inFlightCommands - 1);
             snapshots.onApplied(command.length());
             int levelBefore = applier.featureLevel();
             applier.apply(slot, command, outgoing);
@@ -554,7 +552,10 @@ public final class Replica implements Node {
 
         @Override
         public void onReadIndex(long token, long slot) {
-            barriers.onReadIndex(token, slot);
+            // After the end of the log, ZAB may have newer writes, also while the lease is valid.
+            if (applier.end() == null) {
+                barriers.onReadIndex(token, slot);
+            }
         }
 
         @Override

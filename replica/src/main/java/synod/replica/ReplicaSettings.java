@@ -10,6 +10,8 @@ import synod.replica.log.UpgradeSettings;
 import synod.replica.members.MemberSettings;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.zookeeper.ZooKeeperSettings;
+import synod.wire.quorum.ProtocolSwitch;
+import synod.zab.ZabMembers;
 
 /**
  * The settings of one server's replica.
@@ -95,6 +97,18 @@ public record ReplicaSettings(
     /** Returns the same settings with another admission of requests. */
     public ReplicaSettings withFlow(FlowSettings other) {
         return with(members, upgrade, zookeeper, other);
+    }
+
+    /** Returns the same settings with other first members. */
+    public ReplicaSettings withMembership(Membership other) {
+        return new ReplicaSettings(
+                self, other, leaderlessNanos, paxos, log, upgrade, snapshots, members, zookeeper, flow);
+    }
+
+    /** Returns the settings after a switch from ZAB. If that has changed the members, the file may be out of date. */
+    public ReplicaSettings after(ProtocolSwitch change) {
+        ZabMembers first = change.members();
+        return first.version() > 0 && first.membership().contains(self) ? withMembership(first.membership()) : this;
     }
 
     private ReplicaSettings with(

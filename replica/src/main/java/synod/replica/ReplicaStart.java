@@ -1,10 +1,12 @@
 package synod.replica;
 
+import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.journal.OpenedJournal;
 import synod.kernel.Bytes;
 import synod.replica.log.LogApplier;
 import synod.replica.log.ServerStart;
+import synod.replica.migration.WayBack;
 import synod.replica.paxos.PaxosLog;
 import synod.replica.paxos.PaxosLogLoader;
 import synod.replica.snapshot.StateLoader;
@@ -21,6 +23,7 @@ public final class ReplicaStart implements DiskReader {
     private final Services services;
     private final StateLoader state;
     private final PaxosLogLoader log;
+    private @Nullable WayBack wayBack;
 
     /** Creates a start without data. */
     public ReplicaStart(ReplicaSettings settings) {
@@ -41,6 +44,11 @@ public final class ReplicaStart implements DiskReader {
                 settings.membership(),
                 settings.paxos(),
                 settings.zookeeper().reads() != ReadMode.QUORUM);
+    }
+
+    /** Allows the replica to return to ZAB. */
+    public void allow(WayBack way) {
+        wayBack = way;
     }
 
     @Override
@@ -97,7 +105,14 @@ public final class ReplicaStart implements DiskReader {
                 now,
                 coin);
         Replica replica = new Replica(
-                settings, ports, paxos, loaded, services, new ServerStart(settings.self(), now, wallMillis, coin));
+                settings,
+                ports,
+                paxos,
+                loaded,
+                services,
+                new ServerStart(settings.self(), now, wallMillis, coin),
+                opened.diskId(),
+                wayBack);
         ZooKeeperState zookeeper = services.zookeeper();
         ports.note(new ReplicaNote.Restored(
                 state.slot(),

@@ -3,6 +3,7 @@ package synod.replica;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import synod.lock.LockTable;
 import synod.replica.lock.LockService;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CommandLog;
@@ -66,5 +67,12 @@ public final class Services {
     /** Returns all services, in ascending order of their ids. */
     List<HostedService<?>> hosted() {
         return Collections.unmodifiableList(all);
+    }
+
+    /** Returns the number of nodes and sessions that clients have in the lock service. */
+    long lockItems() {
+        return all.stream()
+                .mapToLong(hosted -> hosted.state() instanceof LockTable locks ? locks.itemsOfClients() : 0)
+                .sum();
     }
 }

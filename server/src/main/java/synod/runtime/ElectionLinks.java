@@ -10,6 +10,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,10 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
+import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
+import synod.members.ServerLine;
 import synod.wire.quorum.ElectionHello;
+import synod.wire.quorum.ElectionMessage;
 import synod.wire.quorum.NotificationCodec;
-import synod.zab.Message;
 
 /**
  * Connections to the election ports of a ZooKeeper ensemble. Two servers have one connection, which the one with the higher
@@ -34,52 +37,57 @@ import synod.zab.Message;
 final class ElectionLinks {
     private static final Logger log = LoggerFactory.getLogger("peers");
     private static final int CONNECT_MILLIS = 5_000;
+    private static final int MAX_GUESTS = 64;
+    private static final long WARNING_NANOS = 10_000_000_000L;
 
     private final Sockets sockets;
     private final ZabLinkSettings settings;
-    private final ZabEvents events;
+    private final NodeLoop<?> events;
     private final Background names;
-    private final NotificationCodec codec;
+    private final NodeId self;
+    private final RateLimitedLog warnings = new RateLimitedLog(WARNING_NANOS);
+
+    /** The addresses of the last servers that have connected and are no members. They may want to join. */
+    private final Map<NodeId, HostPort> guests = new LinkedHashMap<>();
+
     private final Map<NodeId, Channel> open = new TreeMap<>();
     private final Map<NodeId, Bytes> lastVotes = new TreeMap<>();
     private final List<NodeId> connecting = new ArrayList<>();
     private @Nullable Channel listener;
     private boolean isStopped;
 
-    ElectionLinks(Sockets sockets, ZabLinkSettings settings, ZabEvents events, Background names) {
+    ElectionLinks(Sockets sockets, ZabLinkSettings settings, NodeLoop<?> events, Background names) {
         this.sockets = sockets;
         this.settings = settings;
         this.events = events;
         this.names = names;
-        this.codec = new NotificationCodec(settings.members());
+        this.self = settings.own().id();
     }
 
-    private ZabLinkSettings.Addresses addresses(NodeId server) {
-        ZabLinkSettings.Addresses addresses = settings.servers().get(server);
-        if (addresses == null) {
-            throw new IllegalArgumentException("no address of " + server);
-        }
-        return addresses;
+    private @Nullable HostPort addressOf(NodeId server) {
+        ServerLine member = events.lineOf(server);
+        return member == null ? guests.get(server) : member.electionAddress();
     }
 
     /** Begins to listen. Not for the event loop. */
     void start() throws IOException {
-        HostPort address = settings.listen(addresses(settings.self()).election());
-        ChannelFuture bound = sockets.listen(address, -1, initializer(null)).awaitUninterruptibly();
+        HostPort address = settings.listen(settings.own().electionAddress());
+        ChannelFuture bound =
+                sockets.listen(address, -1, initializer(null, address)).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException("cannot listen for elections at " + address + ": " + Sockets.reason(bound));
         }
         listener = bound.channel();
     }
 
-    private ChannelInitializer<SocketChannel> initializer(@Nullable NodeId dialled) {
+    private ChannelInitializer<SocketChannel> initializer(@Nullable NodeId dialled, HostPort address) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(SocketChannel channel) {
                 if (dialled == null) {
                     settings.secureAccepted(channel);
                 } else {
-                    settings.secureDialled(channel, addresses(dialled).election());
+                    settings.secureDialled(channel, address);
                 }
                 channel.pipeline().addLast(new ElectionConnection(ElectionLinks.this, channel, dialled));
             }
@@ -110,17 +118,16 @@ final class ElectionLinks {
         return List.copyOf(open.keySet());
     }
 
-    /** Sends a vote now, or as soon as there is a connection. */
-    void send(NodeId to, Message.Notification vote) {
-        if (!settings.servers().containsKey(to)) {
-            return;
+    /** Sends a message now, or as soon as there is a connection. Only a vote replaces a waiting message. */
+    void send(NodeId to, ElectionMessage message) {
+        Bytes frame = NotificationCodec.encode(message);
+        if (message instanceof ElectionMessage.Vote || !lastVotes.containsKey(to)) {
+            lastVotes.put(to, frame);
         }
-        Bytes frame = codec.encode(vote);
-        lastVotes.put(to, frame);
         Channel channel = open.get(to);
         if (channel == null) {
             connect(to);
-        } else {
+        } else if (channel.isWritable()) {
             write(channel, frame);
         }
     }
@@ -130,11 +137,12 @@ final class ElectionLinks {
     }
 
     private void connect(NodeId to) {
-        if (isStopped || connecting.contains(to)) {
+        HostPort address = addressOf(to);
+        if (isStopped || address == null || connecting.contains(to)) {
             return;
         }
         connecting.add(to);
-        HostPort address = addresses(to).election();
+
         // Looking up a name can block.
         names.execute(() -> {
             Bootstrap bootstrap = new Bootstrap()
@@ -142,16 +150,16 @@ final class ElectionLinks {
                     .channel(sockets.stream())
                     .option(ChannelOption.TCP_NODELAY, true)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                    .handler(initializer(to));
+                    .handler(initializer(to, address));
             bootstrap.connect(Sockets.resolve(address)).addListener(done -> connecting.remove(to));
         });
     }
 
     /** A connection that this server has opened is ready. */
     void onDialled(Channel channel, NodeId peer) {
-        HostPort own = addresses(settings.self()).election();
-        Bytes hello = new ElectionHello(settings.self().value(), own.toString()).encoded();
-        if (peer.compareTo(settings.self()) > 0) {
+        HostPort own = settings.own().electionAddress();
+        Bytes hello = new ElectionHello(self.value(), own.toString()).encoded();
+        if (peer.compareTo(self) > 0) {
             // The peer opens the connection that stays.
             write(channel, hello).addListener(ChannelFutureListener.CLOSE);
             return;
@@ -165,12 +173,13 @@ final class ElectionLinks {
     NodeId onHello(Channel channel, ElectionHello hello) {
         long number = hello.server();
         NodeId peer = number < 0 || number > NodeId.MAX_VALUE ? null : NodeId.of((int) number);
-        if (peer == null || peer.equals(settings.self()) || !settings.servers().containsKey(peer)) {
-            log.warn("server {} at {} is not in the configuration: refused", number, hello.address());
+        if (peer == null || peer.equals(self) || !remember(peer, hello.address())) {
+            warn("refused a connection to the election port from a server with the number " + number
+                    + ": correct its myid and its server line");
             channel.close();
             return null;
         }
-        if (peer.compareTo(settings.self()) < 0) {
+        if (peer.compareTo(self) < 0) {
             Channel older = open.remove(peer);
             if (older != null) {
                 older.close();
@@ -183,7 +192,40 @@ final class ElectionLinks {
         return peer;
     }
 
+    /** Returns false if a server is no member and its address cannot be read. */
+    private boolean remember(NodeId peer, String address) {
+        if (events.lineOf(peer) != null) {
+            return true;
+        }
+        List<String> parts = ServerLine.splitOutsideBrackets(address);
+        try {
+            guests.put(peer, new HostPort(parts.get(0), Integer.parseInt(parts.get(parts.size() - 1))));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+        if (guests.size() > MAX_GUESTS) {
+            NodeId oldest = guests.keySet().iterator().next();
+            guests.remove(oldest);
+            lastVotes.remove(oldest);
+            Channel channel = open.remove(oldest);
+            if (channel != null) {
+                channel.close();
+            }
+        }
+        return true;
+    }
+
+    private void warn(String line) {
+        if (warnings.allows("election", System.nanoTime()) >= 0) {
+            log.warn("{}", line);
+        }
+    }
+
     private void keep(Channel channel, NodeId peer) {
+        if (isStopped) {
+            channel.close();
+            return;
+        }
         Channel older = open.put(peer, channel);
         if (older != null) {
             older.close();
@@ -199,11 +241,11 @@ final class ElectionLinks {
     }
 
     void onFrame(NodeId from, Bytes frame) {
-        Message.Notification vote = NotificationCodec.decode(frame);
-        if (vote == null) {
-            log.warn("ignored a message of {} bytes from server {}: it is no vote", frame.length(), from.value());
-        } else {
-            events.onVote(from, vote);
+        try {
+            ElectionMessage message = NotificationCodec.decode(frame);
+            events.take("election", from.value(), node -> node.onElectionMessage(from, message));
+        } catch (MalformedBytesException e) {
+            warn("ignored a message from server " + from.value() + " to the election port: " + e.getMessage());
         }
     }
 }

@@ -28,11 +28,16 @@ import synod.replica.Replica;
 import synod.replica.ServerReports;
 import synod.replica.Status;
 import synod.replica.log.ClientSide;
+import synod.replica.log.UnusableStateException;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberSettings;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.migration.Switcher;
 import synod.replica.zookeeper.WriteLimit;
 import synod.tree.Paths;
 import synod.tree.Znode;
+import synod.wire.quorum.ProtocolSwitch;
+import synod.wire.quorum.ServerProtocol;
 
 /**
  * Node with its threads. It restores the replica from disk and runs it on the event loop, next to the journal thread
@@ -47,13 +52,17 @@ public final class NodeHost {
     private static final int REMIND_SECONDS = 5;
 
     private final Sockets sockets;
-    private final NodeSettings settings;
+    private volatile NodeSettings settings;
     private final Background names = new Background();
     private final FatalExit fatalExit;
     private final SecureRandom random = new SecureRandom();
     private final OperatorLog operator;
-    private final NodeProtocol protocol;
-    private final NodeLoop<?> loop;
+    private final StallHistory stalls = new StallHistory();
+    private final NodeEvents events;
+    private final ClientRoute route;
+    private volatile NodeProtocol protocol;
+    private volatile NodeLoop<?> loop;
+    private @Nullable ServiceClients allClients;
     private final Backups backups;
     private final WriteLimits limits = new WriteLimits();
     private final JournalTimes journalTimes = new JournalTimes();
@@ -83,28 +92,50 @@ public final class NodeHost {
         this.settings = settings;
         this.fatalExit = fatalExit;
         this.operator = new OperatorLog(settings.replica().self(), settings.peers() == null, this::disconnectedVoters);
+        this.events = new NodeEvents(operator, stalls);
+        this.protocol = protocolAfter(ReplicaFiles.lastSwitch(settings));
+        this.loop = protocol.loop();
+        this.route = new ClientRoute(sockets.loop(), loop);
+        this.backups = new Backups(
+                sockets.loop(),
+                (kind, number, input) -> loop.take(kind, number, input),
+                this::replica,
+                () -> snapshots);
+        events.connect(backups);
+        events.onMembers(this::onFormed, this::useMembers);
+        this.file = settings.replica().members();
+    }
+
+    /** The last switch decides. The configured protocol counts only for a server that has never switched. */
+    private NodeProtocol protocolAfter(@Nullable ProtocolSwitch last) {
         NodeLoop.Context process = new NodeLoop.Context(
                 sockets.loop(),
-                operator,
+                events,
+                stalls,
                 fatalExit,
                 this::writeEvents,
-                this::restartInBackground,
+                discard -> inBackground("reload the data from disk", () -> restart(discard)),
+                end -> inBackground("switch the protocol", () -> switchProtocol(end)),
                 settings.environment().wallMillis(),
                 random.nextLong());
         ZabNodeSettings zab = settings.zab();
-        this.protocol = zab == null
-                ? new PaxosProtocol(sockets, settings, process, names)
-                : new ZabProtocol(sockets, zab, process, names);
-        this.loop = protocol.loop();
-        this.backups = new Backups(sockets.loop(), loop::take, loop::current, () -> snapshots);
-        loop.nodeEvents().connect(backups);
-        loop.nodeEvents().onMembers(this::onFormed, this::useMembers);
-        this.file = settings.replica().members();
+        if (last == null ? zab == null : last.to() == ServerProtocol.PAXOS) {
+            settings = last == null
+                    ? settings
+                    : settings.withReplica(settings.replica().after(last));
+            return new PaxosProtocol(sockets, settings, process, names, last);
+        }
+        if (zab == null) {
+            throw UnusableStateException.ofZab();
+        }
+        settings = settings.withReplica(
+                settings.replica().withMembership(zab.replica().membership()));
+        return new ZabProtocol(sockets, zab, process, names, last);
     }
 
     /** Returns the receiver of events on client connections. */
     public ClientEvents clientEvents() {
-        return loop;
+        return route;
     }
 
     /** Connects the clients of a service other than ZooKeeper's. Call it before {@link #start}. */
@@ -137,15 +168,57 @@ public final class NodeHost {
      * @throws synod.replica.paxos.OtherVotersException if this server is configured alone, and its disk voted with others
      */
     public void start(Clients clients) throws IOException {
-        ServiceClients all = new ServiceClients(clients, services);
-        protocol.connect(all);
-        loop.connect(all, protocol.links());
-        restore();
+        allClients = new ServiceClients(clients, services);
+        startProtocol();
         if (protocol.links() != null) {
-            protocol.startLinks();
             reminder =
                     sockets.loop().scheduleAtFixedRate(this::remind, REMIND_SECONDS, REMIND_SECONDS, TimeUnit.SECONDS);
         }
+    }
+
+    private synchronized void startProtocol() throws IOException {
+        ServiceClients all = Objects.requireNonNull(allClients);
+        protocol.connect(all);
+        loop.connect(all, protocol.links());
+        restore();
+        protocol.startLinks();
+    }
+
+    private synchronized void switchProtocol(ProtocolEnd end) {
+        if (isStopped) {
+            return;
+        }
+        ZabLog.onSwitch(end);
+        protocol.stopLinks();
+        closeFiles(false);
+        ReplicaFiles.switchProtocol(settings, settings.journal().withIdentity(random.nextLong()), end);
+        NodeProtocol next = protocolAfter(end.change());
+        sockets.loop()
+                .submit(() -> {
+                    protocol = next;
+                    loop = next.loop();
+                    version = -1;
+                    recordFile(currentLines);
+                })
+                .syncUninterruptibly();
+        try {
+            startProtocol();
+        } catch (IOException e) {
+            fatalExit.stop(ExitCode.ADDRESS, e.getMessage() + ". Start this server again", e);
+        }
+        sockets.loop()
+                .execute(() -> route.moveTo(
+                        next.loop(), System.nanoTime() + settings.replica().leaderlessNanos()));
+    }
+
+    /** Returns the present protocol. Any thread may call it. */
+    public ServerProtocol protocol() {
+        return protocol instanceof ZabProtocol ? ServerProtocol.ZAB : ServerProtocol.PAXOS;
+    }
+
+    /** Passes a request about a migration to the node, if there is one. For the event loop only. */
+    public void migrate(Consumer<Switcher> request) {
+        loop.take("migrate", 0, node -> request.accept(node.switcher()));
     }
 
     private synchronized void restore() {
@@ -154,7 +227,7 @@ public final class NodeHost {
                 settings.journal().withIdentity(random.nextLong()));
         JournalThread journalThread =
                 new JournalThread(opened.journal(), loop::onDurable, settings.fsyncWarningNanos(), fatalExit);
-        journalThread.reportTo(loop.stalls(), journalTimes);
+        journalThread.reportTo(stalls, journalTimes);
         SnapshotThread snapshotThread = new SnapshotThread(opened.snapshots(), loop, fatalExit);
         files = opened;
         journal = journalThread;
@@ -209,16 +282,16 @@ public final class NodeHost {
 
     /** Passes the audited writes of clients to a log. Call it before {@link #start}. */
     public void auditTo(AuditLog audit) {
-        loop.nodeEvents().auditTo(audit);
+        events.auditTo(audit);
     }
 
-    private void restartInBackground(boolean discardSnapshots) {
+    private void inBackground(String what, Runnable work) {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        restart(discardSnapshots);
+                        work.run();
                     } catch (Throwable e) {
-                        fatalExit.stop(ExitCode.DISK, "cannot reload the data from disk: " + e.getMessage(), e);
+                        fatalExit.stop(ExitCode.DISK, "cannot " + what + ": " + e.getMessage(), e);
                     }
                 },
                 "synod-restart");
@@ -256,10 +329,10 @@ public final class NodeHost {
         }
     }
 
-    private void writeEvents(byte[] events) {
+    private void writeEvents(byte[] last) {
         Path file = settings.eventsFolder().resolve("events-" + System.currentTimeMillis() + ".txt");
         try {
-            Files.write(file, events);
+            Files.write(file, last);
             log.error("saved the last events to {}: attach this file to a bug report", file);
         } catch (IOException e) {
             log.error("cannot save the last events to {}", file, e);
@@ -284,8 +357,7 @@ public final class NodeHost {
     /** Returns the newest members that this server knows. For the event loop only. */
     public Membership membership() {
         Node node = loop.current();
-        Membership members = node == null ? null : node.membership();
-        return members == null ? settings.replica().membership() : members;
+        return node == null ? settings.replica().membership() : node.membership();
     }
 
     /** Returns the members with their addresses; none for a server that has always been alone. For the event loop only. */
@@ -411,12 +483,12 @@ public final class NodeHost {
 
     /** Returns the known events of a session, one per line, oldest first. For the event loop only. */
     public List<String> sessionHistory(long session) {
-        return loop.nodeEvents().sessionHistory(session);
+        return events.sessionHistory(session);
     }
 
     /** Returns the counters since the start. For the event loop only. */
     public NodeStats stats() {
-        return loop.nodeEvents().stats();
+        return events.stats();
     }
 
     /** Returns the journal thread, for its statistics; null while the replica is restored. */
@@ -431,7 +503,7 @@ public final class NodeHost {
 
     /** Returns the last snapshot that was saved since the start. For the event loop only. */
     public SavedSnapshot lastSnapshot() {
-        return loop.nodeEvents().saved();
+        return events.saved();
     }
 
     /** Returns the source of snapshots for backups. For the event loop only. */
@@ -441,7 +513,7 @@ public final class NodeHost {
 
     /** Returns true if this server serves clients. Any thread may call it. */
     public boolean isServing() {
-        return loop.nodeEvents().isServing();
+        return events.isServing();
     }
 
     /**
@@ -488,8 +560,8 @@ public final class NodeHost {
         if (timer != null) {
             timer.cancel(false);
         }
-        sockets.loop().submit(loop::stop).awaitUninterruptibly();
         synchronized (this) {
+            sockets.loop().submit(loop::stop).awaitUninterruptibly();
             isStopped = true;
             closeFiles(false);
         }

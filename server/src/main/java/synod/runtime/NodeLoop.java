@@ -8,20 +8,16 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
-import synod.kernel.Note;
+import synod.members.ServerLine;
 import synod.replica.Node;
 import synod.replica.Status;
-import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
-import synod.replica.log.JournalPort;
-import synod.replica.snapshot.SnapshotPort;
+import synod.replica.migration.ProtocolEnd;
 import synod.replica.zookeeper.SaslStep;
-import synod.snapshot.SnapshotInfo;
 import synod.tree.Identity;
 
 /**
@@ -34,8 +30,7 @@ import synod.tree.Identity;
  *
  * <p>Only this class catches exceptions of the node. It writes the last events to a file and ends the process.
  */
-abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, ClientPort, ClientEvents, SnapshotEvents {
-    private static final int KEPT_EVENTS = 1024;
+abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEvents, SnapshotEvents {
 
     /** Restores the node from its disk. */
     interface Restart {
@@ -62,10 +57,12 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     /** The parts of the process that a loop needs. */
     record Context(
             SingleThreadEventLoop loop,
-            OperatorLog operator,
+            NodeEvents events,
+            StallHistory stalls,
             FatalExit fatalExit,
             Consumer<byte[]> blackBox,
             Restart restart,
+            Consumer<ProtocolEnd> switchProtocol,
             LongSupplier wallClock,
             long seed) {}
 
@@ -74,9 +71,10 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     private final Consumer<byte[]> blackBox;
     private final Restart restart;
     private final LongSupplier wallClock;
-    private final EventRing ring = new EventRing(KEPT_EVENTS);
-    private final StallHistory stalls = new StallHistory();
-    private final NodeEvents nodeEvents;
+
+    private final StallHistory stalls;
+    private final Consumer<ProtocolEnd> switchProtocol;
+
     private final SplittableRandom coins;
     private final Runnable endOfTurn = this::endTurn;
     private final Runnable durableTask = this::onDurable;
@@ -84,10 +82,8 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     private final AtomicBoolean isDurableScheduled = new AtomicBoolean();
     private volatile long durable;
 
-    private @Nullable Clients clients;
     private @Nullable ServerLinks links;
-    private @Nullable JournalThread journal;
-    private @Nullable SnapshotThread snapshots;
+
     private @Nullable N installed;
     private final FrameQueue frames = new FrameQueue();
     private boolean isTurnOpen;
@@ -98,13 +94,15 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     private boolean isReopening;
     private boolean isStopped;
     private boolean isDiscarding;
-    private long now = System.nanoTime();
-    private long wallMillis;
+    private @Nullable ProtocolEnd protocolEnd;
+
     private final LoopTimer timer;
 
     NodeLoop(Context process) {
+        super(process.events);
         this.loop = process.loop;
-        this.nodeEvents = new NodeEvents(process.operator, stalls);
+        this.stalls = process.stalls;
+        this.switchProtocol = process.switchProtocol;
         this.fatalExit = process.fatalExit;
         this.blackBox = process.blackBox;
         this.restart = process.restart;
@@ -129,6 +127,7 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
             journal = newJournal;
             snapshots = newSnapshots;
             durable = lastPosition;
+            protocolEnd = null;
             isReopening = false;
             openTurn();
             N node = start.start(now, wallMillis, coins.nextLong());
@@ -170,7 +169,7 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
         return installed;
     }
 
-    /** Passes the waiting frames to the installed. They arrived before the current input, so they go first. */
+    /** Passes the waiting frames to the node. They arrived before the current input, so they go first. */
     private void takeFrames() {
         try {
             while (frames.hasNext()) {
@@ -215,7 +214,9 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
                 clients.flush();
             }
             if (isReopening) {
-                leave();
+                reload();
+            } else if (protocolEnd != null) {
+                retire(protocolEnd);
             } else if (node != null) {
                 node.endOfTurn(System.nanoTime());
                 timer.set(node.deadline(), now);
@@ -226,7 +227,7 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     }
 
     /** Drops the node, closes all connections and starts to restore a new one. */
-    private void leave() {
+    private void reload() {
         if (installed == null) {
             return;
         }
@@ -242,11 +243,33 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
         restart.restart(isDiscarding);
     }
 
+    /** Takes the disks from the node, and starts to switch the protocol. */
+    private void retire(ProtocolEnd end) {
+        if (!isRetired) {
+            isRetired = true;
+            journal = null;
+            snapshots = null;
+            nodeEvents.onGivenUp();
+            switchProtocol.accept(end);
+        }
+    }
+
+    @Override
+    public void leave(ProtocolEnd end) {
+        ring.record(now, "leave", end.change().to(), end.change().zxid(), 0);
+        protocolEnd = end;
+    }
+
+    /** Returns the addresses of a member; null for another server, and while no node is installed. */
+    public final @Nullable ServerLine lineOf(NodeId server) {
+        return installed == null ? null : installed.lineOf(server);
+    }
+
     private void onTimer() {
         // Open the turn first: it measures the delay of this timer.
         N node = node();
         timer.fired();
-        if (node == null || isReopening) {
+        if (node == null || isReopening || isRetired) {
             return;
         }
         try {
@@ -348,7 +371,7 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
         loop.execute(() -> take(kind, number, input));
     }
 
-    /** Passes an input to the installed. Use it for rare inputs only, because it allocates a closure. */
+    /** Passes an input to the node. Use it for rare inputs only, because it allocates a closure. */
     void take(String kind, long number, Consumer<? super N> input) {
         N node = node();
         if (node == null) {
@@ -384,98 +407,9 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     }
 
     @Override
-    public void persist(JournalRecord record) {
-        ring.record(now, "persist", null, record.kind(), record.slot());
-        JournalThread writer = journal;
-        if (writer != null) {
-            writer.persist(record);
-        }
-    }
-
-    @Override
-    public void reply(long connection, byte[] buffer, int offset, int length) {
-        ring.record(now, "reply", null, connection, length);
-        if (clients != null) {
-            clients.reply(connection, buffer, offset, length);
-        }
-    }
-
-    @Override
-    public void close(long connection, CloseReason reason) {
-        ring.record(now, "close", reason, connection, 0);
-        if (clients != null) {
-            clients.close(connection, reason);
-        }
-    }
-
-    @Override
-    public void logIn(long connection, Bytes token) {
-        if (clients != null) {
-            clients.logIn(connection, token);
-        }
-    }
-
-    @Override
-    public void setReading(long connection, boolean on) {
-        if (clients != null) {
-            clients.setReading(connection, on);
-        }
-    }
-
-    @Override
-    public void note(Note note) {
-        ring.record(now, "note", note.getClass(), 0, 0);
-        JournalThread writer = journal;
-        nodeEvents.onNote(note, now, wallMillis, writer == null ? 0 : writer.runningFsyncNanos(now));
-    }
-
-    @Override
-    public void beginSnapshot(SnapshotInfo info) {
-        ring.record(now, "begin snapshot", null, info.slot(), info.journalPosition());
-        if (snapshots != null) {
-            snapshots.begin(info);
-        }
-    }
-
-    @Override
-    public void writeSnapshot(Bytes block) {
-        if (snapshots != null) {
-            snapshots.write(block);
-        }
-    }
-
-    @Override
-    public void commitSnapshot() {
-        if (snapshots != null) {
-            snapshots.commit();
-        }
-    }
-
-    @Override
-    public void abortSnapshot() {
-        if (snapshots != null) {
-            snapshots.abort();
-        }
-    }
-
-    @Override
-    public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
-        if (snapshots != null) {
-            snapshots.readChunk(forPeer, slot, offset, max);
-        }
-    }
-
-    @Override
-    public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
-        if (snapshots != null) {
-            snapshots.storeChunk(slot, offset, bytes);
-        }
-    }
-
-    @Override
     public void reopen(boolean discardSnapshots) {
         ring.record(now, "reopen", null, discardSnapshots ? 1 : 0, 0);
-        isReopening = true;
+        isReopening = !isRetired;
         isDiscarding = discardSnapshots;
     }
 
@@ -493,16 +427,6 @@ abstract class NodeLoop<N extends Node> implements JournalPort, SnapshotPort, Cl
     /** Records an order of the node, for the file of the last events. */
     final void record(String kind, @Nullable Object what, long number) {
         ring.record(now, kind, what, number, 0);
-    }
-
-    /** Returns the receiver of the node's notes. */
-    NodeEvents nodeEvents() {
-        return nodeEvents;
-    }
-
-    /** Returns the history of stalls. Any thread may call it. */
-    StallHistory stalls() {
-        return stalls;
     }
 
     /** Returns the id of this node's ensemble; 0 if it is unknown. */

@@ -10,16 +10,28 @@ import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.multipaxos.VoterList;
 import synod.replica.ReplicaStart;
+import synod.replica.migration.WayBack;
+import synod.wire.quorum.ProtocolSwitch;
 
 /** Node that uses Multi-Paxos. */
 final class PaxosProtocol implements NodeProtocol {
     private final ReplicaLoop loop;
     private final @Nullable PeerLinks peers;
 
+    /** Not null while the ensemble may return to ZAB. Late servers learn of a switch at the election port. */
+    private @Nullable ElectionLinks elections;
+
+    private @Nullable WayBack wayBack;
+
     /** The data of the last {@link #open}, for the next {@link #install}. */
     private volatile @Nullable ReplicaStart start;
 
-    PaxosProtocol(Sockets sockets, NodeSettings settings, NodeLoop.Context process, Background names) {
+    PaxosProtocol(
+            Sockets sockets,
+            NodeSettings settings,
+            NodeLoop.Context process,
+            Background names,
+            @Nullable ProtocolSwitch since) {
         this.loop = new ReplicaLoop(process);
         PeerSettings links = settings.peers();
         if (links == null) {
@@ -35,6 +47,12 @@ final class PaxosProtocol implements NodeProtocol {
                 loop,
                 names);
         loop.connect(peers);
+        ZabNodeSettings zab = settings.zab();
+        if (zab != null && since != null) {
+            elections = new ElectionLinks(sockets, zab.links(), loop, names);
+            loop.connect(elections);
+            wayBack = zab.replica().wayBack(since, loop);
+        }
     }
 
     @Override
@@ -55,6 +73,9 @@ final class PaxosProtocol implements NodeProtocol {
     @Override
     public ReplicaFiles open(NodeSettings settings, JournalSettings journal) {
         ReplicaStart loader = new ReplicaStart(settings.replica());
+        if (wayBack != null) {
+            loader.allow(wayBack);
+        }
         ReplicaFiles files = ReplicaFiles.open(settings, journal, loader);
         start = loader;
         return files;
@@ -79,12 +100,18 @@ final class PaxosProtocol implements NodeProtocol {
         if (peers != null) {
             peers.start();
         }
+        if (elections != null) {
+            elections.start();
+        }
     }
 
     @Override
     public void stopLinks() {
         if (peers != null) {
             peers.stop();
+        }
+        if (elections != null) {
+            elections.stop();
         }
     }
 

@@ -459,6 +459,9 @@ public final class PeerLinks implements ServerLinks {
     }
 
     void onOpen(PeerConnection connection, PeerHello said) {
+        if (isStopped) {
+            connection.channel().close();
+        }
         NodeId peer = said.from();
         if (!connection.isDialled()) {
             unidentified--;

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
+import synod.members.ServerLine;
 
 /** Connections between learners and leaders of a ZooKeeper ensemble. Each has a number. For the event loop only. */
 // Ignore these futures: a failed write or close also closes the channel.
@@ -31,6 +31,9 @@ import synod.kernel.NodeId;
 final class QuorumLinks {
     private static final Logger log = LoggerFactory.getLogger("peers");
     private static final int CONNECT_MILLIS = 5_000;
+
+    /** Limits the memory for incomplete packets. It is above the largest number of members. */
+    private static final int MAX_CONNECTIONS = 512;
 
     private final Sockets sockets;
     private final ZabLinkSettings settings;
@@ -122,11 +125,15 @@ final class QuorumLinks {
 
     /** Begins to listen for learners. Not for the event loop. */
     void start() throws IOException {
-        ZabLinkSettings.Addresses own = settings.servers().get(settings.self());
-        HostPort address = settings.listen(Objects.requireNonNull(own).quorum());
+        HostPort address = settings.listen(settings.own().peerAddress());
         ChannelFuture bound = sockets.listen(address, -1, new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
+                        if (connections.size() >= MAX_CONNECTIONS) {
+                            channel.close();
+                            return;
+                        }
+                        channel.config().setKeepAlive(true);
                         settings.secureAccepted(channel);
                         channel.pipeline().addLast(accept());
                     }
@@ -152,13 +159,14 @@ final class QuorumLinks {
         if (listening != null) {
             Sockets.closeAndWait(listening);
         }
+        sockets.loop().submit(this::closeAll).awaitUninterruptibly();
     }
 
     /** Connects to the quorum port of a server. */
     void connect(NodeId leader, long number) {
         Connection connection = new Connection(number);
         connections.put(number, connection);
-        ZabLinkSettings.Addresses addresses = settings.servers().get(leader);
+        ServerLine addresses = events.lineOf(leader);
         if (addresses == null) {
             sockets.loop().execute(() -> onEnd(connection));
             return;
@@ -172,11 +180,11 @@ final class QuorumLinks {
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        settings.secureDialled(channel, addresses.quorum());
+                        settings.secureDialled(channel, addresses.peerAddress());
                         channel.pipeline().addLast(connection);
                     }
                 })
-                .connect(Sockets.resolve(addresses.quorum()))
+                .connect(Sockets.resolve(addresses.peerAddress()))
                 .addListener(done -> {
                     if (!done.isSuccess()) {
                         onEnd(connection);

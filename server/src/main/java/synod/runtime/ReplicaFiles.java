@@ -1,6 +1,7 @@
 package synod.runtime;
 
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.journal.Disk;
@@ -11,7 +12,11 @@ import synod.journal.LostRecords;
 import synod.journal.OpenedJournal;
 import synod.replica.DiskReader;
 import synod.replica.NodeStorage;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.migration.ProtocolFiles;
 import synod.replica.snapshot.SnapshotTransfers;
+import synod.replica.transfer.NextProtocol;
+import synod.wire.quorum.ProtocolSwitch;
 
 /** Open files of one node. Reading them can take long, so it must not happen on the event loop. */
 final class ReplicaFiles implements AutoCloseable {
@@ -57,6 +62,27 @@ final class ReplicaFiles implements AutoCloseable {
         } catch (RuntimeException e) {
             journalDisk.close();
             throw e;
+        }
+    }
+
+    /** Returns the last switch of the protocol, and completes it if it was interrupted; null if there was none. */
+    static @Nullable ProtocolSwitch lastSwitch(NodeSettings settings) {
+        try (FileDisk journalDisk = FileDisk.open(settings.journalFolder());
+                FileDisk snapshotDisk = FileDisk.open(settings.snapshotFolder())) {
+            return new ProtocolFiles(journalDisk, snapshotDisk).recover();
+        }
+    }
+
+    /** Replaces the closed files by those of the next protocol. */
+    static void switchProtocol(NodeSettings settings, JournalSettings journal, ProtocolEnd end) {
+        try (FileDisk journalDisk = FileDisk.open(settings.journalFolder());
+                FileDisk snapshotDisk = FileDisk.open(settings.snapshotFolder())) {
+            UnaryOperator<Disk> disks = settings.environment().disks();
+            NextProtocol.write(
+                    settings.replica().self(),
+                    end,
+                    new ProtocolFiles(disks.apply(journalDisk), disks.apply(snapshotDisk)),
+                    journal);
         }
     }
 

@@ -1,13 +1,15 @@
 package synod.runtime;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
-import synod.zab.Message;
+import synod.members.ServerLine;
 
 /** Receives what arrives from the servers of a ZooKeeper ensemble. For the event loop only. */
 interface ZabEvents {
-    /** Another server has sent a vote. */
-    void onVote(NodeId from, Message.Notification vote);
+    /** Returns the addresses of a member; null for another server. */
+    @Nullable
+    ServerLine lineOf(NodeId server);
 
     /** Another server has connected to the quorum port. */
     void onQuorumAccepted(long connection);

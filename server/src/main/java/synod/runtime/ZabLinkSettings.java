@@ -2,48 +2,26 @@ package synod.runtime;
 
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Bytes;
 import synod.kernel.HostPort;
-import synod.kernel.NodeId;
+import synod.members.ServerLine;
 import synod.security.PeerTls;
 import synod.security.TlsOrPlain;
 
 /**
  * Settings of the connections between the servers of a ZooKeeper ensemble.
  *
- * @param self the number of this server
- * @param members the text of the configuration, which is part of each vote
- * @param servers the addresses of all servers, also of this one
+ * @param own the addresses of this server
  * @param listensOnAll true if this server listens on every address of the machine
  * @param maxQueuedBytes the maximum number of bytes that wait for one server; above it, the connection is closed
  * @param tls the TLS settings; null for connections without TLS
  */
 public record ZabLinkSettings(
-        NodeId self,
-        Bytes members,
-        SortedMap<NodeId, Addresses> servers,
+        ServerLine own,
         boolean listensOnAll,
         long maxQueuedBytes,
         @Nullable PeerTls tls) {
-    /**
-     * Addresses of a server.
-     *
-     * @param quorum where it listens while it leads
-     * @param election where it always listens
-     */
-    public record Addresses(HostPort quorum, HostPort election) {}
-
-    /** @throws IllegalArgumentException if this server has no address */
-    public ZabLinkSettings {
-        servers = new TreeMap<>(servers);
-        if (!servers.containsKey(self)) {
-            throw new IllegalArgumentException(self + " has no address");
-        }
-    }
 
     /** Adds TLS to an accepted connection, if it is configured. */
     void secureAccepted(SocketChannel channel) {

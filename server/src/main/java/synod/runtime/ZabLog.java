@@ -2,7 +2,11 @@ package synod.runtime;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.multipaxos.VoterList;
+import synod.replica.migration.ProtocolEnd;
 import synod.replica.zab.ZabReplicaNote;
+import synod.wire.quorum.ServerProtocol;
+import synod.zab.ZabMembers;
 import synod.zab.ZabNote;
 
 /** Log of the events of a node that uses ZAB, for the operator. */
@@ -21,6 +25,13 @@ final class ZabLog {
             case ESTABLISHED -> log.info("elected as leader in epoch {}", ((ZabNote.Established) note).epoch());
             case IN_SYNC -> log.info("in sync with the leader of epoch {}", ((ZabNote.InSync) note).epoch());
             case LOOKING_AGAIN -> log.info("electing a leader: {}", ((ZabNote.LookingAgain) note).reason());
+            case MEMBERS_ACTIVATED -> {
+                ZabMembers members = ((ZabNote.MembersActivated) note).members();
+                log.info(
+                        "the members have version {}, with the voters {}",
+                        Long.toHexString(members.version()),
+                        VoterList.of(members.membership()));
+            }
             case PEER_ERROR -> {
                 ZabNote.PeerError error = (ZabNote.PeerError) note;
                 log.warn(
@@ -49,6 +60,20 @@ final class ZabLog {
                 log.error(
                         "the disk has lost data of this server: it copies everything from a leader that the others elect,"
                                 + " and does not vote before");
+        }
+    }
+
+    static void onSwitch(ProtocolEnd end) {
+        String to = end.change().to() == ServerProtocol.ZAB ? "ZAB" : "Multi-Paxos";
+        String zxid = Long.toHexString(end.change().zxid());
+        if (end.isNamed()) {
+            log.info("switching to {} at zxid 0x{}", to, zxid);
+        } else {
+            log.warn(
+                    "the ensemble has switched to {} at zxid 0x{} without this data folder. This server copies the data from the"
+                            + " others. Its earlier files get the prefix old-: delete them when it serves clients",
+                    to,
+                    zxid);
         }
     }
 }

@@ -5,11 +5,10 @@ import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.zab.ZabPorts;
 import synod.replica.zab.ZabReplica;
-import synod.zab.Message;
 
 /** Event loop of a node that uses ZAB. It adds the connections between the servers. */
 final class ZabLoop extends NodeLoop<ZabReplica> implements ZabPorts, ZabEvents {
-    private @Nullable ElectionLinks elections;
+
     private @Nullable QuorumLinks quorum;
 
     ZabLoop(Context process) {
@@ -17,14 +16,9 @@ final class ZabLoop extends NodeLoop<ZabReplica> implements ZabPorts, ZabEvents 
     }
 
     /** Sets the connections to other servers. Call it before all other methods. */
-    void connect(ElectionLinks toElections, QuorumLinks toQuorum) {
-        elections = toElections;
-        quorum = toQuorum;
-    }
+    void connect(QuorumLinks toQuorum) {
 
-    @Override
-    public void onVote(NodeId from, Message.Notification vote) {
-        take("vote", from.value(), node -> node.onVote(from, vote));
+        quorum = toQuorum;
     }
 
     @Override
@@ -40,14 +34,6 @@ final class ZabLoop extends NodeLoop<ZabReplica> implements ZabPorts, ZabEvents 
     @Override
     public void onQuorumClosed(long connection) {
         take("disconnected", connection, node -> node.onDisconnected(connection));
-    }
-
-    @Override
-    public void sendVote(NodeId to, Message.Notification vote) {
-        record("send vote", null, to.value());
-        if (elections != null) {
-            elections.send(to, vote);
-        }
     }
 
     @Override

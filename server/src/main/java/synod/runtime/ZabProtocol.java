@@ -1,33 +1,40 @@
 package synod.runtime;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.NodeId;
+import synod.replica.Node;
 import synod.replica.log.ServerStart;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zab.ZabStart;
+import synod.wire.quorum.ProtocolSwitch;
 
 /** Node that uses ZAB, the protocol of Apache ZooKeeper. */
 final class ZabProtocol implements NodeProtocol, ServerLinks {
     private final ZabLoop loop;
     private final ZabReplicaSettings replica;
-    private final ZabLinkSettings settings;
+    private final @Nullable ProtocolSwitch since;
     private final ElectionLinks elections;
     private final QuorumLinks quorum;
 
     /** The data of the last {@link #open}, for the next {@link #install}. */
     private volatile @Nullable ZabStart start;
 
-    ZabProtocol(Sockets sockets, ZabNodeSettings settings, NodeLoop.Context process, Background names) {
+    ZabProtocol(
+            Sockets sockets,
+            ZabNodeSettings settings,
+            NodeLoop.Context process,
+            Background names,
+            @Nullable ProtocolSwitch since) {
         this.loop = new ZabLoop(process);
         this.replica = settings.replica();
-        this.settings = settings.links();
+        this.since = since;
         this.elections = new ElectionLinks(sockets, settings.links(), loop, names);
         this.quorum = new QuorumLinks(sockets, settings.links(), loop, names);
-        loop.connect(elections, quorum);
+        loop.connect(quorum);
+        loop.connect(elections);
     }
 
     @Override
@@ -46,7 +53,7 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
 
     @Override
     public ReplicaFiles open(NodeSettings node, JournalSettings journal) {
-        ZabStart loader = new ZabStart(replica);
+        ZabStart loader = new ZabStart(replica, since);
         ReplicaFiles files = ReplicaFiles.open(node, journal, loader);
         start = loader;
         return files;
@@ -97,8 +104,9 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
 
     @Override
     public List<NodeId> missing() {
-        List<NodeId> missing = new ArrayList<>(settings.servers().keySet());
-        missing.remove(settings.self());
+        Node node = loop.current();
+        List<NodeId> missing = (node == null ? replica.membership() : node.membership()).all();
+        missing.remove(replica.self());
         missing.removeAll(elections.linked());
         return missing;
     }

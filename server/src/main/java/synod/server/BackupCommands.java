@@ -17,6 +17,7 @@ import synod.kernel.Bytes;
 import synod.replica.Status;
 import synod.runtime.Backups;
 import synod.runtime.NodeHost;
+import synod.wire.quorum.ServerProtocol;
 
 /**
  * HTTP commands for snapshots. The caller must authenticate with the header {@code Authorization}: a scheme, a space
@@ -48,7 +49,7 @@ final class BackupCommands {
 
     private void snapshot(AdminRequest request, Consumer<AdminAnswer> then) {
         AdminSettings settings = configuration.admin();
-        if (configuration.protocol() == ServerProtocol.ZAB) {
+        if (node.protocol() == ServerProtocol.ZAB) {
             log.warn("refused a request for a snapshot: with synod.protocol=zab, no server can start from it. Ask a"
                     + " server of Apache ZooKeeper");
             then.accept(AdminAnswer.ofStatus(UNAVAILABLE));

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
+import synod.transfer.TransferException;
+import synod.transfer.VoterFolder;
 
 /**
  * Data folders of one server. They are locked while the server runs.
@@ -59,9 +61,18 @@ final class DataFolder implements AutoCloseable {
      * @throws DataFolderException if the folders are in use, cannot be accessed, or belong to another server or format
      */
     static DataFolder open(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
-        List<FileChannel> locks = new ArrayList<>();
         try {
             refuseApacheData(dataDirectory);
+        } catch (IOException | TransferException e) {
+            throw new DataFolderException("the data folder " + dataDirectory + " cannot be opened: " + e);
+        }
+        return openBesideApache(dataDirectory, journalDirectory, expected);
+    }
+
+    /** Opens the folders as {@link #open} does, also if they have data of Apache ZooKeeper. */
+    static DataFolder openBesideApache(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
+        List<FileChannel> locks = new ArrayList<>();
+        try {
             Path root = dataDirectory.resolve("synod");
             Files.createDirectories(root);
             locks.add(lock(root));
@@ -141,21 +152,29 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
-    private static void refuseApacheData(Path dataDirectory) throws IOException {
-        if (isOfZooKeeperAlone(dataDirectory)) {
+    private static void refuseApacheData(Path dataDirectory) throws IOException, TransferException {
+        if (isOfZooKeeperAlone(dataDirectory) && !new VoterFolder(dataDirectory, dataDirectory).isBlocked()) {
             throw new DataFolderException(dataDirectory.resolve("version-2")
                     + " has data of Apache ZooKeeper. To use it, stop all ZooKeeper servers, run \"synod"
                     + " snapshot import --from " + dataDirectory + " -o zk.backup\" on one of them, and \"synod seed"
                     + " --from zk.backup --data-dir " + dataDirectory
                     + "\" on every voter. For a server alone, you can set"
-                    + " synod.import=auto instead. To start without data, choose another dataDir");
+                    + " synod.import=auto instead. "
+                    + "To replace the servers of an ensemble while it runs, see synod migrate --help."
+                    + " To start without data, choose another dataDir");
         }
     }
 
     /** Returns true if the folder has data of ZooKeeper, and no Synod server has used it or was prepared for it. */
     static boolean isOfZooKeeperAlone(Path dataDirectory) throws IOException {
         Path root = dataDirectory.resolve("synod");
-        return hasFiles(dataDirectory.resolve("version-2")) && (!Files.exists(root) || hasUnfinishedSeed(root));
+        return hasFiles(dataDirectory.resolve("version-2"))
+                && (!Files.exists(root) || hasUnfinishedSeed(root) || isUnused(root));
+    }
+
+    /** Returns true after an export, or after a takeover that has failed. */
+    private static boolean isUnused(Path root) throws IOException {
+        return Files.exists(root.resolveSibling("version-2/currentEpoch")) && !hasFiles(root.resolve("snapshots"));
     }
 
     /** Returns true if the process that prepared the folder has ended before it was done. */
@@ -260,6 +279,27 @@ final class DataFolder implements AutoCloseable {
     /** Returns the number of the server that the folder belongs to. */
     NodeId server() {
         return server;
+    }
+
+    /**
+     * Renames the folders of the journal and of the snapshots, and creates empty ones durably.
+     *
+     * @return the new name of the journal's folder; null if it was empty
+     */
+    @Nullable
+    Path setAside() throws IOException {
+        String suffix = ".old-" + System.currentTimeMillis();
+        Path moved = null;
+        for (Path folder : List.of(snapshots, journal)) {
+            moved = hasFiles(folder) ? Files.move(folder, Path.of(folder + suffix)) : null;
+            Files.createDirectories(folder);
+            for (Path above : List.of(folder.resolve(".."), folder.resolve("../.."))) {
+                try (FileChannel channel = FileChannel.open(above, StandardOpenOption.READ)) {
+                    channel.force(true);
+                }
+            }
+        }
+        return moved;
     }
 
     /** Returns the folder of the snapshots. */

@@ -29,6 +29,12 @@ final class DynamicConfigFiles {
         this.file = file.toAbsolutePath();
     }
 
+    /** Returns the version at the end of the name of a dynamic file; 0 if it has none. */
+    static long versionOf(String name) {
+        String end = name.substring(name.lastIndexOf('.') + 1);
+        return end.matches("[0-9a-f]{1,15}") ? Long.parseLong(end, 16) : 0;
+    }
+
     /** Returns true if the files have these members, or need not have them. */
     boolean isCurrent(String members) {
         return members.isEmpty() || members.endsWith(VERSION + "0") || members.equals(written);

@@ -10,8 +10,9 @@ import synod.members.ServerList;
  *
  * @param self the number of this server, which has a line in the list
  * @param listensOnAll true if this server listens for its peers on every address of the machine
+ * @param version the version in the name of the dynamic configuration file; 0 without one
  */
-record Ensemble(NodeId self, ServerList list, boolean listensOnAll) {
+record Ensemble(NodeId self, ServerList list, boolean listensOnAll, long version) {
     /** Returns the line of this server. */
     ServerLine own() {
         ServerLine own = list.find(self);

@@ -134,7 +134,7 @@ public final class Main {
         }
     }
 
-    private static SortedMap<String, String> systemProperties() {
+    static SortedMap<String, String> systemProperties() {
         SortedMap<String, String> properties = new TreeMap<>();
         for (String name : System.getProperties().stringPropertyNames()) {
             String value = System.getProperty(name);

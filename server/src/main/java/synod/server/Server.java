@@ -45,6 +45,7 @@ import synod.runtime.Sockets;
 import synod.security.PeerTls;
 import synod.security.SaslLogins;
 import synod.security.SaslSettings;
+import synod.wire.quorum.ServerProtocol;
 
 /**
  * Running server: it creates and connects the data folder, the event loop, the node, the client port and the HTTP
@@ -135,10 +136,12 @@ public final class Server implements AutoCloseable {
         TlsContexts tls = TlsContexts.open(configuration);
         SaslLogins logins = logins(configuration.sasl());
         FirstImport.run(configuration);
-        DataFolder folder = DataFolder.open(
-                configuration.dataDirectory(),
-                configuration.journalDirectory(),
-                ensemble == null ? null : ensemble.self());
+        DataFolder folder = ensemble != null && configuration.protocol() == ServerProtocol.ZAB
+                ? ServerReplacement.open(configuration, ensemble)
+                : DataFolder.open(
+                        configuration.dataDirectory(),
+                        configuration.journalDirectory(),
+                        ensemble == null ? null : ensemble.self());
         return new Server(configuration, tls, logins, folder, fatalExit, environment);
     }
 
@@ -256,13 +259,10 @@ public final class Server implements AutoCloseable {
         ReplicaSettings configured = replica(configuration, folder);
         ReplicaSettings replica = configured.withZooKeeper(
                 configured.zookeeper().withRules(rules.with(mode, rules.ensembleNames(), rules.eagerAcl())));
-        JournalSettings journal = JournalSettings.defaults();
-        long body =
-                Math.max(journal.maxBodyBytes(), 2L * configuration.gateway().maxFrameBytes());
+
         return new NodeSettings(
                 replica,
-                new JournalSettings(
-                        journal.segmentBytes(), journal.bufferBytes(), Math.toIntExact(body), journal.identity()),
+                journal(configuration),
                 peers(configuration.ensemble(), tls.peers()),
                 folder.journal(),
                 folder.snapshots(),
@@ -272,6 +272,14 @@ public final class Server implements AutoCloseable {
                 configuration.protocol() == ServerProtocol.ZAB
                         ? ZabConfiguration.of(configuration, replica, tls.peers())
                         : null);
+    }
+
+    static JournalSettings journal(ServerConfiguration configuration) {
+        JournalSettings journal = JournalSettings.defaults();
+        long body =
+                Math.max(journal.maxBodyBytes(), 2L * configuration.gateway().maxFrameBytes());
+        return new JournalSettings(
+                journal.segmentBytes(), journal.bufferBytes(), Math.toIntExact(body), journal.identity());
     }
 
     private static ReplicaSettings replica(ServerConfiguration configuration, DataFolder folder) throws IOException {

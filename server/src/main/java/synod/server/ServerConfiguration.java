@@ -16,6 +16,7 @@ import synod.replica.zookeeper.SessionRules;
 import synod.replica.zookeeper.ZnodeExpirySettings;
 import synod.runtime.Sockets;
 import synod.security.SaslSettings;
+import synod.wire.quorum.ServerProtocol;
 
 /**
  * Complete configuration of one server.

@@ -12,8 +12,6 @@ import synod.admin.AdminRequest;
 import synod.admin.AdminRole;
 import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
-import synod.kernel.Member;
-import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.runtime.NodeHost;
@@ -22,7 +20,7 @@ import synod.runtime.NodeHost;
 final class UpgradeCommands {
     private final NodeHost node;
 
-    UpgradeCommands(ServerConfiguration configuration, NodeHost node) {
+    UpgradeCommands(NodeHost node) {
         this.node = node;
     }
 
@@ -46,7 +44,7 @@ final class UpgradeCommands {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         List<Map<String, @Nullable Object>> members = new ArrayList<>();
         int common = LevelRange.MAX;
-        for (NodeId member : members()) {
+        for (NodeId member : node.membership().all()) {
             LevelRange levels = levels(member, replica);
             Map<String, @Nullable Object> server = new LinkedHashMap<>();
             server.put("id", member.value());
@@ -59,14 +57,6 @@ final class UpgradeCommands {
         fields.put("common_level", common == FeatureLevel.NONE ? null : common);
         fields.put("members", members);
         return fields;
-    }
-
-    private List<NodeId> members() {
-        Membership membership = node.membership();
-        List<NodeId> members =
-                new ArrayList<>(membership.voters().stream().map(Member::id).toList());
-        members.addAll(membership.observers());
-        return members;
     }
 
     /** Returns the levels that a member supports; null if this server has no connection to it. */

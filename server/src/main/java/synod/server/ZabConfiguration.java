@@ -1,13 +1,9 @@
 package synod.server;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Bytes;
-import synod.kernel.NodeId;
-import synod.members.ServerLine;
 import synod.replica.ReplicaSettings;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zookeeper.ReadMode;
@@ -25,10 +21,14 @@ final class ZabConfiguration {
 
     /** Settings that must not be true, with the reasons. */
     private static final SortedMap<String, String> REFUSED = new TreeMap<>(Map.of(
-            "localSessionsEnabled", "remove it on all servers",
-            "readonlymode.enabled", "remove it on this server",
-            "reconfigEnabled", "set it to false on all servers, also on those of Apache ZooKeeper",
-            "quorum.auth.enableSasl", "use TLS between the servers (sslQuorum)"));
+            "localSessionsEnabled",
+            "remove it on all servers",
+            "readonlymode.enabled",
+            "remove it on this server",
+            "multiAddress.enabled",
+            "give each server one address, and remove it on all servers",
+            "quorum.auth.enableSasl",
+            "use TLS between the servers (sslQuorum)"));
 
     private ZabConfiguration() {}
 
@@ -44,13 +44,18 @@ final class ZabConfiguration {
         if (values.find("synod.locks.port") != null) {
             values.problem("synod.locks.port does not work with synod.protocol=zab: ZooKeeper's protocol has no locks");
         }
+        if (values.find("observerMasterPort") != null) {
+            values.problem(
+                    "observerMasterPort does not work with synod.protocol=zab: remove it on all servers, so that observers connect to the leader");
+        }
+        if (values.find("oraclePath") != null) {
+            values.problem(
+                    "oraclePath does not work with synod.protocol=zab: add a third voter, and remove it on all servers");
+        }
         for (Map.Entry<String, String> refused : REFUSED.entrySet()) {
             if ("true".equalsIgnoreCase(values.text(refused.getKey(), "false").strip())) {
                 values.problem(refused.getKey() + " does not work with synod.protocol=zab: " + refused.getValue());
             }
-        }
-        if (ensemble.list().weights().containsValue(0)) {
-            values.problem("a weight of 0 does not work with synod.protocol=zab: make that server an observer");
         }
     }
 
@@ -66,10 +71,13 @@ final class ZabConfiguration {
             throw new ConfigurationException(
                     "ZooKeeper's protocol needs an ensemble: add a server line for each member");
         }
-        return new ZabNodeSettings(replica(configuration, common), links(ensemble, tls));
+        return new ZabNodeSettings(
+                replica(configuration, ensemble, common),
+                new ZabLinkSettings(ensemble.own(), ensemble.listensOnAll(), MAX_QUEUED_BYTES, tls));
     }
 
-    private static ZabReplicaSettings replica(ServerConfiguration configuration, ReplicaSettings common) {
+    private static ZabReplicaSettings replica(
+            ServerConfiguration configuration, Ensemble ensemble, ReplicaSettings common) {
         ZabSettings defaults = ZabSettings.defaults();
         ZabSettings zab = new ZabSettings(
                 configuration.timing().tickMillis() * MILLISECOND,
@@ -82,28 +90,16 @@ final class ZabConfiguration {
                 defaults.connectDelayNanos(),
                 defaults.windowTransactions(),
                 defaults.retainedTransactions(),
-                defaults.maxCounter());
+                defaults.maxCounter(),
+                configuration.reconfig().isEnabled());
         ZooKeeperSettings service = common.zookeeper();
         return new ZabReplicaSettings(
                 common.self(),
-                common.membership(),
+                ensemble.list().membership(),
+                ensemble.version(),
                 zab,
                 common.snapshots(),
                 service.withSecret(Sessions.ZOOKEEPER_SECRET),
                 2 * configuration.gateway().maxFrameBytes());
-    }
-
-    private static ZabLinkSettings links(Ensemble ensemble, @Nullable PeerTls tls) {
-        SortedMap<NodeId, ZabLinkSettings.Addresses> servers = new TreeMap<>();
-        for (ServerLine server : ensemble.list().servers()) {
-            servers.put(server.id(), new ZabLinkSettings.Addresses(server.peerAddress(), server.electionAddress()));
-        }
-        return new ZabLinkSettings(
-                ensemble.self(),
-                Bytes.wrap((ensemble.list().text() + "version=0").getBytes(StandardCharsets.UTF_8)),
-                servers,
-                ensemble.listensOnAll(),
-                MAX_QUEUED_BYTES,
-                tls);
     }
 }

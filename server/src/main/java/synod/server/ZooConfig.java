@@ -35,6 +35,7 @@ import synod.replica.zookeeper.ZnodeExpirySettings;
 import synod.runtime.Sockets;
 import synod.security.SaslSettings;
 import synod.server.PropertiesText.Entry;
+import synod.wire.quorum.ServerProtocol;
 
 /** Reader for {@code zoo.cfg} and for the positional arguments. The result is a {@link ServerConfiguration}. */
 final class ZooConfig {
@@ -436,8 +437,12 @@ final class ZooConfig {
             throw new IllegalStateException("a missing myid was not reported");
         }
         values.showEffective("myid", Integer.toString(self.value()));
+        Entry dynamic = values.find("dynamicConfigFile");
         Ensemble ensemble = new Ensemble(
-                self, new ServerList(lines.servers(), groups, weights), values.flag("quorumListenOnAllIPs", false));
+                self,
+                new ServerList(lines.servers(), groups, weights),
+                values.flag("quorumListenOnAllIPs", false),
+                dynamic == null ? 0 : DynamicConfigFiles.versionOf(dynamic.value()));
         checkEnsemble(ensemble, peerType);
         return ensemble;
     }

@@ -2,8 +2,6 @@ package synod.transfer;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +22,6 @@ import synod.replica.LoadedSnapshot;
 import synod.replica.log.LogApplier;
 import synod.replica.log.UnusableStateException;
 import synod.replica.transfer.NewState;
-import synod.replica.transfer.ZooKeeperSnapshotWriter;
 import synod.replica.zookeeper.ZooKeeperState;
 import synod.runtime.FileDisk;
 import synod.snapshot.DamagedSnapshotException;
@@ -50,6 +47,11 @@ public record SavedState(ZooKeeperState state, String source) {
                 throw new TransferException(
                         path + " has no folder version-2: name the dataDir of a ZooKeeper server, or a"
                                 + " backup. For the data of a Synod server, take a backup first (synod backup save)");
+            }
+            if (new VoterFolder(path, path).isBlocked()) {
+                throw new TransferException(
+                        "Synod has taken over " + path
+                                + ", so the files of ZooKeeper in it are out of date. Take a backup, or run synod migrate export");
             }
             return ZooKeeperFolder.read(path, logDirectory);
         }
@@ -139,23 +141,13 @@ public record SavedState(ZooKeeperState state, String source) {
             String epoch = Long.toString(state.zxid() >>> EPOCH_BITS);
             write(next.resolve("acceptedEpoch"), epoch);
             write(next.resolve("currentEpoch"), epoch);
-            Path snapshot = next.resolve("snapshot." + Long.toHexString(state.zxid()));
-            try (OutputStream out = Files.newOutputStream(snapshot, StandardOpenOption.CREATE_NEW)) {
-                ZooKeeperSnapshotWriter.write(state, piece -> {
-                    try {
-                        out.write(piece.array(), piece.offset(), piece.length());
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
-            }
-            force(snapshot);
+            ZooKeeperFiles.writeSnapshot(next, state);
             if (myid != null) {
                 write(folder.resolve("myid"), myid + "\n");
             }
             Files.move(next, version, StandardCopyOption.ATOMIC_MOVE);
             force(folder);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             throw new TransferException(folder + " cannot be written: " + e.getMessage());
         }
     }
@@ -166,7 +158,7 @@ public record SavedState(ZooKeeperState state, String source) {
         }
     }
 
-    private static void write(Path file, String text) throws IOException {
+    static void write(Path file, String text) throws IOException {
         try (FileChannel out = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
             ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII));

@@ -1,25 +1,35 @@
 package synod.transfer;
 
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.transfer.ZooKeeperImport;
+import synod.replica.transfer.ZooKeeperSnapshotWriter;
+import synod.replica.zookeeper.ZooKeeperState;
 import synod.wire.quorum.SnapshotStreamReader;
+import synod.zab.Transaction;
 
-/** Readers for single files of ZooKeeper's servers. They check all checksums, and keep only one part in memory. */
+/** Reads and writes single files of ZooKeeper's servers. The readers check all checksums, and keep only one part in memory. */
 final class ZooKeeperFiles {
     private static final int SNAPSHOT_MAGIC = 0x5a4b534e;
     private static final int LOG_MAGIC = 0x5a4b4c47;
     private static final int HEADER_BYTES = 16;
+    private static final int VERSION = 2;
     private static final int PIECE_BYTES = 1 << 20;
 
     /** The maximum length of a value. The server's own limit may have been higher than ours. */
@@ -143,5 +153,43 @@ final class ZooKeeperFiles {
                 position = next;
             }
         }
+    }
+
+    /** Writes a snapshot to a folder, and makes its content durable. */
+    static void writeSnapshot(Path folder, ZooKeeperState state) throws IOException {
+        Path file = folder.resolve("snapshot." + Long.toHexString(state.zxid()));
+        try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
+            ZooKeeperSnapshotWriter.write(state, piece -> {
+                try {
+                    out.write(piece.array(), piece.offset(), piece.length());
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        SavedState.force(file);
+    }
+
+    /** Writes a log with at least one transaction to a folder, and makes its content durable. */
+    static void writeLog(Path folder, List<Transaction> log) throws IOException {
+        Path file = folder.resolve("log." + Long.toHexString(log.get(0).zxid()));
+        try (DataOutputStream out = new DataOutputStream(
+                new BufferedOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)))) {
+            out.writeInt(LOG_MAGIC);
+            out.writeInt(VERSION);
+            out.writeLong(0);
+            for (Transaction transaction : log) {
+                byte[] data = transaction.data().toArray();
+                Adler32 checksum = new Adler32();
+                checksum.update(data);
+                out.writeLong(checksum.getValue());
+                out.writeInt(data.length);
+                out.write(data);
+                out.writeByte(END_OF_RECORD);
+            }
+        }
+        SavedState.force(file);
     }
 }

@@ -38,6 +38,17 @@ final class ZooKeeperFolder {
      * @param logDirectory its {@code dataLogDir}; null if it has none
      */
     static SavedState read(Path dataDirectory, @Nullable Path logDirectory) throws TransferException {
+        return read(dataDirectory, logDirectory, ZooKeeperFolder::replay);
+    }
+
+    /** Continues with a snapshot that was read. */
+    interface Continuation<T> {
+        /** @param damaged the reasons why newer snapshots cannot be used */
+        T with(ZooKeeperImport.Log state, Path logs, String snapshot, List<String> damaged) throws TransferException;
+    }
+
+    /** Reads the newest good snapshot, and leaves the log to the caller. */
+    static <T> T read(Path dataDirectory, @Nullable Path logDirectory, Continuation<T> next) throws TransferException {
         Path snapshots = files(dataDirectory);
         Path logs = files(logDirectory == null ? dataDirectory : logDirectory);
         List<Numbered> candidates = numbered(snapshots, SNAPSHOT);
@@ -46,11 +57,10 @@ final class ZooKeeperFolder {
             ZooKeeperImport state = new ZooKeeperImport(snapshot.zxid);
             try {
                 ZooKeeperFiles.readSnapshot(snapshot.path, state);
-            } catch (IOException e) {
+                return next.with(state.log(), logs, snapshot.path.getFileName() + "", damaged);
+            } catch (IOException | MalformedBytesException e) {
                 damaged.add(snapshot.path + " cannot be used: " + e.getMessage());
-                continue;
             }
-            return replay(state, logs, snapshot.zxid, snapshot.path.getFileName() + "", damaged);
         }
         if (!candidates.isEmpty()) {
             throw new TransferException("no snapshot in " + snapshots + " can be used. " + String.join("; ", damaged)
@@ -60,6 +70,10 @@ final class ZooKeeperFolder {
                 + (numbered(logs, LOG).isEmpty()
                         ? ": name the dataDir of a ZooKeeper server"
                         : ", only a log. Start ZooKeeper once on this folder, so that it writes one"));
+    }
+
+    static boolean hasSnapshots(Path folder) throws TransferException {
+        return isOne(folder) && !numbered(files(folder), SNAPSHOT).isEmpty();
     }
 
     /** Reads one snapshot file without a log. */
@@ -74,26 +88,28 @@ final class ZooKeeperFolder {
         }
     }
 
-    private static SavedState replay(ZooKeeperImport state, Path logs, long from, String snapshot, List<String> damaged)
+    private static SavedState replay(ZooKeeperImport.Log log, Path logs, String snapshot, List<String> damaged)
             throws TransferException {
-        String last = snapshot;
-        try {
-            ZooKeeperImport.Log log = state.log();
-            List<Numbered> files = numbered(logs, LOG);
-            files.sort(Comparator.comparingLong(Numbered::zxid));
-            for (int i = 0; i < files.size(); i++) {
-                // The log before the first newer one can contain newer transactions, too.
-                if (i + 1 == files.size() || files.get(i + 1).zxid > from) {
-                    last = files.get(i).path + "";
-                    ZooKeeperFiles.readLog(files.get(i).path, log::apply);
+        readLogs(logs, log.zxid(), log::apply);
+        String source = snapshot + " and " + log.applied() + " later transactions";
+        ZooKeeperState finished = log.finish(System.currentTimeMillis());
+        return new SavedState(finished, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")");
+    }
+
+    /** Reads the log files that can have transactions after a zxid. */
+    static void readLogs(Path logs, long after, ZooKeeperFiles.Transactions to) throws TransferException {
+        List<Numbered> files = numbered(logs, LOG);
+        files.sort(Comparator.comparingLong(Numbered::zxid));
+        for (int i = 0; i < files.size(); i++) {
+            // The log before the first newer one can contain newer transactions, too.
+            if (i + 1 == files.size() || files.get(i + 1).zxid > after) {
+                try {
+                    ZooKeeperFiles.readLog(files.get(i).path, to);
+                } catch (IOException e) {
+                    throw new TransferException(files.get(i).path + " cannot be used: " + e.getMessage()
+                            + ". Use the folder of another server, which has the same data");
                 }
             }
-            String source = snapshot + " and " + log.applied() + " later transactions";
-            ZooKeeperState finished = log.finish(System.currentTimeMillis());
-            return new SavedState(finished, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")");
-        } catch (IOException | MalformedBytesException e) {
-            throw new TransferException(last + " cannot be used: " + e.getMessage()
-                    + ". Use the folder of another server, which has the same data");
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.wire.quorum.ServerProtocol;
 
 /** Tests the settings of a server in an ensemble of Apache ZooKeeper. */
 class ZabConfigurationTest {
@@ -36,9 +37,10 @@ class ZabConfigurationTest {
                 "synod.locks.port=7000",
                 "localSessionsEnabled=true",
                 "readonlymode.enabled=true",
-                "reconfigEnabled=true",
-                "quorum.auth.enableSasl=true",
-                "group.1=1:2:3\nweight.1=0"
+                "observerMasterPort=2191",
+                "oraclePath=/oracle",
+                "multiAddress.enabled=true",
+                "quorum.auth.enableSasl=true"
             })
     void settingThatDoesNotWorkIsRefused(String line) {
         assertThatThrownBy(() -> parse(SERVERS + line))

@@ -35,4 +35,9 @@ public record OpenedJournal(Journal journal, List<Finding> findings) {
     public boolean isBlank() {
         return journal.lastPosition() == 0;
     }
+
+    /** Returns a random number that tells this journal from all others; never 0. */
+    public long diskId() {
+        return journal.identity() | 1;
+    }
 }

@@ -19,14 +19,16 @@ import synod.wire.peer.ValueCodec;
  * because its server sends it again when a leader is lost; {@link AppliedBatches} lets the first one through.
  *
  * <pre>
- * command     = request batches or raise
+ * command     = request batches, raise or end
  * batches     = 1:1  timeMillis:8  request batch*
  * raise       = 2:1  feature level:4
+ * end     = 3:1 slot:8 bytes
  * </pre>
  */
 public final class LogApplier implements Turn {
     private static final int BATCHES = 1;
     private static final int RAISE = 2;
+    private static final int END = 3;
 
     private final StateMachine machine;
     private final AppliedBatches appliedBatches;
@@ -39,6 +41,7 @@ public final class LogApplier implements Turn {
     private long slot;
     private long timeMillis;
     private long waiter;
+    private @Nullable Bytes end;
 
     /**
      * @param appliedSlot the last slot that the state contains
@@ -126,7 +129,9 @@ public final class LogApplier implements Turn {
     /** The members are these from this slot on. */
     public void changeMembership(long first, Membership membership) {
         begin(first);
-        machine.onMembership(this, membership);
+        if (end == null) {
+            machine.onMembership(this, membership);
+        }
         appliedSlot = first;
     }
 
@@ -134,7 +139,9 @@ public final class LogApplier implements Turn {
     public void beginLeadership(long first) {
         begin(first);
         leaderships++;
-        machine.onLeadership(this);
+        if (end == null) {
+            machine.onLeadership(this);
+        }
         appliedSlot = first;
     }
 
@@ -147,6 +154,26 @@ public final class LogApplier implements Turn {
     public static void beginBatches(ByteWriter out, long timeMillis) {
         out.writeByte(BATCHES);
         out.writeLong(timeMillis);
+    }
+
+    /**
+     * Returns the command that ends the log. Later slots have no effect.
+     *
+     * @param slot the command has no effect in any other slot, because its proposer has checked the state before this one
+     * @param reason the result of {@link #end()} afterwards
+     */
+    public static Bytes endAt(long slot, Bytes reason) {
+        ByteWriter out = new ByteWriter(ValueCodec.COMMAND_HEADER_BYTES + 1 + Long.BYTES + reason.length());
+        ValueCodec.beginCommand(out);
+        out.writeByte(END);
+        out.writeLong(slot);
+        out.write(reason);
+        return ValueCodec.endCommand(out);
+    }
+
+    /** Returns the reason in the command that has ended the log; null before. Snapshots do not contain it. */
+    public @Nullable Bytes end() {
+        return end;
     }
 
     /** Returns the command that raises the feature level. */
@@ -164,6 +191,10 @@ public final class LogApplier implements Turn {
      * @throws UnusableStateException if this release does not support the feature level of the log
      */
     public void apply(long next, Bytes command, OutgoingBatches outgoing) {
+        if (end != null) {
+            skip(next);
+            return;
+        }
         begin(next);
         ByteReader in = new ByteReader(command);
         try {
@@ -179,6 +210,8 @@ public final class LogApplier implements Turn {
                         applyBatch(RequestBatch.decode(in), outgoing);
                     }
                 }
+                case END ->
+                    end = in.readLong() == next ? in.readBytes(in.remaining()).compact() : null;
                 case RAISE -> applyLevel(in.readInt());
                 default -> throw new MalformedBytesException("kind " + kind);
             }

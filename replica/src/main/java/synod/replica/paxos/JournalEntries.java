@@ -6,10 +6,11 @@ import synod.paxos.Ballot;
 import synod.wire.peer.RecordCodec;
 
 /** Converts records of the protocol into records of the journal. */
-final class JournalEntries {
+public final class JournalEntries {
     private JournalEntries() {}
 
-    static JournalRecord of(Record entry) {
+    /** Converts one record. */
+    public static JournalRecord of(Record entry) {
         Ballot ballot = RecordCodec.ballot(entry);
         return new JournalRecord(
                 RecordCodec.kind(entry),

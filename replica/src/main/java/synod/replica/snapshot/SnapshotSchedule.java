@@ -99,7 +99,7 @@ public final class SnapshotSchedule {
 
     /** Begins a snapshot if it is time for one, and writes the next slice of the one under way. */
     public void advance() {
-        if (snapshot == null && !saving && isDue()) {
+        if (snapshot == null && !saving && isDue() && applier.end() == null) {
             begin();
         }
         StateSnapshot current = snapshot;

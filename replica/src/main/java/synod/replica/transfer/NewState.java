@@ -1,7 +1,9 @@
 package synod.replica.transfer;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
+import synod.kernel.Membership;
 import synod.replica.log.AppliedBatches;
 import synod.replica.log.LogApplier;
 import synod.replica.snapshot.SnapshotHeader;
@@ -28,14 +30,14 @@ public final class NewState {
      * @throws synod.journal.DiskFailureException if the disk fails, or is full
      */
     public static SnapshotInfo write(ZooKeeperState state, SnapshotStore to) {
+        return write(state, FeatureLevel.SUPPORTED.highest(), null, to);
+    }
+
+    /** @param members the members of the ensemble; null if it still has to be formed */
+    static SnapshotInfo write(ZooKeeperState state, int featureLevel, @Nullable Membership members, SnapshotStore to) {
         LogApplier applier = new LogApplier(
-                new ZooKeeperCommands(state),
-                new AppliedBatches(),
-                SLOT,
-                0,
-                FeatureLevel.SUPPORTED.highest(),
-                FeatureLevel.SUPPORTED);
-        Writer writer = begin(applier, to);
+                new ZooKeeperCommands(state), new AppliedBatches(), SLOT, 0, featureLevel, FeatureLevel.SUPPORTED);
+        Writer writer = begin(applier, members, to);
         // The end of the ZooKeeper service. The other services begin with an empty state.
         writer.write(Bytes.EMPTY);
         return writer.commit();
@@ -48,12 +50,12 @@ public final class NewState {
      * @throws synod.journal.DiskFailureException if the disk fails, or is full
      */
     public static SnapshotInfo write(LogApplier applier, SnapshotStore to) {
-        return begin(applier, to).commit();
+        return begin(applier, null, to).commit();
     }
 
-    private static Writer begin(LogApplier applier, SnapshotStore to) {
+    private static Writer begin(LogApplier applier, @Nullable Membership members, SnapshotStore to) {
         Writer writer =
-                to.begin(SnapshotInfo.of(applier.appliedSlot(), 1, new SnapshotHeader(null, Bytes.EMPTY).encode()));
+                to.begin(SnapshotInfo.of(applier.appliedSlot(), 1, new SnapshotHeader(members, Bytes.EMPTY).encode()));
         StateSnapshot snapshot = new StateSnapshot(applier);
         boolean isComplete = false;
         while (!isComplete) {

@@ -59,7 +59,7 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
         hasReserved |= path.equals(Paths.QUOTA);
         if (path.equals(Paths.CONFIG)) {
             hasConfig = true;
-            tree.add(config());
+            tree.add(reserved(Paths.CONFIG, node.acl(), node.aversion()));
         } else {
             tree.add(node);
         }
@@ -125,6 +125,11 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
                     OpCode.MULTI,
                     0,
                     nothing);
+        }
+
+        /** Returns the state as it is, for a server that continues the history. */
+        public ZooKeeperState state() {
+            return state;
         }
 
         /** Returns the number of applied transactions. */

@@ -3,6 +3,7 @@ package synod.replica.zab;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
+import synod.wire.quorum.ZabTransactions;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Message;
@@ -35,7 +36,7 @@ final class DecodedTransactions {
             case INFORM -> ((Message.Inform) message).transaction();
             default -> null;
         };
-        if (transaction != null) {
+        if (transaction != null && ZabTransactions.switchIn(transaction) == null) {
             OrderedTransaction content = TransactionCodec.decode(transaction.data());
             if (content.zxid() != transaction.zxid()) {
                 throw new MalformedBytesException("a transaction has another zxid than its packet");

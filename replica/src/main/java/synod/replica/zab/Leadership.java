@@ -8,8 +8,12 @@ import synod.replica.zookeeper.ZooKeeperState;
 import synod.wire.quorum.ForwardedRequest;
 import synod.wire.quorum.QuorumPacket;
 import synod.wire.quorum.SessionPackets;
+import synod.wire.quorum.ZabTransactions;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.OrderedTransaction;
+import synod.wire.zookeeper.TransactionCodec;
+import synod.zab.Transaction;
+import synod.zab.Zab;
 
 /**
  * The requests of all servers, on the established leader. They wait here, in the order of their arrival, until the leader
@@ -18,17 +22,9 @@ import synod.wire.zookeeper.OrderedTransaction;
 final class Leadership {
     /** The rest of the leader. */
     interface Host {
-        /** Returns true if the leader takes another proposal now. */
-        boolean hasRoom();
-
-        /** Returns the id of the next proposal. */
-        long nextZxid();
-
-        /** Returns the id of the last proposal. */
-        long lastProposed();
 
         /** Proposes a transaction. */
-        void propose(OrderedTransaction transaction);
+        void propose(OrderedTransaction content, Transaction transaction);
 
         /** Answers a learner, or this server itself. */
         void reply(long connection, QuorumPacket packet);
@@ -42,6 +38,7 @@ final class Leadership {
     private record Sync(long zxid, long connection) {}
 
     private final Host host;
+    private final Zab core;
     private final RequestResolver resolver;
     private final ArrayDeque<Arrived> waiting = new ArrayDeque<>();
     private final ArrayDeque<Sync> syncs = new ArrayDeque<>();
@@ -49,13 +46,11 @@ final class Leadership {
     /** Everything up to this transaction is applied. */
     private long applied;
 
-    Leadership(Host host, ZabReplicaSettings settings, ZooKeeperState state, long applied) {
+    Leadership(Host host, ZabReplicaSettings settings, ZooKeeperState state, Zab core) {
         this.host = host;
-        this.applied = applied;
-        this.resolver = new RequestResolver(
-                state,
-                settings.zookeeper().rules().extendedTypes(),
-                settings.zookeeper().rules().enforceQuota());
+        this.core = core;
+        this.applied = core.deliveredUpTo();
+        this.resolver = new RequestResolver(state, settings.zookeeper(), core);
     }
 
     /**
@@ -95,7 +90,7 @@ final class Leadership {
     /** Handles the waiting requests while there is room for proposals. */
     void run(long wallMillis) {
         try {
-            while (!waiting.isEmpty() && host.hasRoom()) {
+            while (!waiting.isEmpty() && core.hasRoom()) {
                 Arrived next = waiting.removeFirst();
                 if (next.packet.type() == SessionPackets.REVALIDATE) {
                     attach(next);
@@ -118,12 +113,13 @@ final class Leadership {
         host.reply(asked.connection, SessionPackets.validity(new SessionPackets.Validity(session, isValid)));
     }
 
-    private void resolve(long connection, ForwardedRequest request, long wallMillis) {
+    private void resolve(long connection, ForwardedRequest request, long wallMillis) throws MalformedBytesException {
         if (request.type() == OpCode.SYNC) {
-            syncs.addLast(new Sync(host.lastProposed(), connection));
+            syncs.addLast(new Sync(core.lastLogged(), connection));
             answerSyncs();
         } else {
-            host.propose(resolver.resolve(connection, request, host.nextZxid(), wallMillis));
+            OrderedTransaction next = resolver.resolve(connection, request, core.nextZxid(), wallMillis);
+            host.propose(next, ZabTransactions.of(next.zxid(), TransactionCodec.encode(next)));
         }
     }
 

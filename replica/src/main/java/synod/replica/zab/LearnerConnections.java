@@ -3,8 +3,8 @@ package synod.replica.zab;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
@@ -12,6 +12,7 @@ import synod.kernel.NodeId;
 import synod.wire.quorum.ForwardedRequest;
 import synod.wire.quorum.QuorumMessageCodec;
 import synod.wire.quorum.QuorumPacket;
+import synod.wire.quorum.ServerTag;
 import synod.wire.quorum.SessionPackets;
 import synod.zab.Message;
 
@@ -26,8 +27,6 @@ final class LearnerConnections {
         void onRequest(long connection, QuorumPacket packet) throws MalformedBytesException;
     }
 
-    private static final int VERSION_OFFSET = Long.BYTES + Integer.BYTES;
-
     /** The state of one connection. */
     private static final class Learner {
         private final long connection;
@@ -35,6 +34,8 @@ final class LearnerConnections {
 
         /** The server at the other end; null before its first packet. */
         private @Nullable NodeId node;
+
+        private @Nullable ServerTag tag;
 
         private Learner(long connection) {
             this.connection = connection;
@@ -65,17 +66,15 @@ final class LearnerConnections {
         return learner == null ? null : learner.node;
     }
 
-    /** Returns the other connections of the same server. It has given them up. */
-    List<Long> olderOf(long connection) {
-        Learner newest = learners.find(connection);
-        List<Long> older = new ArrayList<>();
+    /** Returns the connections of the servers that pass a test. */
+    List<Long> matching(Predicate<NodeId> test) {
+        List<Long> found = new ArrayList<>();
         learners.forEach(each -> {
-            boolean isSame = newest != null && newest.node != null && newest.node.equals(each.node);
-            if (isSame && each.connection != connection) {
-                older.add(each.connection);
+            if (each.node != null && test.test(each.node)) {
+                found.add(each.connection);
             }
         });
-        return older;
+        return found;
     }
 
     /**
@@ -104,7 +103,8 @@ final class LearnerConnections {
     private void take(Learner learner, QuorumPacket packet) throws MalformedBytesException {
         NodeId from = learner.node;
         if (from == null) {
-            from = sender(packet);
+            from = QuorumMessageCodec.senderOf(packet);
+            learner.tag = QuorumMessageCodec.tagOf(packet);
             learner.node = from;
         }
         int type = packet.type();
@@ -117,25 +117,11 @@ final class LearnerConnections {
         }
     }
 
-    /** Reads the number of the sender from its first packet. */
-    private static NodeId sender(QuorumPacket packet) throws MalformedBytesException {
-        Message first = QuorumMessageCodec.decode(packet, 0);
-        if (first == null || first.kind() != Message.Kind.LEARNER_INFO) {
-            throw new MalformedBytesException("a connection begins with a packet of type " + packet.type());
-        }
-        Bytes data = SessionPackets.dataOf(packet);
-        ByteReader in = new ByteReader(data);
-        long number = in.readLong();
-        if (number < 0 || number > NodeId.MAX_VALUE) {
-            throw new MalformedBytesException("a server has the number " + number);
-        }
-        if (data.length() >= VERSION_OFFSET + Long.BYTES) {
-            in.skip(Integer.BYTES);
-            long version = in.readLong();
-            if (version > 0) {
-                throw new MalformedBytesException("server " + number + " has a newer configuration (" + version + ")");
-            }
-        }
-        return NodeId.of((int) number);
+    /** Returns the tag of a connected server; null for any other one, and for one of Apache ZooKeeper. */
+    @Nullable
+    ServerTag tagOf(NodeId server) {
+        List<Long> found = matching(server::equals);
+        Learner learner = found.isEmpty() ? null : learners.find(found.get(0));
+        return learner == null ? null : learner.tag;
     }
 }

@@ -2,12 +2,9 @@ package synod.replica.zab;
 
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
-import synod.zab.Message;
 
 /** The connections between the servers of a ZooKeeper ensemble. */
 public interface QuorumPort {
-    /** Sends a vote to the election port of another server. It may get lost, also because a newer one replaces it. */
-    void sendVote(NodeId to, Message.Notification vote);
 
     /**
      * Opens a connection to the quorum port of the leader. {@link ZabReplica#onDisconnected} follows if that fails.

@@ -1,28 +1,40 @@
 package synod.replica.zab;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
+import synod.members.InvalidServersException;
+import synod.members.ServerList;
+import synod.replica.zookeeper.ReconfigRules;
+import synod.replica.zookeeper.ZooKeeperSettings;
 import synod.replica.zookeeper.ZooKeeperState;
 import synod.session.Sessions;
+import synod.tree.AccessControl;
+import synod.tree.Acl;
 import synod.tree.Caller;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.tree.OutstandingChanges;
+import synod.tree.Paths;
 import synod.tree.Reply;
 import synod.tree.Request;
 import synod.tree.Tree;
 import synod.tree.Txn;
 import synod.tree.Znode;
 import synod.wire.quorum.ForwardedRequest;
+import synod.wire.quorum.MembersText;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.wire.zookeeper.RequestDecoder;
 import synod.wire.zookeeper.TransactionCodec;
+import synod.zab.Zab;
+import synod.zab.ZabMembers;
 
 /**
  * Turns requests into transactions, on the leader. It checks each request against the state after all transactions that are
@@ -34,11 +46,14 @@ final class RequestResolver {
 
     private static final List<Identity> SUPER = List.of(Identity.of("super", ""));
 
+    private final Zab core;
+    private final ReconfigRules reconfig;
     private final Tree tree;
     private final Sessions sessions;
     private final OutstandingChanges outstanding;
     private final RequestDecoder decoder;
     private final boolean isBounded;
+    private final boolean skipsAcl;
     private final Znode node = new Znode();
 
     /** Sessions that begin, or that end, with a transaction that is not applied yet. */
@@ -49,16 +64,15 @@ final class RequestResolver {
     /** The connection over which the requests of a session must come. */
     private final LongMap<Long> owners = new LongMap<>();
 
-    /**
-     * @param extendedTypes true if clients may create znodes with a time to live
-     * @param isBounded true if hard limits of quotas apply
-     */
-    RequestResolver(ZooKeeperState state, boolean extendedTypes, boolean isBounded) {
+    RequestResolver(ZooKeeperState state, ZooKeeperSettings settings, Zab core) {
+        this.core = core;
+        this.skipsAcl = settings.rules().skipAcl();
+        this.reconfig = settings.reconfig();
         this.tree = state.tree();
         this.sessions = state.sessions();
         this.outstanding = new OutstandingChanges(tree);
-        this.decoder = new RequestDecoder(extendedTypes);
-        this.isBounded = isBounded;
+        this.decoder = new RequestDecoder(settings.rules().extendedTypes());
+        this.isBounded = settings.rules().enforceQuota();
     }
 
     /** Returns true if a session exists and does not end. It belongs to this connection from now on. */
@@ -144,15 +158,47 @@ final class RequestResolver {
         } catch (MalformedBytesException e) {
             return new Txn.Failed(zxid, time, ErrorCode.MARSHALLING_ERROR);
         }
+        List<Identity> identities = request.identities();
+        if (skipsAcl) {
+            // A learner of Apache ZooKeeper does not add this identity.
+            identities = new ArrayList<>(identities);
+            identities.addAll(SUPER);
+        }
         if (decoded instanceof ClientRequest.Write write) {
-            Caller caller = new Caller(request.session(), request.identities(), isBounded);
+            Caller caller = new Caller(request.session(), identities, isBounded);
             return tree.prepare(outstanding, write.request(), caller, zxid, time);
         }
         if (decoded instanceof ClientRequest.Refused refused) {
             return refused(refused.reply(), zxid, time);
         }
-        boolean isReconfig = decoded.kind() == ClientRequest.Kind.RECONFIG;
-        return new Txn.Failed(zxid, time, isReconfig ? ErrorCode.RECONFIG_DISABLED : ErrorCode.UNIMPLEMENTED);
+        return decoded instanceof ClientRequest.Reconfig change
+                ? reconfigure(change, identities, zxid, time)
+                : new Txn.Failed(zxid, time, ErrorCode.UNIMPLEMENTED);
+    }
+
+    /** Checks a change of the members in ZooKeeper's order. It has waited for the end of an earlier change. */
+    private Txn reconfigure(ClientRequest.Reconfig request, List<Identity> identities, long zxid, long time) {
+        ZabMembers current = core.members();
+        if (!reconfig.isEnabled()) {
+            return new Txn.Failed(zxid, time, ErrorCode.RECONFIG_DISABLED);
+        }
+        if (request.currentConfiguration() != -1 && request.currentConfiguration() != current.version()) {
+            return new Txn.Failed(zxid, time, ErrorCode.BAD_VERSION);
+        }
+        Membership wanted;
+        try {
+            wanted = reconfig.wanted(ServerList.of(current.membership()), request)
+                    .membership();
+        } catch (InvalidServersException e) {
+            return new Txn.Failed(zxid, time, e.code());
+        }
+        if (!core.canChangeTo(wanted)) {
+            return new Txn.Failed(zxid, time, ErrorCode.NEW_CONFIG_NO_QUORUM);
+        }
+        if (!tree.find(Paths.CONFIG, node) || !AccessControl.allows(node.acl(), Acl.WRITE, identities)) {
+            return new Txn.Failed(zxid, time, ErrorCode.NO_AUTH);
+        }
+        return new Txn.Configure(zxid, time, MembersText.encode(new ZabMembers(zxid, wanted)));
     }
 
     private static Txn refused(Reply reply, long zxid, long time) {

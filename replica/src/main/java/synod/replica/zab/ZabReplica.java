@@ -5,27 +5,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Effects;
-import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
-import synod.replica.ReplicaNote;
-import synod.replica.ReplicaStats;
+import synod.members.ServerLine;
+import synod.members.ServerList;
 import synod.replica.Status;
-import synod.replica.log.ProposalSizes;
 import synod.replica.log.ServerStart;
-import synod.replica.log.ServingMode;
-import synod.replica.zookeeper.OrderedTransactions;
-import synod.replica.zookeeper.ZooKeeperClients;
+import synod.replica.migration.Switcher;
 import synod.replica.zookeeper.ZooKeeperCommands;
-import synod.replica.zookeeper.ZooKeeperService;
-import synod.replica.zookeeper.ZooKeeperState;
+import synod.wire.quorum.ElectionMessage;
+import synod.wire.quorum.ProtocolSwitch;
 import synod.wire.quorum.QuorumMessageCodec;
 import synod.wire.quorum.QuorumPacket;
 import synod.wire.quorum.SessionPackets;
 import synod.wire.quorum.SnapshotStreamWriter;
+import synod.wire.quorum.ZabTransactions;
 import synod.wire.zookeeper.OrderedTransaction;
-import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Event;
 import synod.zab.Message;
 import synod.zab.Record;
@@ -36,27 +33,19 @@ import synod.zab.Zab;
 import synod.zab.ZabNote;
 
 /** One server of a ZooKeeper ensemble without its threads, sockets and files. */
-public final class ZabReplica extends ZooKeeperNode {
-    private final ZabReplicaSettings settings;
-    private final ZabPorts ports;
-    private final ServerStart start;
+public final class ZabReplica extends ZabService {
     private final RestoredHistory restored;
     private Zab core;
     private final CoreEffects effects = new CoreEffects();
     private final QuorumMessageCodec codec;
-    private final ForwardedWrites writes;
+    private final ZabSwitcher switcher;
     private final ZabStorage storage;
-    private final ProposalSizes proposals = new ProposalSizes();
 
     /** Messages of the core to its own server, which are events. */
     private final ArrayDeque<Message> own = new ArrayDeque<>();
 
     private final DecodedTransactions decoded = new DecodedTransactions();
 
-    private ZooKeeperCommands commands;
-    private ZooKeeperState state;
-    private OrderedTransactions transactions;
-    private ZooKeeperClients clients;
     /** Not null while this server has no data and does not know whether the ensemble is new. */
     private @Nullable NewEnsemble founding;
 
@@ -69,10 +58,6 @@ public final class ZabReplica extends ZooKeeperNode {
 
     private @Nullable ZooKeeperCommands received;
     private @Nullable LeaderStream stream;
-    private boolean isServing;
-    private boolean isHandingOver;
-    private long now;
-    private long wallMillis;
 
     private record Early(NodeId from, Message message) {}
 
@@ -84,37 +69,21 @@ public final class ZabReplica extends ZooKeeperNode {
             RestoredHistory restored,
             ZooKeeperCommands commands,
             ZabStorage storage,
-            @Nullable NewEnsemble founding) {
-        this.settings = settings;
-        this.ports = ports;
-        this.start = start;
-        this.now = start.now();
-        this.wallMillis = start.wallMillis();
-        this.codec = new QuorumMessageCodec(settings.self().value(), 0, null);
+            @Nullable NewEnsemble founding,
+            long diskId,
+            @Nullable ProtocolSwitch since) {
+        super(settings, ports, start, commands);
         this.core = new Zab(settings.self(), settings.zab(), restored);
         this.storage = storage;
         this.restored = restored;
         this.founding = founding;
         this.learners = new LearnerConnections(settings.maxBytes(), new FromLearners());
-        this.commands = commands;
-        this.state = commands.state();
-        this.writes = new ForwardedWrites(
-                new SessionIds(settings.self().value(), start.wallMillis()), state.sessions(), this::toLeader);
-        this.transactions = new OrderedTransactions(commands);
-        this.clients = clientSide(commands);
+        this.switcher = new ZabSwitcher(settings.self(), diskId, since, ports, () -> core, learners);
+        this.codec = new QuorumMessageCodec(settings.self().value(), switcher::tag);
     }
 
-    private ZooKeeperClients clientSide(ZooKeeperCommands commands) {
-        // Each server writes its own configuration file to /zookeeper/config, as in ZooKeeper.
-        commands.restoreMembership(settings.membership(), false);
-        ZooKeeperClients side = new ZooKeeperService(settings.zookeeper()).clientSide(commands, writes, ports, start);
-        side.reportTouched(this::onTouched);
-        side.advance(now, wallMillis);
-        return side;
-    }
-
-    /** Clients of these sessions were heard here; the leader counts their time. */
-    private void onTouched(long[] sessions) {
+    @Override
+    void onTouched(long[] sessions) {
         if (leadership != null) {
             clients.onTouched(sessions);
         } else {
@@ -124,8 +93,16 @@ public final class ZabReplica extends ZooKeeperNode {
 
     // Inputs from other servers.
 
-    /** Another server has sent a vote. */
-    public void onVote(NodeId from, Message.Notification vote) {
+    @Override
+    public void onElectionMessage(NodeId from, ElectionMessage message) {
+        if (message instanceof ElectionMessage.Switched switched) {
+            switcher.onSwitched(switched.change(), transaction -> effects.deliver(transaction.zxid(), transaction));
+        } else if (message instanceof ElectionMessage.Vote vote && switcher.admitsVote(from, vote.tag())) {
+            onVote(from, vote.notification());
+        }
+    }
+
+    private void onVote(NodeId from, Message.Notification vote) {
         if (founding != null && settings.membership().indexOf(from) >= 0) {
             founding.onVote(from, vote);
             checkFounding();
@@ -157,9 +134,13 @@ public final class ZabReplica extends ZooKeeperNode {
             }
         } catch (MalformedBytesException e) {
             ports.note(new ZabReplicaNote.Malformed(String.valueOf(e.getMessage())));
-            ports.disconnect(connection);
-            onDisconnected(connection);
+            drop(connection);
         }
+    }
+
+    private void drop(long connection) {
+        ports.disconnect(connection);
+        onDisconnected(connection);
     }
 
     /** Another server has connected to the quorum port. */
@@ -187,12 +168,17 @@ public final class ZabReplica extends ZooKeeperNode {
         @Override
         public void onMessage(NodeId from, Message message) {
             if (message.kind() == Message.Kind.LEARNER_INFO) {
-                learners.olderOf(message.connection()).forEach(older -> {
-                    ports.disconnect(older);
-                    onDisconnected(older);
-                });
+                // The learner has given up its earlier connections.
+                learners.matching(from::equals).stream()
+                        .filter(other -> other != message.connection())
+                        .forEach(ZabReplica.this::drop);
+                if (!switcher.admitsLearner(from)) {
+                    drop(message.connection());
+                    return;
+                }
                 if (core.state() == ServerState.LOOKING) {
                     // The others may know the result of the election before this server.
+                    early.removeIf(waiting -> waiting.from.equals(from));
                     early.addLast(new Early(from, message));
                     return;
                 }
@@ -211,26 +197,10 @@ public final class ZabReplica extends ZooKeeperNode {
 
     private final class LeaderHost implements Leadership.Host {
         @Override
-        public boolean hasRoom() {
-            return core.hasRoom();
-        }
-
-        @Override
-        public long nextZxid() {
-            return core.nextZxid();
-        }
-
-        @Override
-        public long lastProposed() {
-            return core.lastLogged();
-        }
-
-        @Override
-        public void propose(OrderedTransaction transaction) {
-            Bytes data = TransactionCodec.encode(transaction);
-            decoded.put(transaction);
-            proposals.add(data.length());
-            step(new Event.Propose(data));
+        public void propose(OrderedTransaction content, Transaction transaction) {
+            decoded.put(content);
+            proposals.add(transaction.data().length());
+            step(new Event.Propose(transaction.data(), transaction.members()));
         }
 
         @Override
@@ -245,19 +215,6 @@ public final class ZabReplica extends ZooKeeperNode {
         @Override
         public void onTouched(long session) {
             clients.onTouched(new long[] {session});
-        }
-    }
-
-    /** The leader, which can be this server, has answered a question about a session or the end of the history. */
-    private void onReply(QuorumPacket packet) {
-        if (packet.type() == SessionPackets.SYNC) {
-            writes.onSynced((service, waiter) -> clients.onReadable(waiter));
-            return;
-        }
-        try {
-            writes.onValidity(SessionPackets.readValidity(packet), transactions);
-        } catch (MalformedBytesException e) {
-            ports.note(new ZabReplicaNote.Malformed(String.valueOf(e.getMessage())));
         }
     }
 
@@ -300,44 +257,40 @@ public final class ZabReplica extends ZooKeeperNode {
     // The core.
 
     private void step(Event event) {
-        core.step(now, event, effects);
+        stepCore(event);
         takeOwn();
+    }
+
+    private void stepCore(Event event) {
+        if (!switcher.hasLeft()) {
+            core.step(now, event, effects);
+        }
     }
 
     /** Takes the messages of the core to its own server. */
     private void takeOwn() {
         while (!own.isEmpty()) {
-            core.step(now, new Event.Received(settings.self(), own.removeFirst()), effects);
+            stepCore(new Event.Received(settings.self(), own.removeFirst()));
         }
         while (!early.isEmpty() && core.state() != ServerState.LOOKING) {
             Early first = early.removeFirst();
-            core.step(now, new Event.Received(first.from, first.message), effects);
+            stepCore(new Event.Received(first.from, first.message));
         }
         if (core.isEstablished() != (leadership != null)) {
             changeLeadership();
         }
-        if (core.isServing() != isServing) {
-            isServing = core.isServing();
-            if (!isServing) {
-                writes.reset(state.sessions());
-            }
-            clients.onServing(mode());
-            if (isServing) {
-                ports.note(new ReplicaNote.Serving(Objects.requireNonNull(core.leader())));
-            } else {
-                ports.note(new ReplicaNote.NotServing(0));
-            }
-        }
+        serveWith(core);
     }
 
     private void changeLeadership() {
         boolean isLeading = core.isEstablished();
-        leadership = isLeading ? new Leadership(new LeaderHost(), settings, state, core.deliveredUpTo()) : null;
+        leadership = isLeading ? new Leadership(new LeaderHost(), settings, state(), core) : null;
+        switcher.onLeadership();
         clients.onLeading(isLeading);
         if (isLeading) {
             // A session can have ended in a snapshot that still has its znodes.
-            for (long owner : state.tree().ephemeralOwners()) {
-                if (!state.sessions().contains(owner)) {
+            for (long owner : tree().ephemeralOwners()) {
+                if (!sessions().contains(owner)) {
                     writes.expireSession(owner);
                 }
             }
@@ -345,23 +298,7 @@ public final class ZabReplica extends ZooKeeperNode {
     }
 
     @Override
-    ZooKeeperClients clients() {
-        return clients;
-    }
-
-    @Override
-    ZooKeeperState state() {
-        return state;
-    }
-
-    private ServingMode mode() {
-        if (!isServing) {
-            return ServingMode.NONE;
-        }
-        return isHandingOver ? ServingMode.CONNECTED : ServingMode.ALL;
-    }
-
-    private void toLeader(QuorumPacket packet) {
+    void toLeader(QuorumPacket packet) {
         LeaderStream current = stream;
         if (leadership != null) {
             leadership.take(packet);
@@ -375,7 +312,8 @@ public final class ZabReplica extends ZooKeeperNode {
         public void persist(Record record) {
             storage.persist(record);
             if (record.kind() == Record.Kind.REPLACED) {
-                replaceState();
+                replaceState(Objects.requireNonNull(received, "the leader has not sent its state"));
+                received = null;
             }
         }
 
@@ -395,7 +333,7 @@ public final class ZabReplica extends ZooKeeperNode {
                 return;
             }
             switch (message.kind()) {
-                case NOTIFICATION -> ports.sendVote(to, (Message.Notification) message);
+                case NOTIFICATION -> sendVote(to, (Message.Notification) message);
                 case LEARNER_INFO -> {
                     storage.endReceiving();
                     stream = new LeaderStream(message.connection(), settings.maxBytes(), new FromLeader(to));
@@ -423,6 +361,11 @@ public final class ZabReplica extends ZooKeeperNode {
             }
         }
 
+        private void sendVote(NodeId to, Message.Notification vote) {
+            Message.Notification complete = new Message.Notification(vote.state(), vote.vote(), core.members());
+            ports.sendToElection(to, new ElectionMessage.Vote(complete, switcher.tag()));
+        }
+
         private boolean isToLeader(Message message) {
             LeaderStream current = stream;
             return current != null && current.connection == message.connection();
@@ -430,6 +373,9 @@ public final class ZabReplica extends ZooKeeperNode {
 
         @Override
         public void deliver(long position, Transaction transaction) {
+            if (switcher.onDelivered(transaction, state())) {
+                return;
+            }
             OrderedTransaction content = decoded.take(transaction);
             writes.apply(content, transactions);
             if (leadership != null) {
@@ -455,37 +401,15 @@ public final class ZabReplica extends ZooKeeperNode {
         }
         ports.write(connection, codec.encode(message, true).encoded());
         if (message.kind() == Message.Kind.SNAP) {
-            SnapshotStreamWriter.write(state.sessions(), state.tree(), piece -> ports.write(connection, piece));
+            SnapshotStreamWriter.write(sessions(), tree(), piece -> ports.write(connection, piece));
         }
-    }
-
-    /** Replaces the state by the one that the leader has sent. No client is connected meanwhile. */
-    private void replaceState() {
-        ZooKeeperCommands arrived = received;
-        if (arrived == null) {
-            throw new InvariantViolationException("the leader has not sent its state");
-        }
-        received = null;
-        clients.onServing(ServingMode.NONE);
-        clients.endOfBatch();
-        commands = arrived;
-        state = arrived.state();
-        writes.reset(state.sessions());
-        transactions = new OrderedTransactions(arrived);
-        clients = clientSide(arrived);
     }
 
     // Time.
 
     @Override
-    public void advance(long newNow, long newWallMillis) {
-        now = Math.max(now, newNow);
-        wallMillis = newWallMillis;
-        clients.advance(now, wallMillis);
-    }
-
-    @Override
     public void onTick(long coin) {
+        switcher.onTick(now);
         checkFounding();
         step(new Event.Tick());
         clients.onTick(core.isEstablished());
@@ -496,11 +420,16 @@ public final class ZabReplica extends ZooKeeperNode {
         now = Math.max(now, freshNow);
         clients.advance(now, wallMillis);
         writes.endOfBatch(clients::sessionOf);
-        if (leadership != null) {
+        ProtocolSwitch due = switcher.takeDue();
+        if (due != null) {
+            learners.matching(server -> !membership().contains(server)).forEach(this::drop);
+            step(new Event.Propose(ZabTransactions.encode(due)));
+        }
+        if (leadership != null && !switcher.holdsProposals()) {
             leadership.run(wallMillis);
         }
-        if (isServing && storage.isDue()) {
-            storage.begin(state.zxid(), commands.snapshot());
+        if (isServing && storage.isDue() && !switcher.hasLeft()) {
+            storage.begin(state().zxid(), commands.snapshot());
         }
         storage.advance();
         clients.endOfBatch();
@@ -511,7 +440,7 @@ public final class ZabReplica extends ZooKeeperNode {
         if (storage.canAdvance()) {
             return now;
         }
-        return Math.min(core.deadline(), clients.deadline());
+        return Math.min(core.deadline(), Math.min(clients.deadline(), switcher.deadline()));
     }
 
     // Disk.
@@ -549,24 +478,31 @@ public final class ZabReplica extends ZooKeeperNode {
     // Operator.
 
     @Override
-    public void handOver() {
-        isHandingOver = true;
-        clients.onServing(mode());
+    public Switcher switcher() {
+        return switcher;
     }
 
     @Override
-    public boolean isHandedOver() {
-        return isHandingOver;
+    public int featureLevel() {
+        return switcher.featureLevel();
+    }
+
+    @Override
+    public Membership membership() {
+        return core.members().membership();
+    }
+
+    @Override
+    public @Nullable ServerLine lineOf(NodeId server) {
+        ServerLine active = super.lineOf(server);
+        return active != null
+                ? active
+                : ServerList.of(core.newestMembers().membership()).find(server);
     }
 
     @Override
     public Status status() {
-        return ZabStatus.of(core, settings, isServing, state, clients, storage.isRunning());
-    }
-
-    @Override
-    public ReplicaStats figures() {
-        return new ReplicaStats(state, writes::hasPending, proposals, clients);
+        return ZabStatus.of(core, settings, isServing, state(), clients, storage.isRunning());
     }
 
     @Override

@@ -2,8 +2,11 @@ package synod.replica.zab;
 
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.replica.migration.SwitchPort;
+import synod.replica.migration.WayBack;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.zookeeper.ZooKeeperSettings;
+import synod.wire.quorum.ProtocolSwitch;
 import synod.zab.ZabSettings;
 
 /**
@@ -11,6 +14,7 @@ import synod.zab.ZabSettings;
  *
  * @param self this server
  * @param membership the ensemble as its configuration file lists it; the same on all servers
+ * @param membersVersion the version in the name of the dynamic configuration file; 0 without one
  * @param zab the settings of the protocol
  * @param snapshots the settings of snapshots
  * @param zookeeper the settings of the ZooKeeper service. Its secret is {@link synod.session.Sessions#ZOOKEEPER_SECRET}
@@ -19,6 +23,7 @@ import synod.zab.ZabSettings;
 public record ZabReplicaSettings(
         NodeId self,
         Membership membership,
+        long membersVersion,
         ZabSettings zab,
         SnapshotSettings snapshots,
         ZooKeeperSettings zookeeper,
@@ -28,5 +33,10 @@ public record ZabReplicaSettings(
         if (!membership.contains(self)) {
             throw new IllegalArgumentException("server " + self.value() + " is not in the configuration");
         }
+    }
+
+    /** Returns the way back to these settings, after a switch to Multi-Paxos. */
+    public WayBack wayBack(ProtocolSwitch since, SwitchPort port) {
+        return new WayBack(since, zab.isReconfigurable() ? null : membership, port);
     }
 }

@@ -2,6 +2,8 @@ package synod.replica.zab;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.journal.LostRecords;
@@ -19,10 +21,13 @@ import synod.replica.zookeeper.ZooKeeperState;
 import synod.session.Sessions;
 import synod.snapshot.SnapshotInfo;
 import synod.tree.Tree;
+import synod.wire.quorum.ProtocolSwitch;
 import synod.wire.quorum.SnapshotStreamReader;
 import synod.wire.quorum.ZabRecordCodec;
 import synod.zab.Record;
 import synod.zab.RestoredHistory;
+import synod.zab.Zab;
+import synod.zab.ZabMembers;
 import synod.zab.Zxid;
 
 /** Restores a server that uses ZAB from its disk. */
@@ -31,6 +36,7 @@ public final class ZabStart implements DiskReader {
     private record Placed(long position, @Nullable Record entry, long number) {}
 
     private final ZabReplicaSettings settings;
+    private final @Nullable ProtocolSwitch since;
     private final List<Placed> records = new ArrayList<>();
 
     private @Nullable SnapshotInfo snapshot;
@@ -39,8 +45,13 @@ public final class ZabStart implements DiskReader {
     private @Nullable SnapshotStreamReader stream;
     private SectionLoader<ZooKeeperCommands> own;
 
-    /** Creates a start without data. */
-    public ZabStart(ZabReplicaSettings settings) {
+    /**
+     * Creates a start without data.
+     *
+     * @param since the switch that has brought this server to ZAB; null if it began with ZAB
+     */
+    public ZabStart(ZabReplicaSettings settings, @Nullable ProtocolSwitch since) {
+        this.since = since;
         this.settings = settings;
         this.own = new ZooKeeperService(settings.zookeeper()).loader();
     }
@@ -107,15 +118,15 @@ public final class ZabStart implements DiskReader {
      * @param opened the journal and its damage
      */
     public ZabReplica start(OpenedJournal opened, ZabPorts ports, ServerStart start) {
-        long first = snapshot == null ? 0 : snapshot.journalPosition();
+
         ZabStorage storage =
                 new ZabStorage(ports, settings.snapshots(), opened.journal().lastPosition(), start.coin());
         List<Record> history = new ArrayList<>();
-        boolean isLost = opened.isBlank() && snapshot != null;
-        for (LostRecords lost : opened.damage()) {
-            isLost |= lost.lastPosition() >= first;
-        }
-        isLost |= !restore(first, history, storage);
+        boolean isLost = !restore(opened, placed -> {
+            Record entry = Objects.requireNonNull(placed.entry);
+            history.add(entry);
+            storage.restore(placed.position, entry);
+        });
         // A server that has only promised an epoch has no history yet.
         boolean isEmpty = !isLost && snapshot == null && history.stream().noneMatch(ZabStart::isData);
         ZooKeeperCommands commands = isLost ? empty() : state();
@@ -124,11 +135,13 @@ public final class ZabStart implements DiskReader {
             ports.note(new ZabReplicaNote.DataLost());
             history.removeIf(entry -> isHistory(entry));
         }
-        RestoredHistory restored = new RestoredHistory(
-                settings.membership(), isLost || isEmpty ? Zxid.UNKNOWN : zxid, history, start.coin());
+        RestoredHistory restored =
+                new RestoredHistory(members(), isLost || isEmpty ? Zxid.UNKNOWN : zxid, history, start.coin());
         boolean isVoter = settings.membership().indexOf(settings.self()) >= 0;
-        NewEnsemble founding = isEmpty && isVoter ? new NewEnsemble(settings.membership(), settings.self()) : null;
-        ZabReplica replica = new ZabReplica(settings, ports, start, restored, commands, storage, founding);
+        NewEnsemble founding =
+                isEmpty && isVoter && since == null ? new NewEnsemble(settings.membership(), settings.self()) : null;
+        ZabReplica replica =
+                new ZabReplica(settings, ports, start, restored, commands, storage, founding, opened.diskId(), since);
         ZooKeeperState state = commands.state();
         ports.note(new ReplicaNote.Restored(
                 zxid,
@@ -140,34 +153,73 @@ public final class ZabStart implements DiskReader {
     }
 
     /**
+     * Returns the data of the disk instead of starting the server.
+     *
+     * @throws UnusableStateException if a server of Apache ZooKeeper must not continue with them
+     */
+    public ZabData data(OpenedJournal opened) {
+        List<Record> history = new ArrayList<>();
+        boolean isComplete = restore(opened, placed -> history.add(Objects.requireNonNull(placed.entry)));
+        String advice = ". Start it, wait until it serves clients, and stop it again";
+        if (!isComplete) {
+            throw new UnusableStateException("this server has lost data" + advice);
+        }
+        long zxid = header == null ? 0 : header.zxid();
+        Zab core = new Zab(settings.self(), settings.zab(), new RestoredHistory(members(), zxid, history, 0));
+        if (core.epoch() == 0
+                || core.epoch() < Zxid.epoch(core.lastLogged())
+                || (since != null && core.lastLogged() < since.zxid())) {
+            throw new UnusableStateException("this server has not finished copying the history of its leader" + advice);
+        }
+        if (ZabSwitcher.logged(core) != null) {
+            throw new UnusableStateException("this server has begun a switch of the protocol" + advice);
+        }
+        if (core.newestMembers().version() != settings.membersVersion()) {
+            throw new UnusableStateException("the configuration file does not have the newest members" + advice);
+        }
+        return new ZabData(state().state(), core.undelivered(), core.acceptedEpoch(), core.epoch());
+    }
+
+    private ZabMembers members() {
+        if (since != null
+                && settings.zab().isReconfigurable()
+                && since.members().version() > settings.membersVersion()) {
+            return since.members();
+        }
+        return new ZabMembers(settings.membersVersion(), settings.membership());
+    }
+
+    /**
      * Selects the records that belong to the snapshot. A record that replaces the history counts only together with its
      * snapshot.
      *
      * @return false if transactions are missing that this server may have acknowledged
      */
-    private boolean restore(long first, List<Record> history, ZabStorage storage) {
+    private boolean restore(OpenedJournal opened, Consumer<Placed> selected) {
+        long first = snapshot == null ? 0 : snapshot.journalPosition();
         boolean isReceived = header != null && header.format() == ZabSnapshotHeader.Format.RECEIVED;
         boolean needsReplaced = isReceived;
         long unused = 0;
-        boolean isComplete = true;
+        boolean isComplete = snapshot == null ? opened.journal().firstPosition() <= 1 : !opened.isBlank();
+        for (LostRecords lost : opened.damage()) {
+            isComplete &= lost.lastPosition() < first;
+        }
         for (Placed placed : records) {
             Record entry = placed.entry;
             if (entry == null) {
                 isComplete &= placed.position < first || placed.number != unused;
             } else if (!isHistory(entry)) {
-                history.add(entry);
-                storage.restore(placed.position, entry);
+                selected.accept(placed);
             } else if (placed.position >= first) {
                 boolean isReplaced = entry.kind() == Record.Kind.REPLACED;
                 // An own snapshot can need transactions of this record. They are in its snapshot, or after it.
-                long expected = isReceived ? first + ZabStorage.EPOCH_RECORDS : first;
-                if (isReplaced && placed.position != expected) {
+                boolean isExpected = isReceived ? needsReplaced : placed.position == first;
+                if (isReplaced && !isExpected) {
                     unused = placed.position;
                     continue;
                 }
                 needsReplaced &= !isReplaced;
-                history.add(entry);
-                storage.restore(placed.position, entry);
+                selected.accept(placed);
             }
         }
         return isComplete && !needsReplaced;
@@ -178,7 +230,10 @@ public final class ZabStart implements DiskReader {
     }
 
     private static boolean isHistory(Record entry) {
-        return entry.kind() != Record.Kind.ACCEPTED_EPOCH && entry.kind() != Record.Kind.CURRENT_EPOCH;
+        return switch (entry.kind()) {
+            case APPENDED, TRUNCATED, REPLACED -> true;
+            case ACCEPTED_EPOCH, CURRENT_EPOCH, CONFIGURED -> false;
+        };
     }
 
     private ZooKeeperCommands state() {

@@ -25,9 +25,6 @@ final class ZabStorage {
     /** Kind of the record that confirms a snapshot from the leader. Its number is the position of the record of kind REPLACED. */
     static final int INSTALLED = 48;
 
-    /** Number of the records that a snapshot needs before its first transaction: the two epochs. */
-    static final int EPOCH_RECORDS = 2;
-
     private static final int MAX_PENDING_BLOCKS = 8;
 
     private record Held(long position, Runnable message) {}
@@ -45,6 +42,7 @@ final class ZabStorage {
 
     private long acceptedEpoch;
     private long currentEpoch;
+    private @Nullable Record members;
 
     /** Position of the record that replaces the history; 0 if none is waiting for its snapshot. */
     private long replacedAt;
@@ -63,6 +61,10 @@ final class ZabStorage {
     private int pendingBlocks;
     private long snapshotSlot;
     private long snapshotZxid;
+
+    /** Position of the last record that was repeated for the snapshot. An own snapshot waits until it is durable. */
+    private long repeatedAt;
+
     private int transactionsSince;
     private long bytesSince;
 
@@ -111,6 +113,7 @@ final class ZabStorage {
         switch (entry.kind()) {
             case ACCEPTED_EPOCH -> acceptedEpoch = ((Record.AcceptedEpoch) entry).epoch();
             case CURRENT_EPOCH -> currentEpoch = ((Record.CurrentEpoch) entry).epoch();
+            case CONFIGURED -> members = entry;
             case APPENDED -> positions.put(ZabRecordCodec.number(entry), position);
             case TRUNCATED ->
                 positions.tailMap(ZabRecordCodec.number(entry), false).clear();
@@ -191,12 +194,16 @@ final class ZabStorage {
         }
     }
 
-    /** Repeats the epochs, because the snapshot allows the journal to forget the earlier records. */
+    /** Repeats the epochs and the members, because the snapshot allows the journal to forget the earlier records. */
     private void begin(ZabSnapshotHeader header, long firstPosition) {
         snapshotSlot = written + 1;
         snapshotZxid = header.zxid();
         write(ZabRecordCodec.ACCEPTED_EPOCH, acceptedEpoch, Bytes.EMPTY);
         write(ZabRecordCodec.CURRENT_EPOCH, currentEpoch, Bytes.EMPTY);
+        if (members != null) {
+            write(ZabRecordCodec.CONFIGURED, ZabRecordCodec.number(members), ZabRecordCodec.body(members));
+        }
+        repeatedAt = written;
         ports.beginSnapshot(SnapshotInfo.of(snapshotSlot, firstPosition, header.encode()));
     }
 
@@ -212,7 +219,7 @@ final class ZabStorage {
 
     /** Returns true if there is more to write and the disk takes it. */
     boolean canAdvance() {
-        return section != null && pendingBlocks < MAX_PENDING_BLOCKS;
+        return section != null && durable >= repeatedAt && pendingBlocks < MAX_PENDING_BLOCKS;
     }
 
     /** A transaction was applied. */

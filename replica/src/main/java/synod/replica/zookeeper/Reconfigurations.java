@@ -1,12 +1,10 @@
 package synod.replica.zookeeper;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.members.InvalidServersException;
-import synod.members.ServerEdit;
 import synod.members.ServerList;
 import synod.replica.log.CloseReason;
 import synod.replica.members.MemberChanges;
@@ -89,14 +87,7 @@ final class Reconfigurations {
 
     /** Returns the wanted servers; null if {@link #refusal} has a reason against the request. */
     private @Nullable ServerList check(ClientRequest.Reconfig request) throws InvalidServersException {
-        return refusal(request) != ErrorCode.OK
-                ? null
-                : new ServerEdit(rules.isStandaloneAllowed() ? 2 : 1, true)
-                        .apply(
-                                members.servers(),
-                                text(request.joiningServers()),
-                                text(request.leavingServers()),
-                                text(request.newMembers()));
+        return refusal(request) != ErrorCode.OK ? null : rules.wanted(members.servers(), request);
     }
 
     private ErrorCode refusal(ClientRequest.Reconfig request) {
@@ -112,10 +103,6 @@ final class Reconfigurations {
         boolean isCurrent = request.currentConfiguration() == -1
                 || (tree.find(Paths.CONFIG, config) && config.mzxid() == request.currentConfiguration());
         return isCurrent ? ErrorCode.OK : ErrorCode.BAD_VERSION;
-    }
-
-    private static @Nullable String text(@Nullable Bytes utf8) {
-        return utf8 == null ? null : new String(utf8.toArray(), StandardCharsets.UTF_8);
     }
 
     private void refuse(ClientState connection, int xid, ErrorCode code) {

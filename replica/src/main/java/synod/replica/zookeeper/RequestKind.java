@@ -19,7 +19,9 @@ enum RequestKind {
     /** Like {@link #OPERATION}, with hard limits of quotas. */
     BOUNDED_OPERATION(7),
     /** Makes a local session a session of the ensemble. */
-    UPGRADE_SESSION(8);
+    UPGRADE_SESSION(8),
+    /** The operator gives up the way back to ZAB. */
+    FINISH_MIGRATION(9);
 
     private static final RequestKind[] BY_CODE = byCode();
 

@@ -1,6 +1,7 @@
 package synod.replica.zookeeper;
 
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -46,7 +47,10 @@ final class RequestRouter {
     private final Logins logins;
     private final Reads reads;
     private final SessionTouches touches;
-    private ReconfigReceiver reconfigure = (connection, xid, request) -> {};
+
+    /** Null if the leader resolves a change of the members like any other write. */
+    private @Nullable ReconfigReceiver reconfigure;
+
     private final RequestReader reader;
     private final BiConsumer<ClientState, Bytes> upgrade;
     private final ClientPort port;
@@ -147,7 +151,13 @@ final class RequestRouter {
                     CHECK_WATCHES,
                     REMOVE_WATCHES,
                     WHO_AM_I -> defer(connection, header.xid(), request);
-            case RECONFIG -> reconfigure.accept(connection, header.xid(), (ClientRequest.Reconfig) request);
+            case RECONFIG -> {
+                if (reconfigure == null) {
+                    submitOperation(connection, header, body);
+                } else {
+                    reconfigure.accept(connection, header.xid(), (ClientRequest.Reconfig) request);
+                }
+            }
         }
         backpressure.limit(connection);
     }
@@ -186,6 +196,11 @@ final class RequestRouter {
             ReplyEncoder.failed(replies.to(connection), header.xid(), 0, refusal);
             return false;
         }
+        submitOperation(connection, header, body);
+        return true;
+    }
+
+    private void submitOperation(ClientState connection, RequestHeader header, Bytes body) {
         RequestWriter.operation(
                 log.begin(),
                 settings.rules().enforceQuota(),
@@ -196,7 +211,6 @@ final class RequestRouter {
                 connection.encodedIdentities(),
                 body);
         submit(connection);
-        return true;
     }
 
     private void audit(ClientState connection, Request request, Reply reply) {

@@ -7,8 +7,10 @@ import synod.replica.log.CommandLog;
 import synod.tree.Changes;
 import synod.tree.ErrorCode;
 import synod.tree.LimitPaths;
+import synod.tree.Paths;
 import synod.tree.Reply;
 import synod.tree.Request;
+import synod.tree.Znode;
 import synod.wire.zookeeper.ReplyEncoder;
 
 /** Answers the clients of this server whose requests the log has applied, and triggers watches. */
@@ -84,7 +86,11 @@ final class WriteReplies implements WriteResults {
         watches.onChanges(changes);
         ClientState connection = waiter();
         if (connection != null) {
-            ReplyEncoder.written(replies.to(connection), xid, zxid, reply);
+            if (reply instanceof Reply.Configured) {
+                answerWithMembers(connection, xid, zxid);
+            } else {
+                ReplyEncoder.written(replies.to(connection), xid, zxid, reply);
+            }
             router.onAnswered(connection);
             audit(connection, reply);
         }
@@ -92,6 +98,12 @@ final class WriteReplies implements WriteResults {
             limitsChanged.run();
         }
         state.tree().takePassedLimits(limit -> port.note(new ClientNote.SoftLimitPassed(limit)));
+    }
+
+    private void answerWithMembers(ClientState connection, int xid, long zxid) {
+        Znode members = new Znode();
+        state.tree().find(Paths.CONFIG, members);
+        ReplyEncoder.data(replies.to(connection), xid, zxid, members);
     }
 
     private void audit(ClientState connection, Reply reply) {

@@ -60,6 +60,7 @@ public interface Writes {
                     in.readLong();
                     writes.expireSession(in.readLong());
                 }
+                case FINISH_MIGRATION -> throw new MalformedBytesException("only Multi-Paxos finishes a migration");
                 case REMOVE_LAPSED -> writes.removeExpired(in.readSized());
                 case UPGRADE_SESSION -> writes.upgradeSession(in.readLong(), in.readInt());
             }

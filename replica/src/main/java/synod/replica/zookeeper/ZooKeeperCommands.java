@@ -10,6 +10,7 @@ import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
 import synod.members.ServerList;
+import synod.replica.log.CommandLog;
 import synod.session.Sessions;
 import synod.tree.Caller;
 import synod.tree.Changes;
@@ -88,6 +89,20 @@ public final class ZooKeeperCommands implements StateMachine {
         }
     }
 
+    /** Shows members that ZAB has activated without a transaction, unless the znode has them already. */
+    public void showVersion(Membership membership, long version) {
+        if (tree.find(Paths.CONFIG, found) && found.mzxid() != version) {
+            changes.clear();
+            showMembership(ServerList.of(membership).addresses(), version, 0);
+        }
+    }
+
+    /** Submits the command that finishes a migration. */
+    public static void finishMigration(CommandLog log) {
+        log.begin().writeByte(RequestKind.FINISH_MIGRATION.code());
+        log.submit(0);
+    }
+
     private void showMembership(Bytes lines, long zxid, long timeMillis) {
         ByteWriter text = new ByteWriter(lines.length() + 32);
         text.write(lines);
@@ -112,6 +127,7 @@ public final class ZooKeeperCommands implements StateMachine {
         switch (RequestKind.of(command.readByte())) {
             case OPERATION -> applyOperation(command, turn, false);
             case BOUNDED_OPERATION -> applyOperation(command, turn, true);
+            case FINISH_MIGRATION -> state.setMigrating(false);
             case REMOVE_LAPSED -> removeExpired(command, turn);
             case CREATE_SESSION -> createSession(command);
             case ATTACH_SESSION -> attachSession(command);
@@ -198,7 +214,9 @@ public final class ZooKeeperCommands implements StateMachine {
         int timeoutMillis = in.readInt();
         long zxid = state.nextZxid();
         long attachment = state.nextAttachment();
-        long session = sessions.create(timeoutMillis, attachment, zxid);
+        long session = state.isMigrating()
+                ? sessions.createPortable(timeoutMillis, attachment, zxid)
+                : sessions.create(timeoutMillis, attachment, zxid);
         results.onSessionCreated(session, timeoutMillis, attachment);
     }
 

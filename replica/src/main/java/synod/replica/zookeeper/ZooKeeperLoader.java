@@ -24,6 +24,7 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     private Part part = Part.HEAD;
     private long zxid;
     private long attachments;
+    private boolean isMigrating;
 
     /** @param sessionSecret the key of the sessions' passwords */
     ZooKeeperLoader(Bytes sessionSecret) {
@@ -39,6 +40,7 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
                     ByteReader in = new ByteReader(block);
                     zxid = in.readLong();
                     attachments = in.readLong();
+                    isMigrating = in.remaining() > 0 && in.readBoolean();
                     in.end();
                     part = Part.SESSIONS;
                 }
@@ -62,7 +64,9 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
             return new ZooKeeperCommands(new ZooKeeperState(new Tree(), new Sessions(sessionSecret), 0, 0));
         }
         try {
-            return new ZooKeeperCommands(new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments));
+            ZooKeeperState state = new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments);
+            state.setMigrating(isMigrating);
+            return new ZooKeeperCommands(state);
         } catch (MalformedSnapshotException e) {
             throw new MalformedBytesException(String.valueOf(e.getMessage()));
         }

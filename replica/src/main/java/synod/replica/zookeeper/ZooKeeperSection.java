@@ -12,7 +12,7 @@ import synod.tree.SnapshotCursor;
  * The section of the ZooKeeper service in a snapshot.
  *
  * <pre>
- * first block  = zxid:8  attachments:8
+ * first block  = zxid:8  attachments:8, and 1:1 during a migration
  * then         = the snapshot of the sessions, then the snapshot of the tree
  * </pre>
  */
@@ -27,6 +27,9 @@ final class ZooKeeperSection implements SnapshotSection {
         ByteWriter out = new ByteWriter(2 * Long.BYTES);
         out.writeLong(state.zxid());
         out.writeLong(state.attachments());
+        if (state.isMigrating()) {
+            out.writeBoolean(true);
+        }
         first = out.toBytes();
         sessions = state.sessions().snapshot();
         tree = state.tree().beginSnapshot();

@@ -2,6 +2,7 @@ package synod.replica.zookeeper;
 
 import synod.session.Sessions;
 import synod.tree.Tree;
+import synod.tree.TreeImport;
 
 /**
  * The replicated state of the ZooKeeper service: znodes, sessions, and the counters that number changes and attachments.
@@ -15,6 +16,7 @@ public final class ZooKeeperState {
     private final DigestHistory history = new DigestHistory();
     private long zxid;
     private long attachments;
+    private boolean isMigrating;
 
     public ZooKeeperState(Tree tree, Sessions sessions, long zxid, long attachments) {
         this.tree = tree;
@@ -66,11 +68,37 @@ public final class ZooKeeperState {
         long digest = tree.digest();
         digest = 31 * digest + sessions.digest();
         digest = 31 * digest + zxid;
-        return 31 * digest + attachments;
+        digest = 31 * digest + attachments;
+        return isMigrating ? ~digest : digest;
     }
 
     /** Returns digests of earlier states, for the operator. */
     public DigestHistory history() {
         return history;
+    }
+
+    /** Returns true from a switch to Multi-Paxos until the migration is finished. Apache ZooKeeper can then continue all sessions. */
+    public boolean isMigrating() {
+        return isMigrating;
+    }
+
+    void setMigrating(boolean migrates) {
+        isMigrating = migrates;
+    }
+
+    /**
+     * Returns the first state of the next protocol. It is the same on all servers with the same znodes and sessions. This
+     * state is only read.
+     *
+     * @param switchZxid the zxid of the switch
+     */
+    public ZooKeeperState copyForSwitch(long switchZxid) {
+        Sessions portable = new Sessions(ZooKeeperSettings.DEFAULT_SESSION_SECRET);
+        for (long id : sessions.ids()) {
+            portable.open(id, sessions.timeoutMillis(id), 0, switchZxid);
+        }
+        ZooKeeperState copy = new ZooKeeperState(TreeImport.copyOf(tree, switchZxid), portable, switchZxid, 0);
+        copy.isMigrating = true;
+        return copy;
     }
 }

@@ -23,7 +23,7 @@ import synod.zab.Zxid;
 final class LearnerStreamsFuzzTest {
     private static final int ROUNDS = 20_000;
     private static final int MAX_BYTES = 10_000;
-    private static final QuorumMessageCodec CODEC = new QuorumMessageCodec(2, 0, null);
+    private static final QuorumMessageCodec CODEC = new QuorumMessageCodec(2, () -> null);
 
     private final SplittableRandom random = new SplittableRandom(5);
 

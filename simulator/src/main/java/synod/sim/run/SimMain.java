@@ -17,6 +17,7 @@ import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
 import synod.sim.zab.ZabSimulation;
+import synod.sim.zab.ZabWorld;
 
 /** Runs simulations and prints their results, for {@code bin/synod sim}. */
 public final class SimMain {
@@ -35,6 +36,8 @@ public final class SimMain {
         MULTIPAXOS,
         /** ZAB without its server. */
         ZAB,
+        /** Complete servers that switch between ZAB and Multi-Paxos. */
+        SWITCH,
         /** The commit protocols. */
         COMMIT;
 
@@ -60,9 +63,9 @@ public final class SimMain {
                 throw new IllegalArgumentException(
                         "expected at least 1 seed and 0 to 7 nodes, found " + seeds + " and " + nodes);
             }
-            if (subject == Subject.COMMIT && nodes > 0) {
+            if ((subject == Subject.COMMIT || subject == Subject.SWITCH) && nodes > 0) {
                 throw new IllegalArgumentException(
-                        "--nodes does not apply to commit: each run decides the number of processes");
+                        "--nodes does not apply to " + subject.word() + ": each run decides the number of processes");
             }
         }
     }
@@ -136,6 +139,7 @@ public final class SimMain {
         for (long seed = options.firstSeed; seed < options.firstSeed + options.seeds; seed++) {
             switch (options.subject) {
                 case LOG, MEMBERS, ZAB -> runCores(options.subject, seed);
+                case SWITCH -> runSwitches(seed);
                 case REPLICA -> runReplica(seed);
                 case MULTIPAXOS -> {
                     runCores(Subject.LOG, seed);
@@ -170,10 +174,27 @@ public final class SimMain {
         commands.forEach(command -> out.println("replay a failure: " + command));
     }
 
-    private void runCores(Subject subject, long seed) {
-        TraceSink sink = options.trace
+    private TraceSink sink() {
+        return options.trace
                 ? (nanos, who, what) -> out.printf(Locale.ROOT, "%12.6f %-5s %s%n", nanos / 1e9, who, what)
                 : TraceSink.NONE;
+    }
+
+    private void runSwitches(long seed) {
+        ZabWorld.Result run = ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, sink());
+        run.counts().forEach((kind, count) -> faults.merge(kind, (long) count, Long::sum));
+        report(
+                Subject.SWITCH,
+                seed,
+                run.acknowledged() + " writes",
+                run.events(),
+                run.simulatedNanos(),
+                run.fingerprint(),
+                text(run.failure()));
+    }
+
+    private void runCores(Subject subject, long seed) {
+        TraceSink sink = sink();
         LogSimulationSettings usual = subject == Subject.MEMBERS
                 ? LogSimulationSettings.changingMembership()
                 : LogSimulationSettings.defaults();

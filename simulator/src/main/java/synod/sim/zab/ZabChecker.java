@@ -5,9 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Member;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
 import synod.zab.Message;
 import synod.zab.Record;
 import synod.zab.Transaction;
+import synod.zab.ZabMembers;
 import synod.zab.ZabRule;
 import synod.zab.Zxid;
 
@@ -16,7 +20,10 @@ import synod.zab.Zxid;
  * deliver a prefix of it. So the rules I3 to I8 follow from one comparison.
  */
 final class ZabChecker {
-    private final List<ZabDisk> voters = new ArrayList<>();
+    private final Map<NodeId, ZabDisk> disks = new TreeMap<>();
+
+    /** The members that any server has activated, by version. */
+    private final TreeMap<Long, Membership> members = new TreeMap<>();
 
     /** All proposed transactions. */
     private final Map<Long, Transaction> proposed = new TreeMap<>();
@@ -26,8 +33,23 @@ final class ZabChecker {
 
     private final Map<Long, Integer> leaders = new TreeMap<>();
 
-    void addVoter(ZabDisk disk) {
-        voters.add(disk);
+    ZabChecker(Membership first) {
+        members.put(0L, first);
+    }
+
+    void add(NodeId server, ZabDisk disk) {
+        disks.put(server, disk);
+    }
+
+    /** Returns the newest members that any server has activated. */
+    Membership members() {
+        return members.lastEntry().getValue();
+    }
+
+    /** A server activates members. Their voters must have everything that was delivered before. */
+    private void onActivated(ZabMembers active) {
+        members.put(active.version(), active.membership());
+        requireQuorum(ZabRule.COMMITTED_SURVIVES, states.get(delivered()).zxid(), null);
     }
 
     /** Returns the number of transactions that at least one server has delivered. */
@@ -54,6 +76,7 @@ final class ZabChecker {
                     }
                 }
             }
+            case CONFIGURED -> onActivated(((Record.Configured) written).active());
             case ACCEPTED_EPOCH, CURRENT_EPOCH -> {}
         }
     }
@@ -121,8 +144,10 @@ final class ZabChecker {
     /** Requires that a transaction is durable on a quorum, without one disk. */
     private void requireQuorum(ZabRule rule, long zxid, @Nullable ZabDisk except) {
         int holders = 0;
-        for (ZabDisk voter : voters) {
-            holders += voter.equals(except) || !voter.contains(zxid) ? 0 : 1;
+        List<Member> voters = members().voters();
+        for (Member voter : voters) {
+            ZabDisk disk = disks.get(voter.id());
+            holders += disk == null || disk.equals(except) || !disk.contains(zxid) ? 0 : 1;
         }
         if (2 * holders <= voters.size()) {
             throw rule.broken(Zxid.text(zxid) + " is durable on " + holders + " of " + voters.size() + " voters");

@@ -7,6 +7,7 @@ import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.replica.migration.SwitchRule;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
@@ -15,6 +16,8 @@ import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ConnectRequest;
 import synod.wire.zookeeper.RequestEncoder;
+import synod.wire.zookeeper.Xid;
+import synod.zab.Zxid;
 
 /**
  * Client that creates one znode after the other, the first one as an ephemeral of its session. It keeps its session when it
@@ -36,6 +39,7 @@ final class ZabClient {
     private boolean isPendingEphemeral;
     private boolean isConnected;
     private long session;
+    private long lastZxid;
     private Bytes password = Bytes.wrap(new byte[16]);
     private int names;
     private int sessions;
@@ -54,7 +58,7 @@ final class ZabClient {
         isConnected = false;
         pending = null;
         ByteWriter out = new ByteWriter(64);
-        RequestEncoder.connect(out, new ConnectRequest(0, 0, TIMEOUT_MILLIS, session, password, false, false));
+        RequestEncoder.connect(out, new ConnectRequest(0, lastZxid, TIMEOUT_MILLIS, session, password, false, false));
         return withoutLength(out);
     }
 
@@ -101,9 +105,18 @@ final class ZabClient {
     }
 
     private void onResult(ByteReader frame) throws MalformedBytesException {
-        frame.readInt();
-        frame.readLong();
+        if (frame.readInt() == Xid.PING) {
+            return;
+        }
+        long zxid = frame.readLong();
         int error = frame.readInt();
+        if (error == ErrorCode.OK.code()) {
+            if (zxid <= lastZxid) {
+                throw SwitchRule.ZXIDS_GROW.broken(
+                        "client " + number + " sees " + Zxid.text(zxid) + " after " + Zxid.text(lastZxid));
+            }
+            lastZxid = zxid;
+        }
         Bytes created = pending;
         if (error == ErrorCode.OK.code() && created != null) {
             if (isPendingEphemeral) {

@@ -51,6 +51,7 @@ final class ZabDisk {
         switch (written.kind()) {
             case ACCEPTED_EPOCH -> acceptedEpoch = ((Record.AcceptedEpoch) written).epoch();
             case CURRENT_EPOCH -> currentEpoch = ((Record.CurrentEpoch) written).epoch();
+            case CONFIGURED -> {}
             case APPENDED -> add(((Record.Appended) written).transaction());
             case TRUNCATED ->
                 history.tailMap(((Record.Truncated) written).zxid(), false).clear();

@@ -17,6 +17,7 @@ import synod.zab.Record;
 import synod.zab.RestoredHistory;
 import synod.zab.Transaction;
 import synod.zab.Zab;
+import synod.zab.ZabMembers;
 import synod.zab.ZabNote;
 import synod.zab.ZabSettings;
 
@@ -67,9 +68,7 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
         this.shared = shared;
         this.number = number;
         this.random = random;
-        if (shared.members.indexOf(NodeId.of(number)) >= 0) {
-            shared.checker.addVoter(disk);
-        }
+        shared.checker.add(NodeId.of(number), disk);
     }
 
     // Process.
@@ -103,7 +102,8 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
         core = new Zab(
                 NodeId.of(number),
                 shared.settings,
-                new RestoredHistory(shared.members, state.zxid(), disk.records(), random.nextLong()));
+                new RestoredHistory(
+                        new ZabMembers(0, shared.members), state.zxid(), disk.records(), random.nextLong()));
         trace("starts");
         step(new Event.Tick());
     }
@@ -168,10 +168,12 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
         });
     }
 
-    void propose(Bytes data) {
+    /** @param wanted new members, which the transaction has if a quorum of them follows; null for none */
+    void propose(Bytes data, @Nullable Membership wanted) {
         input(() -> {
             isProposing = true;
-            step(new Event.Propose(data));
+            boolean isPossible = wanted != null && core != null && core.canChangeTo(wanted);
+            step(new Event.Propose(data, isPossible ? wanted : null));
             isProposing = false;
         });
     }

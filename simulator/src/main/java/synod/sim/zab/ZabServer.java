@@ -2,6 +2,7 @@ package synod.sim.zab;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -10,21 +11,38 @@ import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.replica.Node;
 import synod.replica.NodeStorage;
+import synod.replica.Ports;
+import synod.replica.Replica;
+import synod.replica.ReplicaSettings;
+import synod.replica.ReplicaStart;
+import synod.replica.Status;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ServerStart;
+import synod.replica.log.UnusableStateException;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.migration.ProtocolFiles;
+import synod.replica.snapshot.SnapshotTransfers;
+import synod.replica.transfer.NextProtocol;
+import synod.replica.zab.ZabData;
 import synod.replica.zab.ZabPorts;
 import synod.replica.zab.ZabReplica;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zab.ZabStart;
+import synod.replica.zookeeper.ClientNote;
 import synod.sim.disk.Chance;
 import synod.sim.disk.CrashStyle;
 import synod.sim.disk.SimDisk;
 import synod.snapshot.SnapshotInfo;
-import synod.zab.Message;
+import synod.wire.peer.PeerMessage;
+import synod.wire.quorum.ElectionMessage;
+import synod.wire.quorum.ProtocolSwitch;
+import synod.wire.quorum.ServerProtocol;
+import synod.zab.ZabRule;
 
-/** Simulated server with ZAB: the production code with a simulated disk. It can crash between any two steps of its disk. */
-final class ZabServer implements ZabPorts {
+/** Simulated server that begins with ZAB: the production code with a simulated disk. It can crash between any two steps of its disk. */
+final class ZabServer implements ZabPorts, Ports {
     private static final long MILLISECOND = 1_000_000L;
     private static final List<CrashStyle> STYLES = List.of(CrashStyle.values());
     private static final long FIRST_MILLIS = 1_700_000_000_000L;
@@ -44,12 +62,14 @@ final class ZabServer implements ZabPorts {
     private final SplittableRandom random;
     private SimDisk disk;
 
-    private @Nullable ZabReplica replica;
+    private @Nullable Node replica;
     private @Nullable NodeStorage storage;
     private final List<JournalRecord> waiting = new ArrayList<>();
     private boolean isSyncing;
     private boolean isWriting;
     private boolean isReopening;
+    private @Nullable ProtocolSwitch since;
+    private @Nullable ProtocolEnd protocolEnd;
 
     /** Grows with each start and end of the process. Events of an earlier incarnation have no effect. */
     private int incarnation;
@@ -59,7 +79,7 @@ final class ZabServer implements ZabPorts {
     private boolean isPaused;
 
     /** Inputs that have arrived during a pause. */
-    private final List<Consumer<ZabReplica>> held = new ArrayList<>();
+    private final List<Consumer<Node>> held = new ArrayList<>();
 
     ZabServer(ZabWorld world, ZabReplicaSettings settings, SplittableRandom random) {
         this.world = world;
@@ -69,7 +89,7 @@ final class ZabServer implements ZabPorts {
         this.disk = newDisk();
     }
 
-    private SimDisk newDisk() {
+    SimDisk newDisk() {
         SimDisk fresh = new SimDisk(Chance.of(random.split()));
         fresh.probe(what -> effect());
         return fresh;
@@ -86,7 +106,7 @@ final class ZabServer implements ZabPorts {
 
     /** Returns the server, or null if the process is down. */
     @Nullable
-    ZabReplica replica() {
+    Node replica() {
         return replica;
     }
 
@@ -104,21 +124,63 @@ final class ZabServer implements ZabPorts {
         isWriting = false;
         isReopening = false;
         isPaused = false;
+        protocolEnd = null;
         held.clear();
         wakeAt = Long.MAX_VALUE;
         guarded(() -> {
-            ZabStart loader = new ZabStart(settings);
-            NodeStorage opened = NodeStorage.open(disk, disk, JournalSettings.tiny(), loader);
-            storage = opened;
-            ServerStart start = new ServerStart(id, now(), wallMillis(), random.nextLong());
-            replica = loader.start(opened.opened(), this, start);
+            since = new ProtocolFiles(disk, disk).recover();
+            replica = since == null || since.to() == ServerProtocol.ZAB ? startZab() : startPaxos(since);
             input(server -> server.onTick(random.nextLong()));
         });
     }
 
+    private JournalSettings journalSettings() {
+        return JournalSettings.tiny().withIdentity(random.nextLong());
+    }
+
+    private Node startZab() {
+        ZabStart loader = new ZabStart(settings, since);
+        NodeStorage opened = NodeStorage.open(disk, disk, journalSettings(), loader);
+        storage = opened;
+        return loader.start(opened.opened(), this, new ServerStart(id, now(), wallMillis(), random.nextLong()));
+    }
+
+    private Node startPaxos(ProtocolSwitch change) {
+        ReplicaStart loader =
+                new ReplicaStart(ReplicaSettings.tiny(id, settings.membership()).after(change));
+        loader.allow(settings.wayBack(change, this));
+        NodeStorage opened = NodeStorage.open(disk, disk, journalSettings(), loader);
+        storage = opened;
+        return loader.start(opened.opened(), this, now(), wallMillis(), random.nextLong());
+    }
+
+    /** Stops a server with ZAB, and moves its data to a new disk as the change to or from Apache ZooKeeper does. */
+    void replace() {
+        crash();
+        ZabStart reader = new ZabStart(settings, since);
+        NodeStorage opened = NodeStorage.open(disk, disk, journalSettings(), reader);
+        try {
+            ZabData data = reader.data(opened.opened());
+            disk = newDisk();
+            data.write(disk, disk, journalSettings());
+            world.count("replacement");
+        } catch (UnusableStateException e) {
+            world.count("refused replacement");
+        } finally {
+            opened.journal().close();
+        }
+    }
+
+    /** Continues with another disk, and returns the present one. The process must be down. */
+    SimDisk exchange(SimDisk other) {
+        SimDisk present = disk;
+        disk = other;
+        return present;
+    }
+
     /** Lets the process crash at one of its next disk operations. */
     void crashSoon() {
-        effectsUntilCrash = random.nextInt(40);
+        effectsUntilCrash = random.nextInt(protocolEnd == null ? 40 : 100);
     }
 
     /** Stops the process for a while. Everything that arrives meanwhile waits. */
@@ -127,9 +189,14 @@ final class ZabServer implements ZabPorts {
             isPaused = true;
             after(nanos, () -> {
                 isPaused = false;
-                List<Consumer<ZabReplica>> inputs = List.copyOf(held);
+                List<Consumer<Node>> inputs = List.copyOf(held);
                 held.clear();
-                inputs.forEach(this::input);
+                int current = incarnation;
+                inputs.forEach(next -> {
+                    if (incarnation == current) {
+                        input(next);
+                    }
+                });
             });
         }
     }
@@ -151,11 +218,6 @@ final class ZabServer implements ZabPorts {
         }
     }
 
-    /** Replaces the disk by an empty one. The process must be down. */
-    void wipe() {
-        disk = newDisk();
-    }
-
     private long now() {
         return world.queue().now() + 1;
     }
@@ -169,6 +231,7 @@ final class ZabServer implements ZabPorts {
             action.run();
         } catch (CrashedException e) {
             world.count("crash");
+            world.trace(id, "crashes");
             crash();
         }
     }
@@ -183,8 +246,8 @@ final class ZabServer implements ZabPorts {
     }
 
     /** Passes a batch with one input to the server. */
-    void input(Consumer<ZabReplica> action) {
-        ZabReplica server = replica;
+    void input(Consumer<Node> action) {
+        Node server = replica;
         if (server == null) {
             return;
         }
@@ -197,8 +260,8 @@ final class ZabServer implements ZabPorts {
             action.accept(server);
             server.endOfBatch(now());
             sync();
-            if (isReopening) {
-                world.count("reopen");
+            if (isReopening || protocolEnd != null) {
+                closeFiles();
                 crash();
                 start();
                 return;
@@ -216,7 +279,38 @@ final class ZabServer implements ZabPorts {
         });
     }
 
+    /** Passes an input to the server if it uses ZAB. */
+    void toZab(Consumer<ZabReplica> action) {
+        if (replica instanceof ZabReplica zab) {
+            input(node -> action.accept(zab));
+        }
+    }
+
+    /** Passes an input to the server if it uses Multi-Paxos. */
+    void toPaxos(Consumer<Replica> action) {
+        if (replica instanceof Replica paxos) {
+            input(node -> action.accept(paxos));
+        }
+    }
+
     // Disk.
+
+    private void closeFiles() {
+        NodeStorage open = Objects.requireNonNull(storage);
+        waiting.forEach(open.journal()::append);
+        open.journal().fsync();
+        open.journal().close();
+        abortSnapshot();
+        if (protocolEnd != null) {
+            NextProtocol.write(id, protocolEnd, new ProtocolFiles(disk, disk), journalSettings());
+        }
+    }
+
+    @Override
+    public void leave(ProtocolEnd end) {
+        protocolEnd = end;
+        world.onLeft(this, end);
+    }
 
     @Override
     public void persist(JournalRecord entry) {
@@ -256,7 +350,7 @@ final class ZabServer implements ZabPorts {
         if (open != null && isWriting) {
             open.snapshots().write(block);
         }
-        after(MILLISECOND / 10, () -> input(ZabReplica::onSnapshotBlockWritten));
+        after(MILLISECOND / 10, () -> input(Node::onSnapshotBlockWritten));
     }
 
     @Override
@@ -264,7 +358,7 @@ final class ZabServer implements ZabPorts {
         after(random.nextLong(20 * MILLISECOND), () -> {
             NodeStorage open = storage;
             if (open == null || !isWriting) {
-                input(ZabReplica::onSnapshotAbandoned);
+                input(Node::onSnapshotAbandoned);
                 return;
             }
             isWriting = false;
@@ -286,24 +380,45 @@ final class ZabServer implements ZabPorts {
 
     @Override
     public void reopen(boolean discardSnapshots) {
+        if (discardSnapshots) {
+            throw new IllegalStateException(id + " has another state than the other servers");
+        }
         isReopening = true;
     }
 
     @Override
     public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
-        throw new IllegalStateException("servers with ZAB do not fetch snapshot files");
+        after(MILLISECOND, () -> {
+            SnapshotTransfers.Chunk chunk =
+                    Objects.requireNonNull(storage).snapshots().read(slot, offset, max);
+            toPaxos(server -> server.onSnapshotChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes()));
+        });
     }
 
     @Override
     public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
-        throw new IllegalStateException("servers with ZAB do not fetch snapshot files");
+        after(MILLISECOND, () -> {
+            SnapshotTransfers.Stored stored =
+                    Objects.requireNonNull(storage).snapshots().store(slot, offset, bytes);
+            toPaxos(server -> server.onSnapshotChunkStored(slot, stored.nextOffset(), stored.complete()));
+        });
     }
 
     // Network.
 
     @Override
-    public void sendVote(NodeId to, Message.Notification vote) {
-        world.sendVote(id, to, vote);
+    public void sendToElection(NodeId to, ElectionMessage message) {
+        world.sendToElection(id, to, message);
+    }
+
+    @Override
+    public void send(NodeId to, PeerMessage message) {
+        world.paxosLinks().send(this, to, message);
+    }
+
+    @Override
+    public void relink(NodeId peer) {
+        world.paxosLinks().cut(this);
     }
 
     @Override
@@ -342,5 +457,12 @@ final class ZabServer implements ZabPorts {
     public void setReading(long connection, boolean on) {}
 
     @Override
-    public void note(Note note) {}
+    public void note(Note note) {
+        world.trace(id, note);
+        if (note instanceof ClientNote.SessionSilent
+                && replica instanceof ZabReplica zab
+                && zab.status().role() != Status.Role.LEADER) {
+            throw ZabRule.ONE_EXPIRY_AUTHORITY.broken(id + " ends a session: " + note);
+        }
+    }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
@@ -31,10 +32,13 @@ public final class ZabSimulation {
     private final RunTrace trace;
     private final SplittableRandom random;
     private final ZabFaults faults;
-    private final ZabChecker checker = new ZabChecker();
+    private final ZabChecker checker;
     private final ZabNetwork network;
     private final List<ZabNode> nodes = new ArrayList<>();
     private final int voters;
+
+    /** One in this many operations changes the members; 0 for none. */
+    private final int changeInterval;
 
     /** Servers that stay down. */
     private long stopped;
@@ -51,11 +55,14 @@ public final class ZabSimulation {
         this.faults = new ZabFaults(streams.split(), settings.faults());
         this.voters = settings.nodes() > 0 ? settings.nodes() : VOTERS[random.nextInt(VOTERS.length)];
         int observers = random.nextInt(2);
+        this.changeInterval = settings.faults() && random.nextBoolean() ? 10 << random.nextInt(5) : 0;
+        int servers = voters + observers + (changeInterval > 0 ? 2 : 0);
+        this.checker = new ZabChecker(members(voters, observers));
         this.network = new ZabNetwork(
                 queue,
                 faults,
                 streams.split(),
-                voters + observers,
+                servers,
                 (from, to, message, state) -> nodes.get(to - 1).receive(from, message, state));
         ZabNode.Shared shared = new ZabNode.Shared(
                 queue,
@@ -64,9 +71,9 @@ public final class ZabSimulation {
                 checker,
                 trace,
                 members(voters, observers),
-                ZabSettings.tiny(),
+                ZabSettings.tiny().withReconfiguration(changeInterval > 0),
                 3 << random.nextInt(7));
-        for (int number = 1; number <= voters + observers; number++) {
+        for (int number = 1; number <= servers; number++) {
             nodes.add(new ZabNode(shared, number, streams.split()));
         }
     }
@@ -139,7 +146,22 @@ public final class ZabSimulation {
                 asked = node;
             }
         }
-        asked.propose(Bytes.wrap(data));
+        boolean isChange = changeInterval > 0 && !isOver && random.nextInt(changeInterval) == 0;
+        asked.propose(Bytes.wrap(data), isChange ? randomMembers() : null);
+    }
+
+    /** Gives each server a random role. Returns null if none of them votes. */
+    private @Nullable Membership randomMembers() {
+        List<Member> voting = new ArrayList<>();
+        List<NodeId> observing = new ArrayList<>();
+        for (int number = 1; number <= nodes.size(); number++) {
+            if (random.nextBoolean()) {
+                voting.add(new Member(NodeId.of(number), 0));
+            } else if (random.nextInt(4) == 0) {
+                observing.add(NodeId.of(number));
+            }
+        }
+        return voting.isEmpty() ? null : new Membership(voting, observing, new MajorityQuorums(voting.size()));
     }
 
     // Faults.
@@ -187,7 +209,8 @@ public final class ZabSimulation {
         isOver = true;
         faults.end();
         network.partition(0, false);
-        int spare = (voters - 1) / 2;
+        // An open change needs a quorum of the old and of the new voters.
+        int spare = changeInterval > 0 ? 0 : (voters - 1) / 2;
         for (int i = 0; i < spare; i++) {
             stopped |= random.nextBoolean() ? 1L << random.nextInt(voters) : 0;
         }

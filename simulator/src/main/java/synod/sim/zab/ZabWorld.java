@@ -3,24 +3,31 @@ package synod.sim.zab;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.MajorityQuorums;
-import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.members.ServerList;
+import synod.replica.Node;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.migration.SwitchRule;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.zab.ZabReplica;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zookeeper.ZooKeeperSettings;
 import synod.session.Sessions;
+import synod.sim.multipaxos.RunTrace;
+import synod.sim.multipaxos.TraceSink;
 import synod.sim.time.EventQueue;
 import synod.tree.Paths;
+import synod.tree.TreeImport;
 import synod.tree.Znode;
+import synod.wire.quorum.ElectionMessage;
 import synod.wire.quorum.QuorumMessageCodec;
 import synod.wire.quorum.QuorumPacket;
 import synod.zab.Message;
@@ -29,7 +36,7 @@ import synod.zab.Zxid;
 
 /**
  * Ensemble of whole servers with ZAB, with clients. Servers crash between two steps of their disks, lose power, and one of them
- * loses its disk; connections break. At the end, every acknowledged znode must exist on every server, and all trees are equal.
+ * loses its disk; connections break. At the end, every acknowledged znode must exist on every server, and all trees are equal. With a {@link SwitchOperator}, the ensemble switches to Multi-Paxos and back.
  */
 public final class ZabWorld {
     private static final long SECOND = 1_000_000_000L;
@@ -74,6 +81,13 @@ public final class ZabWorld {
     private final Map<Long, ZabServer> clientServers = new TreeMap<>();
     private final Map<String, Integer> counts = new TreeMap<>();
     private final boolean hasFaults;
+    private final RunTrace trace;
+    private final PaxosLinks paxosLinks;
+    private final @Nullable SwitchOperator operator;
+
+    /** The time until which no other server reaches a server, by its number. */
+    private final Map<Integer, Long> isolatedUntil = new TreeMap<>();
+
     private long lastNumber;
 
     /** No server fails any more. */
@@ -82,23 +96,25 @@ public final class ZabWorld {
     /** The clients send nothing more. */
     private boolean isQuiet;
 
-    private ZabWorld(long seed, boolean hasFaults) {
+    private ZabWorld(long seed, Plan plan, TraceSink sink) {
+        this.trace = new RunTrace(sink, queue);
         SplittableRandom streams = new SplittableRandom(seed);
         this.random = streams.split();
-        this.hasFaults = hasFaults;
+        this.hasFaults = plan != Plan.NO_FAULTS;
         int voters = random.nextInt(4) == 0 ? 5 : 3;
         int observers = random.nextInt(2);
-        List<Member> members = new ArrayList<>();
-        for (int number = 1; number <= voters; number++) {
-            members.add(new Member(NodeId.of(number), 0));
+        StringBuilder lines = new StringBuilder();
+        for (int number = 1; number <= voters + observers; number++) {
+            lines.append("server." + number + "=n" + number + ":2888:3888" + (number > voters ? ":observer\n" : "\n"));
         }
-        List<NodeId> learners = observers == 0 ? List.of() : List.of(NodeId.of(voters + 1));
-        Membership membership = new Membership(members, learners, new MajorityQuorums(voters));
+        Membership membership = ServerList.parse(lines.toString()).membership();
+        ZabSettings zab = ZabSettings.tiny().withReconfiguration(random.nextBoolean());
         for (int number = 1; number <= voters + observers; number++) {
             ZabReplicaSettings settings = new ZabReplicaSettings(
                     NodeId.of(number),
                     membership,
-                    ZabSettings.tiny(),
+                    0,
+                    zab,
                     SnapshotSettings.TINY,
                     ZooKeeperSettings.tiny().withSecret(Sessions.ZOOKEEPER_SECRET),
                     1 << 20);
@@ -107,26 +123,84 @@ public final class ZabWorld {
         for (int number = 1; number <= CLIENTS; number++) {
             clients.add(new ZabClient(number));
         }
+        this.paxosLinks = new PaxosLinks(queue, streams.split());
+        this.operator = plan == Plan.SWITCHES ? new SwitchOperator(this, servers, streams.split()) : null;
     }
 
-    /** Result of a run: the number of acknowledged znodes, and of each kind of event. */
-    public record Result(int acknowledged, int sessions, Map<String, Integer> counts) {}
+    /** The events of a run. */
+    public enum Plan {
+        /** Nothing fails. */
+        NO_FAULTS,
+        /** Servers and connections fail. */
+        FAULTS,
+        /** The ensemble switches its protocol again and again, and faults hit the switches. */
+        SWITCHES
+    }
 
     /**
-     * Runs one seed.
+     * Result of a run.
      *
-     * @throws RuntimeException if a rule is violated
+     * @param failure the violated rule, or null
+     * @param acknowledged the number of acknowledged znodes
+     * @param counts the number of faults and events of each kind
+     * @param fingerprint equal for equal runs
      */
-    public static Result run(long seed, boolean hasFaults) {
-        ZabWorld world = new ZabWorld(seed, hasFaults);
-        world.run();
+    public record Result(
+            @Nullable RuntimeException failure,
+            int acknowledged,
+            int sessions,
+            Map<String, Integer> counts,
+            long events,
+            long simulatedNanos,
+            long fingerprint) {}
+
+    /** Runs one seed. */
+    public static Result run(long seed, Plan plan, TraceSink sink) {
+        ZabWorld world = new ZabWorld(seed, plan, sink);
+        RuntimeException failure = null;
+        try {
+            world.run();
+        } catch (RuntimeException e) {
+            failure = e;
+        }
         int acknowledged = 0;
         int sessions = 0;
         for (ZabClient client : world.clients) {
             acknowledged += client.acknowledged.size();
             sessions += client.sessions();
         }
-        return new Result(acknowledged, sessions, world.counts);
+        return new Result(
+                failure,
+                acknowledged,
+                sessions,
+                world.counts,
+                world.queue.completed(),
+                world.queue.now(),
+                world.trace.hash());
+    }
+
+    PaxosLinks paxosLinks() {
+        return paxosLinks;
+    }
+
+    boolean isHealthy() {
+        return isHealthy;
+    }
+
+    void trace(NodeId server, Object event) {
+        trace.mix(server.value(), event.getClass().getName().hashCode());
+        if (trace.isEnabled()) {
+            trace.line(server.toString(), event.toString());
+        }
+    }
+
+    void onLeft(ZabServer server, ProtocolEnd end) {
+        trace(
+                server.id,
+                "leaves at " + Zxid.text(end.change().zxid()) + " for "
+                        + end.change().to() + (end.state() == null ? ", without the state" : "")
+                        + (end.isNamed() ? "" : ", as an empty disk"));
+        Objects.requireNonNull(operator).onLeft(server, end);
     }
 
     EventQueue queue() {
@@ -139,6 +213,10 @@ public final class ZabWorld {
 
     private void run() {
         servers.forEach(ZabServer::start);
+        if (operator != null) {
+            runSwitches(operator);
+            return;
+        }
         clients.forEach(client -> queue.at(random.nextLong(SECOND), () -> connect(client)));
         if (hasFaults) {
             queue.at(2 * SECOND, this::addFault);
@@ -152,6 +230,79 @@ public final class ZabWorld {
         servers.forEach(this::requireAll);
     }
 
+    private void runSwitches(SwitchOperator switcher) {
+        // The clients begin one after the other, so that both protocols create sessions.
+        clients.forEach(client -> queue.at(random.nextLong(client.number * SECOND), () -> connect(client)));
+        connectPaxos();
+        for (long time = SECOND; time < 10 * SECOND; time += 100 * MILLISECOND) {
+            runUntil(time);
+            switcher.act();
+        }
+        isHealthy = true;
+        isolatedUntil.clear();
+        servers.forEach(ZabServer::heal);
+        ZabServer absent = switcher.dispensable();
+        absent.crash();
+        if (!serveSoon(absent)) {
+            throw SwitchRule.QUORUM_IS_ENOUGH.broken("the servers do not work without " + absent.id);
+        }
+        absent.start();
+        if (!serveSoon(null)) {
+            throw SwitchRule.LATE_SERVERS.broken(absent.id + " does not join the others");
+        }
+        isQuiet = true;
+        runUntil(queue.now() + 2 * SECOND);
+        servers.forEach(this::requireAll);
+        if (clients.stream().anyMatch(client -> client.sessions() != 1)) {
+            throw SwitchRule.CLIENTS_RECONNECT_ONCE.broken("a client has lost its session");
+        }
+    }
+
+    /** Returns true if all servers except one serve within 20 s, and every client writes. */
+    private boolean serveSoon(@Nullable ZabServer except) {
+        int[] before =
+                clients.stream().mapToInt(client -> client.acknowledged.size()).toArray();
+        for (int second = 0; second < 20; second++) {
+            runUntil(queue.now() + SECOND);
+            if (servers.stream().allMatch(server -> server == except || server.isServing())
+                    && clients.stream()
+                            .allMatch(client -> client.acknowledged.size() > before[client.number - 1] + 1)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void connectPaxos() {
+        queue.at(queue.now() + 1 + random.nextLong(100 * MILLISECOND), this::connectPaxos);
+        for (ZabServer one : servers) {
+            for (ZabServer other : servers.subList(one.id.value(), servers.size())) {
+                if (canReach(one.id, other.id)) {
+                    paxosLinks.connect(one, other);
+                }
+            }
+        }
+    }
+
+    private boolean canReach(NodeId one, NodeId other) {
+        return Math.max(isolatedUntil.getOrDefault(one.value(), 0L), isolatedUntil.getOrDefault(other.value(), 0L))
+                <= queue.now();
+    }
+
+    /** Cuts a server off from the others for a time. Its clients stay. */
+    void isolate(ZabServer server, long nanos) {
+        count("isolation");
+        trace(server.id, "is cut off");
+        int number = server.id.value();
+        isolatedUntil.put(number, queue.now() + nanos);
+        paxosLinks.cut(server);
+        for (Connection connection : List.copyOf(connections.values())) {
+            if (connection.one.server == number || connection.other.server == number) {
+                cut(connection);
+            }
+        }
+    }
+
     private void runUntil(long time) {
         while (queue.next() <= time) {
             queue.step();
@@ -160,7 +311,7 @@ public final class ZabWorld {
     }
 
     private void requireAll(ZabServer server) {
-        ZabReplica replica = server.replica();
+        Node replica = server.replica();
         if (replica == null || !server.isServing()) {
             throw new IllegalStateException(server.id + " does not serve clients after 20 s without faults");
         }
@@ -176,8 +327,10 @@ public final class ZabWorld {
                 }
             }
         }
-        ZabReplica first = servers.get(0).replica();
-        if (first != null && first.tree().contentDigest() != replica.tree().contentDigest()) {
+        Node first = servers.get(0).replica();
+        if (first != null
+                && TreeImport.copyOf(first.tree(), 0).digest()
+                        != TreeImport.copyOf(replica.tree(), 0).digest()) {
             throw new IllegalStateException(server.id + " and " + servers.get(0).id + " have different trees");
         }
     }
@@ -195,7 +348,7 @@ public final class ZabWorld {
                     // Only the first server ever loses its disk.
                     if (server == servers.get(0) && random.nextInt(4) == 0) {
                         count("wipe");
-                        server.wipe();
+                        server.exchange(server.newDisk());
                     }
                     server.start();
                 }
@@ -223,7 +376,7 @@ public final class ZabWorld {
         input(target, server -> server.onAccepted(number));
         ByteWriter out = new ByteWriter(256);
         Message hello = new Message.LearnerInfo(number, random.nextInt(20), random.nextBoolean());
-        new QuorumMessageCodec(STRANGER, 0, null).encode(hello, false).write(out);
+        new QuorumMessageCodec(STRANGER, () -> null).encode(hello, false).write(out);
         for (int i = random.nextInt(10); i > 0; i--) {
             byte[] data = new byte[random.nextInt(30)];
             random.nextBytes(data);
@@ -244,16 +397,17 @@ public final class ZabWorld {
         return random.nextLong(3 * MILLISECOND);
     }
 
-    void sendVote(NodeId from, NodeId to, Message.Notification vote) {
-        if (!hasFaults || isHealthy || random.nextInt(10) > 0) {
-            queue.at(queue.now() + delay(), () -> input(to.value(), server -> server.onVote(from, vote)));
+    void sendToElection(NodeId from, NodeId to, ElectionMessage message) {
+        ZabServer receiver = server(to.value());
+        if (receiver != null && canReach(from, to) && (!hasFaults || isHealthy || random.nextInt(10) > 0)) {
+            queue.at(queue.now() + delay(), () -> receiver.input(node -> node.onElectionMessage(from, message)));
         }
     }
 
     private void input(int number, Consumer<ZabReplica> action) {
         ZabServer server = server(number);
         if (server != null) {
-            server.input(action);
+            server.toZab(action);
         }
     }
 
@@ -261,7 +415,7 @@ public final class ZabWorld {
         End learner = new End(from.id.value(), number);
         queue.at(queue.now() + delay(), () -> {
             ZabServer leader = server(to.value());
-            if (leader == null || leader.replica() == null) {
+            if (leader == null || !(leader.replica() instanceof ZabReplica) || !canReach(from.id, to)) {
                 unsent.remove(learner);
                 input(learner.server, server -> server.onDisconnected(number));
                 return;
@@ -270,7 +424,7 @@ public final class ZabWorld {
             Connection connection = new Connection(learner, accepted);
             connections.put(learner, connection);
             connections.put(accepted, connection);
-            leader.input(server -> server.onAccepted(accepted.number));
+            leader.toZab(server -> server.onAccepted(accepted.number));
             List<Bytes> early = unsent.remove(learner);
             if (early != null) {
                 early.forEach(bytes -> write(from, number, bytes));
@@ -343,6 +497,7 @@ public final class ZabWorld {
 
     /** The process of a server has ended. */
     void onEnded(ZabServer server) {
+        paxosLinks.cut(server);
         for (Connection connection : List.copyOf(connections.values())) {
             for (End end : List.of(connection.one, connection.other)) {
                 if (end.server == server.id.value() && connections.remove(end, connection)) {
@@ -387,7 +542,7 @@ public final class ZabWorld {
             ZabServer server = clientServers.get(number);
             Bytes next = client == null ? null : client.onReply(frames);
             if (next != null && server != null && !isQuiet) {
-                long pause = isHealthy ? SECOND : random.nextLong(50 * MILLISECOND);
+                long pause = isHealthy ? SECOND / 4 : random.nextLong(50 * MILLISECOND);
                 queue.at(queue.now() + pause, () -> send(server, number, next));
             }
         });

@@ -22,6 +22,7 @@ import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
 import synod.sim.zab.ZabSimulation;
+import synod.sim.zab.ZabWorld;
 
 /** Simulations that run with the classes of {@link BrokenClasses}. Tests call them by reflection. */
 public final class Hunt {
@@ -143,5 +144,12 @@ public final class Hunt {
         } catch (InvariantViolationException broken) {
             return String.valueOf(broken.getMessage());
         }
+    }
+
+    /** Runs whole servers that switch between ZAB and Multi-Paxos. */
+    public static @Nullable String switches(long seed) {
+        Throwable failure =
+                ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, TraceSink.NONE).failure();
+        return failure == null ? null : failure.toString();
     }
 }

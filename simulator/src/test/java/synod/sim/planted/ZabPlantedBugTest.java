@@ -41,7 +41,7 @@ final class ZabPlantedBugTest {
                 PlantedBug.of(
                         "a synchronization leaves out open proposals (ZOOKEEPER-962)",
                         ZAB + "Leader.java",
-                        "            if (!link.isObserver) {\n                propose(now, learner, link, proposal.transaction, out);\n            }\n",
+                        "            if (!link.isObserver) {\n                propose(now, learner, link, proposal, out);\n            }\n",
                         ""),
                 PlantedBug.of(
                         "a synchronization has a hole (ZOOKEEPER-2846, ZOOKEEPER-4925)",
@@ -53,27 +53,47 @@ final class ZabPlantedBugTest {
                                 ZAB + "Learner.java",
                                 "            if (transaction.zxid() <= known) {\n",
                                 "            if (transaction.zxid() < 0) {\n")
-                        .and(ZAB + "Leader.java", "            proposal.votes &= ~link.bit;\n", ""),
+                        .and(ZAB + "Leader.java", "acknowledged.remove(learner);", ""),
                 PlantedBug.of(
-                                "an observer counts in quorums (ZOOKEEPER-2959)",
-                                ZAB + "Leader.java",
-                                "return index < 0 ? 0 : 1L << index;",
-                                "return index < 0 ? 1 : 1L << index;")
-                        .and(ZAB + "Leader.java", "message.isObserver() ? 0 : bit(from)", "bit(from)"),
+                        "a learner without a vote counts in quorums (ZOOKEEPER-2959)",
+                        ZAB + "Leader.java",
+                        "return members.isQuorum(voter -> hasAcknowledged(voter, proposal));",
+                        "return 2 * acknowledged.values().stream().filter(zxid -> zxid >= proposal.zxid()).count() > members.voters().size();"),
                 PlantedBug.of(
                         "a leader delivers its history before it is established (ZOOKEEPER-790)",
                         ZAB + "Leader.java",
                         "        committed = history.last();\n",
                         "        committed = history.last();\n        history.deliver(committed, out);\n"),
                 PlantedBug.of(
-                                "a leader commits before its quorum is complete",
-                                ZAB + "Leader.java",
-                                "while (!open.isEmpty() && isQuorum(open.element().votes))",
-                                "while (!open.isEmpty() && open.element().votes != 0)")
-                        .and(
-                                ZAB + "Leader.java",
-                                "        if (!isQuorum(proposal.votes)) {\n            throw",
-                                "        if (proposal.votes == 0) {\n            throw"));
+                        "a leader commits before its quorum is complete",
+                        ZAB + "Leader.java",
+                        "return members.isQuorum(voter -> hasAcknowledged(voter, proposal));",
+                        "return hasAcknowledged(self, proposal);"),
+                PlantedBug.of(
+                        "a change of the members needs only the old voters",
+                        ZAB + "MemberVersions.java",
+                        "if (!members.isQuorum(counts)) {",
+                        "if (!active.isQuorum(counts)) {"),
+                PlantedBug.of(
+                        "a change of the members needs only the new voters",
+                        ZAB + "MemberVersions.java",
+                        "if (!members.isQuorum(counts)) {",
+                        "if (!newest().isQuorum(counts)) {"),
+                PlantedBug.of(
+                        "a restart forgets the members",
+                        ZAB + "MemberVersions.java",
+                        "isChangeable && entry instanceof",
+                        "false && entry instanceof"),
+                PlantedBug.of(
+                        "a learner activates members that are only proposed",
+                        ZAB + "MemberVersions.java",
+                        "announced.version() <= Math.max(Zxid.of(epoch, 0), history.deliveredUpTo())",
+                        "true"),
+                PlantedBug.of(
+                        "a follower that becomes an observer counts as a new voter",
+                        ZAB + "Zab.java",
+                        "!members.isObserver(voter)",
+                        "true"));
     }
 
     @ParameterizedTest

@@ -6,6 +6,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
 import synod.zab.Message;
 import synod.zab.Record;
 import synod.zab.Transaction;
@@ -18,13 +20,13 @@ class ZabCheckerTest {
     private static final Transaction SECOND = new Transaction(Zxid.of(1, 2), Bytes.EMPTY);
     private static final ReplicaState AFTER_FIRST = ReplicaState.EMPTY.apply(FIRST);
 
-    private final ZabChecker checker = new ZabChecker();
+    private final ZabChecker checker = new ZabChecker(Membership.ofVoters(1, 2, 3));
     private final ZabDisk[] disks = {new ZabDisk(), new ZabDisk(), new ZabDisk()};
 
     @BeforeEach
     void proposeTwoTransactions() {
-        for (ZabDisk disk : disks) {
-            checker.addVoter(disk);
+        for (int i = 0; i < disks.length; i++) {
+            checker.add(NodeId.of(i + 1), disks[i]);
         }
         checker.onProposed(FIRST);
         checker.onProposed(SECOND);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.sim.multipaxos.TraceSink;
 
 /** Simulates whole servers with ZAB. */
 final class ZabWorldTest {
@@ -17,12 +18,8 @@ final class ZabWorldTest {
         Map<String, Integer> seen = new TreeMap<>();
         int acknowledged = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
-            ZabWorld.Result result;
-            try {
-                result = ZabWorld.run(seed, true);
-            } catch (RuntimeException e) {
-                throw new AssertionError("seed " + seed, e);
-            }
+            ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.FAULTS, TraceSink.NONE);
+            assertThat(result.failure()).as("seed %d", seed).isNull();
             acknowledged += result.acknowledged();
             result.counts().forEach((what, count) -> seen.merge(what, count, Integer::sum));
         }
@@ -34,7 +31,8 @@ final class ZabWorldTest {
     @Test
     void everySessionStaysWithoutFaults() {
         for (long seed = 1; seed <= 3; seed++) {
-            ZabWorld.Result result = ZabWorld.run(seed, false);
+            ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.NO_FAULTS, TraceSink.NONE);
+            assertThat(result.failure()).isNull();
             assertThat(result.sessions()).isEqualTo(4);
             assertThat(result.acknowledged()).isGreaterThan(500);
         }

@@ -28,6 +28,7 @@ public final class PeerCodec {
     private static final int SERVER_REPORT = 114;
     private static final int LIMITS = 115;
     private static final int PROGRESS = 116;
+    private static final int SWITCH_REPORT = 117;
 
     private PeerCodec() {}
 
@@ -87,6 +88,14 @@ public final class PeerCodec {
                 out.writeBoolean(report.isSick());
                 out.writeLong(report.fsyncMicros());
                 out.writeLong(report.backupMillis());
+            }
+            case SWITCH_REPORT -> {
+                PeerMessage.SwitchReport report = (PeerMessage.SwitchReport) message;
+                out.writeByte(SWITCH_REPORT);
+                out.writeLong(report.diskId());
+                out.writeBoolean(report.isInSync());
+                out.writeBoolean(report.knowsMembers());
+                out.writeBoolean(report.hasStoredSwitch());
             }
             case PROGRESS -> {
                 PeerMessage.Progress progress = (PeerMessage.Progress) message;
@@ -177,6 +186,9 @@ public final class PeerCodec {
             case SERVER_REPORT ->
                 new PeerMessage.ServerReport(
                         Fields.readFlag(in), Fields.readFlag(in), Fields.readNatural(in), Fields.readNatural(in));
+            case SWITCH_REPORT ->
+                new PeerMessage.SwitchReport(
+                        in.readLong(), Fields.readFlag(in), Fields.readFlag(in), Fields.readFlag(in));
             case PROGRESS ->
                 new PeerMessage.Progress(
                         Fields.readNatural(in),

@@ -33,7 +33,8 @@ public sealed interface PeerMessage {
         LISTED_SERVERS,
         TRANSFER,
         SERVER_REPORT,
-        PROGRESS
+        PROGRESS,
+        SWITCH_REPORT
     }
 
     /**
@@ -308,6 +309,22 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.LIMITS;
+        }
+    }
+
+    /**
+     * The sender can go back to ZAB. Servers repeat this report until the migration is finished.
+     *
+     * @param diskId random number of its journal
+     * @param isInSync true if it has the state and, as a voter, votes
+     * @param knowsMembers true if it would have the present members with ZAB too
+     * @param hasStoredSwitch true if it has applied the switch, and would apply it again after a restart
+     */
+    record SwitchReport(long diskId, boolean isInSync, boolean knowsMembers, boolean hasStoredSwitch)
+            implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.SWITCH_REPORT;
         }
     }
 }

@@ -1,5 +1,6 @@
 package synod.wire.quorum;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
@@ -8,6 +9,7 @@ import synod.kernel.MalformedBytesException;
 import synod.zab.ElectionVote;
 import synod.zab.Message;
 import synod.zab.ServerState;
+import synod.zab.ZabMembers;
 import synod.zab.Zxid;
 
 /**
@@ -17,28 +19,42 @@ import synod.zab.Zxid;
  * int length | int state | long leader | long zxid | long round | long peerEpoch | int version | int length, members
  * </pre>
  *
- * <p>The first length counts the bytes after it. Releases before 3.5 leave out the last fields.
+ * <p>The first length counts the bytes after it. Releases before 3.5 leave out the last fields. Synod's servers append a
+ * {@link ServerTag}.
+ *
+ * <p>The report of a switch has a state of its own, zeros in the other fields, and the {@link ProtocolSwitch} after them.
+ * Apache ZooKeeper ignores a frame with an unknown state.
  */
 public final class NotificationCodec {
     /** Maximum length of a frame without its length. */
     public static final int MAX_BYTES = 524_288;
 
     private static final int FORMAT = 2;
+    private static final int SWITCHED = 0x5359;
     private static final int OLDEST_BYTES = 28;
     private static final int SHORT_BYTES = 40;
     private static final ServerState[] STATES = {
         ServerState.LOOKING, ServerState.FOLLOWING, ServerState.LEADING, ServerState.OBSERVING
     };
 
-    private final Bytes members;
+    private NotificationCodec() {}
 
-    /** @param members text of the configuration. A text that ZooKeeper cannot read would stop its elections */
-    public NotificationCodec(Bytes members) {
-        this.members = members;
+    /** Returns the frame with its length. A vote must have members: ZooKeeper stops its elections after one without them. */
+    public static Bytes encode(ElectionMessage message) {
+        if (message instanceof ElectionMessage.Vote vote) {
+            return encodeVote(vote.notification(), vote.tag());
+        }
+        Bytes change = ((ElectionMessage.Switched) message).change().encoded();
+        ByteWriter out = new ByteWriter(Integer.BYTES + SHORT_BYTES + change.length());
+        out.writeInt(SHORT_BYTES + change.length());
+        out.writeInt(SWITCHED);
+        out.write(Bytes.wrap(new byte[SHORT_BYTES - Integer.BYTES]));
+        out.write(change);
+        return out.toBytes();
     }
 
-    /** Returns the frame with its length. */
-    public Bytes encode(Message.Notification message) {
+    private static Bytes encodeVote(Message.Notification message, @Nullable ServerTag tag) {
+        Bytes members = MembersText.encode(Objects.requireNonNull(message.members()));
         ElectionVote vote = message.vote();
         ByteWriter out = new ByteWriter(SHORT_BYTES + 2 * Integer.BYTES + members.length());
         int start = out.reserveInt();
@@ -49,6 +65,9 @@ public final class NotificationCodec {
         out.writeLong(vote.peerEpoch());
         out.writeInt(FORMAT);
         out.writeSized(members);
+        if (tag != null) {
+            tag.write(out);
+        }
         out.setInt(start, out.length() - Integer.BYTES);
         return out.toBytes();
     }
@@ -62,24 +81,28 @@ public final class NotificationCodec {
         };
     }
 
-    /** Converts a frame without its length. Returns null if it is no vote, which must not end the connection. */
-    public static Message.@Nullable Notification decode(Bytes frame) {
-        if (frame.length() < OLDEST_BYTES || (frame.length() > OLDEST_BYTES && frame.length() < SHORT_BYTES)) {
-            return null;
-        }
+    /**
+     * Converts a frame without its length.
+     *
+     * @throws MalformedBytesException if it is no message. This must not end the connection (ZOOKEEPER-3769)
+     */
+    public static ElectionMessage decode(Bytes frame) throws MalformedBytesException {
         ByteReader in = new ByteReader(frame);
-        try {
-            int state = in.readInt();
-            if (state < 0 || state >= STATES.length) {
-                return null;
-            }
-            long leader = in.readLong();
-            long zxid = in.readLong();
-            long round = in.readLong();
-            long peerEpoch = in.remaining() == 0 ? Zxid.epoch(zxid) : in.readLong();
-            return new Message.Notification(STATES[state], new ElectionVote(leader, zxid, round, peerEpoch));
-        } catch (MalformedBytesException e) {
-            throw new IllegalStateException("the length was checked", e);
+        int state = in.readInt();
+        long leader = in.readLong();
+        long zxid = in.readLong();
+        long round = in.readLong();
+        boolean isOldest = frame.length() == OLDEST_BYTES;
+        long peerEpoch = isOldest ? Zxid.epoch(zxid) : in.readLong();
+        int format = isOldest ? 0 : in.readInt();
+        if (state == SWITCHED) {
+            return new ElectionMessage.Switched(ProtocolSwitch.decode(in.readBytes(in.remaining())));
         }
+        if (state < 0 || state >= STATES.length) {
+            throw new MalformedBytesException("a vote has the state " + state);
+        }
+        ZabMembers members = format >= FORMAT && in.remaining() > 0 ? MembersText.decode(in.readSized()) : null;
+        ElectionVote vote = new ElectionVote(leader, zxid, round, peerEpoch);
+        return new ElectionMessage.Vote(new Message.Notification(STATES[state], vote, members), ServerTag.read(in));
     }
 }

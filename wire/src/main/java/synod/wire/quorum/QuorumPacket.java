@@ -80,6 +80,9 @@ public record QuorumPacket(int type, long zxid, @Nullable Bytes data, List<Ident
         end += Integer.BYTES;
         for (int i = 0; i < 2 * identities && end >= 0; i++) {
             end = endOfBuffer(received, end, maxBytes);
+            if (end > 2L * maxBytes) {
+                throw new MalformedBytesException("the identities of a packet are too long");
+            }
         }
         return end <= received.length() ? end : -1;
     }

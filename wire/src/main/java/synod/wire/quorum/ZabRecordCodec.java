@@ -29,6 +29,9 @@ public final class ZabRecordCodec {
     /** The number for {@link Record.Replaced}. It has the zxid of the snapshot, and the body lists the transactions. */
     public static final int REPLACED = 36;
 
+    /** The number for {@link Record.Configured}. The body has both lists as text. */
+    public static final int CONFIGURED = 37;
+
     /** The highest number that the host of the protocol may use for records of its own. */
     public static final int LAST = 63;
 
@@ -47,6 +50,7 @@ public final class ZabRecordCodec {
             case APPENDED -> APPENDED;
             case TRUNCATED -> TRUNCATED;
             case REPLACED -> REPLACED;
+            case CONFIGURED -> CONFIGURED;
         };
     }
 
@@ -58,6 +62,7 @@ public final class ZabRecordCodec {
             case APPENDED -> ((Record.Appended) entry).transaction().zxid();
             case TRUNCATED -> ((Record.Truncated) entry).zxid();
             case REPLACED -> ((Record.Replaced) entry).snapshotZxid();
+            case CONFIGURED -> ((Record.Configured) entry).active().version();
         };
     }
 
@@ -75,6 +80,12 @@ public final class ZabRecordCodec {
                 }
                 yield out.toBytes();
             }
+            case CONFIGURED -> {
+                ByteWriter out = new ByteWriter(256);
+                out.writeSized(MembersText.encode(((Record.Configured) entry).active()));
+                out.writeSized(MembersText.encode(((Record.Configured) entry).announced()));
+                yield out.toBytes();
+            }
             case ACCEPTED_EPOCH, CURRENT_EPOCH, TRUNCATED -> Bytes.EMPTY;
         };
     }
@@ -88,17 +99,21 @@ public final class ZabRecordCodec {
         return switch (kind) {
             case ACCEPTED_EPOCH -> new Record.AcceptedEpoch(number);
             case CURRENT_EPOCH -> new Record.CurrentEpoch(number);
-            case APPENDED -> new Record.Appended(new Transaction(number, body));
+            case APPENDED -> new Record.Appended(ZabTransactions.of(number, body));
             case TRUNCATED -> new Record.Truncated(number);
             case REPLACED -> {
                 ByteReader in = new ByteReader(body);
                 int count = in.readCount(Long.BYTES + Integer.BYTES);
                 List<Transaction> transactions = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
-                    transactions.add(new Transaction(in.readLong(), in.readSized()));
+                    transactions.add(ZabTransactions.of(in.readLong(), in.readSized()));
                 }
                 in.end();
                 yield new Record.Replaced(number, transactions);
+            }
+            case CONFIGURED -> {
+                ByteReader in = new ByteReader(body);
+                yield new Record.Configured(MembersText.decode(in.readSized()), MembersText.decode(in.readSized()));
             }
             default -> throw new MalformedBytesException("unknown kind of record: " + kind);
         };

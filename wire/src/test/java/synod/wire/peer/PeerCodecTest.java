@@ -187,6 +187,8 @@ class PeerCodecTest {
                 List.of(PeerMessage.MembersAnswer.Verdict.values()).get(random.nextInt(6))));
         all.add(new PeerMessage.ListedServers(bytes()));
         all.add(new PeerMessage.Transfer(random.nextBoolean() ? node() : null));
+        all.add(new PeerMessage.SwitchReport(
+                random.nextLong(), random.nextBoolean(), random.nextBoolean(), random.nextBoolean()));
         all.add(new PeerMessage.ServerReport(random.nextBoolean(), random.nextBoolean(), slot(), slot()));
         return all;
     }

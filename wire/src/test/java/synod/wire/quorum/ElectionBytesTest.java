@@ -3,18 +3,32 @@ package synod.wire.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
+import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.NodeId;
+import synod.members.ServerList;
+import synod.multipaxos.NodeNumbers;
 import synod.zab.ElectionVote;
 import synod.zab.Message;
 import synod.zab.ServerState;
+import synod.zab.ZabMembers;
 
 /** Tests the messages of elections against known bytes, and with random input. */
 class ElectionBytesTest {
-    private static final NotificationCodec CODEC = new NotificationCodec(Bytes.wrap(new byte[150]));
+    private static final String TEXT = "server.1=h1:2888:3888:participant\nversion=100000000";
+    private static final ZabMembers MEMBERS =
+            new ZabMembers(1L << 32, ServerList.parse(TEXT).membership());
+    private static final Message.Notification VOTE =
+            new Message.Notification(ServerState.LOOKING, new ElectionVote(2, 0, 1, 0), MEMBERS);
 
     private static Bytes hex(String text) {
         return Bytes.wrap(HexFormat.of().parseHex(text.replace(" ", "")));
@@ -40,30 +54,39 @@ class ElectionBytesTest {
 
     @Test
     void voteHasTheBytesOfZooKeeper() {
-        Message.Notification vote = new Message.Notification(ServerState.LOOKING, new ElectionVote(2, 0, 1, 0));
-        Bytes frame = CODEC.encode(vote);
-        assertThat(frame.slice(0, 48))
-                .isEqualTo(hex("000000c2 00000000 0000000000000002 0000000000000000 0000000000000001"
-                        + "0000000000000000 00000002 00000096"));
-        assertThat(NotificationCodec.decode(frame.slice(4, frame.length() - 4))).isEqualTo(vote);
+        assertThat(NotificationCodec.encode(new ElectionMessage.Vote(VOTE, null)))
+                .isEqualTo(hex("0000005f 00000000 0000000000000002 0000000000000000 0000000000000001"
+                        + "0000000000000000 00000002 00000033"
+                        + HexFormat.of().formatHex(TEXT.getBytes(StandardCharsets.UTF_8))));
     }
 
-    /** A malformed vote must not end the elections of a server (ZOOKEEPER-3769). */
-    @Test
-    void randomVotesAreReadOrIgnored() {
+    static List<ElectionMessage> messages() {
+        NodeNumbers disks = NodeNumbers.NONE.with(NodeId.of(1), -7);
+        return List.of(
+                new ElectionMessage.Vote(VOTE, null),
+                new ElectionMessage.Vote(VOTE, new ServerTag(5, -7, new LevelRange(1, 2))),
+                new ElectionMessage.Switched(new ProtocolSwitch(9, ServerProtocol.ZAB, MEMBERS, disks, 1)));
+    }
+
+    /** A malformed message must not end the elections of a server (ZOOKEEPER-3769). */
+    @ParameterizedTest
+    @MethodSource("messages")
+    void damagedMessagesAreReadOrRefused(ElectionMessage message) throws Exception {
+        Bytes frame = new ByteReader(NotificationCodec.encode(message)).readSized();
+        assertThat(NotificationCodec.decode(frame)).isEqualTo(message);
+
         SplittableRandom random = new SplittableRandom(1);
-        for (int i = 0; i < 100_000; i++) {
-            byte[] frame = new byte[random.nextInt(61)];
-            random.nextBytes(frame);
-            if (frame.length > 3 && random.nextBoolean()) {
-                frame[0] = 0;
-                frame[1] = 0;
-                frame[2] = 0;
-                frame[3] = (byte) random.nextInt(5);
+        int refused = 0;
+        for (int i = 0; i < 10_000; i++) {
+            byte[] bytes = frame.toArray();
+            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            try {
+                NotificationCodec.decode(
+                        Bytes.wrap(bytes, 0, i % 2 == 0 ? bytes.length : random.nextInt(bytes.length)));
+            } catch (MalformedBytesException e) {
+                refused++;
             }
-            boolean isLong = frame.length == 28 || frame.length >= 40;
-            assertThat(NotificationCodec.decode(Bytes.wrap(frame)) == null || isLong)
-                    .isTrue();
         }
+        assertThat(refused).isBetween(1_000, 9_500);
     }
 }

@@ -19,7 +19,7 @@ import synod.zab.Zxid;
 /** Tests the packets against known bytes, and with random input. */
 class QuorumMessageCodecTest {
     private static final int MAX_BYTES = 1 << 20;
-    private static final QuorumMessageCodec CODEC = new QuorumMessageCodec(2, 0, null);
+    private static final QuorumMessageCodec CODEC = new QuorumMessageCodec(2, () -> null);
 
     private static Bytes encoded(Message message, boolean isLeader) {
         ByteWriter out = new ByteWriter(64);

@@ -1,9 +1,8 @@
-package synod.replica.zab;
+package synod.replica;
 
 import java.util.List;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
-import synod.replica.Node;
+import synod.replica.log.ClientSide;
 import synod.replica.zookeeper.SaslStep;
 import synod.replica.zookeeper.WriteLimit;
 import synod.replica.zookeeper.ZooKeeperClients;
@@ -12,22 +11,25 @@ import synod.session.Sessions;
 import synod.tree.Identity;
 import synod.tree.Tree;
 
-/** Node with only the ZooKeeper service. It passes the inputs of clients to that service. */
-abstract class ZooKeeperNode implements Node {
+/** Node that passes the inputs of ZooKeeper's clients to their service, with either protocol. */
+public abstract class ZooKeeperNode implements Node {
     /** Returns the client side of the present state. */
-    abstract ZooKeeperClients clients();
+    protected abstract ZooKeeperClients clients();
+
+    /** Returns the first receiver of connections and requests: the client side, or the admission before it. */
+    protected abstract ClientSide entrance();
 
     /** Returns the present state. */
-    abstract ZooKeeperState state();
+    protected abstract ZooKeeperState state();
 
     @Override
     public void onClientConnected(long connection, Bytes address, List<Identity> proved) {
-        clients().onConnected(connection, address, proved);
+        entrance().onConnected(connection, address, proved);
     }
 
     @Override
     public void onClientFrame(long connection, Bytes frame) {
-        clients().onRequest(connection, frame);
+        entrance().onRequest(connection, frame);
     }
 
     @Override
@@ -47,19 +49,7 @@ abstract class ZooKeeperNode implements Node {
 
     @Override
     public void onClientGone(long connection) {
-        clients().onGone(connection);
-    }
-
-    /** Returns the first level: the transactions of ZooKeeper have the same meaning in all releases. */
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.FIRST;
-    }
-
-    /** Returns 0, because ZooKeeper does not number its ensembles. */
-    @Override
-    public long ensembleId() {
-        return 0;
+        entrance().onGone(connection);
     }
 
     @Override

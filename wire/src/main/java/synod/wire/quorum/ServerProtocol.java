@@ -1,7 +1,7 @@
-package synod.server;
+package synod.wire.quorum;
 
 /** Values of {@code synod.protocol}. */
-enum ServerProtocol {
+public enum ServerProtocol {
     /** Synod's own protocol, Multi-Paxos. */
     PAXOS,
     /** ZAB, the protocol of Apache ZooKeeper. Servers of both products can be in one ensemble. */

@@ -1,0 +1,26 @@
+package synod.replica.migration;
+
+import org.jspecify.annotations.Nullable;
+
+/** Switches the ensemble of a node to the other protocol. Each call is an input of that node. */
+public interface Switcher {
+    /** Time between two messages to servers that may have missed a switch. */
+    long REPEAT_NANOS = 250_000_000L;
+
+    /**
+     * Returns the reason why this server cannot begin a switch now, with the next step for the operator; null if it can.
+     *
+     * @param dropsLocks true if the state of the lock service may be lost
+     */
+    @Nullable
+    String obstacle(boolean dropsLocks);
+
+    /** Proposes the switch soon, if there is no {@link #obstacle} then. The request ends with the leadership. */
+    void begin(boolean dropsLocks);
+
+    /** Returns true if the ensemble can still go back to Apache ZooKeeper with its sessions. */
+    boolean isMigrating();
+
+    /** Gives up the way back. Has no effect with ZAB. */
+    void finish();
+}
