@@ -32,6 +32,7 @@ final class CommandList implements IHelpSectionRenderer {
                             "recover",
                             "detach",
                             "member",
+                            "migrate",
                             "upgrade",
                             "token")),
             new Group("Znodes and sessions (also in synod shell)", OTHERS),

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.admin.BackupVerb;
 import synod.cli.admin.MemberVerb;
+import synod.cli.admin.MigrateVerb;
 import synod.cli.admin.TokenVerb;
 import synod.cli.admin.UpgradeVerb;
 import synod.cli.locks.LockVerb;
@@ -39,6 +40,7 @@ import synod.server.Release;
             SeedVerb.class,
             DetachVerb.class,
             MemberVerb.class,
+            MigrateVerb.class,
             UpgradeVerb.class,
             TokenVerb.class,
             BackupVerb.class,
@@ -78,6 +80,7 @@ public final class Main implements Runnable {
             "seed",
             "detach",
             "member",
+            "migrate",
             "upgrade",
             "token",
             "backup",

@@ -25,6 +25,7 @@ import synod.sim.run.SimMain.Subject;
             "  replica      complete servers with disks, sessions and clients",
             "  multipaxos   log and replica",
             "  zab          ZAB, the protocol between ZooKeeper servers",
+            "  switch       complete servers that switch between ZAB and Multi-Paxos",
             "  commit       two-phase commit, three-phase commit and Paxos Commit, with 60",
             "               small runs per seed and protocol",
             "",
@@ -37,7 +38,9 @@ import synod.sim.run.SimMain.Subject;
             "  synod sim commit --seeds 1700             100,000 runs of each protocol"
         })
 final class SimVerb implements Callable<Integer> {
-    @Parameters(paramLabel = "SUBJECT", description = "paxos, log, members, replica, multipaxos, zab or commit.")
+    @Parameters(
+            paramLabel = "SUBJECT",
+            description = "paxos, log, members, replica, multipaxos, zab, switch or commit.")
     private String subject = "";
 
     @Option(
@@ -84,7 +87,7 @@ final class SimVerb implements Callable<Integer> {
                 return each;
             }
         }
-        throw new UserErrorException(
-                "\"" + word + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab or commit");
+        throw new UserErrorException("\"" + word
+                + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch or commit");
     }
 }

@@ -14,24 +14,25 @@ import synod.it.cluster.Cluster;
 import synod.it.cluster.JavaCommand;
 
 /** Runs {@code bin/synod} as a user does: as a process with arguments, pipes and an exit code. */
-final class Commands {
+public final class Commands {
     private final Path folder;
     private final String servers;
 
     /** Exit code and output of a command. */
-    record Outcome(int code, String out, String err) {}
+    public record Outcome(int code, String out, String err) {}
 
     /**
      * Creates a runner for commands that connect to these servers by default.
      *
      * @param folder for the state of the commands and their error output
      */
-    Commands(Path folder, String servers) {
+    public Commands(Path folder, String servers) {
         this.folder = folder;
         this.servers = servers;
     }
 
-    Process start(String... words) throws IOException {
+    /** Starts a command. */
+    public Process start(String... words) throws IOException {
         List<String> command = JavaCommand.ofSynod();
         command.addAll(Arrays.asList(words));
         ProcessBuilder builder = new ProcessBuilder(command);
@@ -40,7 +41,8 @@ final class Commands {
         return builder.redirectError(folder.resolve("err").toFile()).start();
     }
 
-    Outcome run(String input, String... words) throws IOException, InterruptedException {
+    /** Runs a command to its end. */
+    public Outcome run(String input, String... words) throws IOException, InterruptedException {
         Process process = start(words);
         try (OutputStream stdin = process.getOutputStream()) {
             stdin.write(input.getBytes(StandardCharsets.UTF_8));

@@ -13,7 +13,7 @@ import synod.client.Servers;
 import synod.client.Transport;
 
 /** Options for the connection: servers, timeout, credentials and TLS. */
-final class ConnectionOptions {
+public final class ConnectionOptions {
     /** Maximum wait for a reply to a four-letter command. */
     static final int REPLY_TIMEOUT_MILLIS = 3_000;
 
@@ -51,11 +51,12 @@ final class ConnectionOptions {
     private TlsOptions tls = new TlsOptions();
 
     /** Returns the transport to the servers: TLS or plain TCP. */
-    Transport transport() {
+    public Transport transport() {
         return tls.transport();
     }
 
-    Servers servers() {
+    /** Returns the servers of the option or of the environment. */
+    public Servers servers() {
         String text = server;
         if (text == null) {
             String configured = System.getenv("SYNOD_SERVER");
@@ -100,11 +101,16 @@ final class ConnectionOptions {
     }
 
     /** Returns the maximum wait for a reply to a four-letter command. */
-    int replyTimeoutMillis() {
+    public int replyTimeoutMillis() {
         return millis(REPLY_TIMEOUT_MILLIS);
     }
 
     Client connect(Client.Listener listener) throws IOException, InterruptedException {
         return Client.connect(servers(), transport(), millis(SESSION_MILLIS), credentials(), listener);
+    }
+
+    /** Opens a session that stays with one server. */
+    public Client connect(Servers.Address one, Client.Listener listener) throws IOException, InterruptedException {
+        return Client.connect(new Servers(List.of(one)), transport(), millis(SESSION_MILLIS), credentials(), listener);
     }
 }

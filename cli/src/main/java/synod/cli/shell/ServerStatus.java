@@ -16,11 +16,11 @@ import synod.client.Transport;
  * @param error reason why the server does not serve clients, or null if it does
  * @param figures lines of both replies by name, in their order; without {@code mntr} if the server does not allow it
  */
-record ServerStatus(Servers.Address server, @Nullable String error, Map<String, String> figures) {
+public record ServerStatus(Servers.Address server, @Nullable String error, Map<String, String> figures) {
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     /** Asks a server. */
-    static ServerStatus ask(Servers.Address server, Transport transport, int timeoutMillis) {
+    public static ServerStatus ask(Servers.Address server, Transport transport, int timeoutMillis) {
         Map<String, String> figures = new LinkedHashMap<>();
         String error = null;
         try {
@@ -52,8 +52,7 @@ record ServerStatus(Servers.Address server, @Nullable String error, Map<String, 
     }
 
     /** Returns the role, for example {@code leader}, or null if it is unknown. */
-    @Nullable
-    String role() {
+    public @Nullable String role() {
         String mode = figures.get("Mode");
         return mode == null ? figures.get("zk_server_state") : mode;
     }

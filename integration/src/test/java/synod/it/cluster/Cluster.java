@@ -88,7 +88,17 @@ public final class Cluster implements AutoCloseable {
      * @param settings further lines of each server's configuration
      */
     public static Cluster startMixed(List<Product> products, List<Integer> observers, List<String> settings) {
-        Cluster cluster = create(new Shape(products.get(0), products.size()), 500, settings, List.of(), false);
+        return prepareMixed(products, observers, settings, false).startAndWait();
+    }
+
+    /**
+     * Creates the folders for {@link #startMixed}, but starts no server.
+     *
+     * @param hasNet true for a network between the quorum ports that can fail
+     */
+    public static Cluster prepareMixed(
+            List<Product> products, List<Integer> observers, List<String> settings, boolean hasNet) {
+        Cluster cluster = create(new Shape(products.get(0), products.size()), 500, settings, List.of(), hasNet);
         for (int i = 0; i < products.size(); i++) {
             ServerProcess server = cluster.servers.get(i);
             server.use(products.get(i));
@@ -97,7 +107,7 @@ public final class Cluster implements AutoCloseable {
             }
         }
         observers.forEach(cluster::makeObserver);
-        return cluster.startAndWait();
+        return cluster;
     }
 
     /** Kills leaders, and starts them again as followers, until a server of this product leads. */
@@ -165,7 +175,8 @@ public final class Cluster implements AutoCloseable {
         return cluster;
     }
 
-    private Cluster startAndWait() {
+    /** Starts all servers, and waits until they serve. */
+    public Cluster startAndWait() {
         servers.forEach(ServerProcess::start);
         awaitServing();
         return this;
@@ -184,6 +195,11 @@ public final class Cluster implements AutoCloseable {
     /** Returns the connect string with the addresses of all servers. */
     public String connectString() {
         return String.join(",", servers.stream().map(ServerProcess::address).toList());
+    }
+
+    /** Returns the port at which a server accepts the other servers. */
+    public int peerPort(ServerProcess server) {
+        return peerPorts.get(server.id() - 1);
     }
 
     /** Returns the network between the servers. */
@@ -313,7 +329,7 @@ public final class Cluster implements AutoCloseable {
             electionPorts.add(Ports.free());
         }
         if (hasNet) {
-            net = new PeerNet(peerPorts);
+            net = new PeerNet(peerPorts, shape.product() == Product.APACHE || shape.product() == Product.ZAB);
         }
         for (ServerProcess server : servers) {
             Path data = Files.createDirectories(server.folder().resolve("data"));

@@ -43,7 +43,7 @@ public final class ServerProcess {
     }
 
     /** Runs another product from the next start on. */
-    void use(Product other) {
+    public void use(Product other) {
         product = other;
     }
 
@@ -53,7 +53,7 @@ public final class ServerProcess {
     }
 
     /** Adds a line to the configuration, for the next start. */
-    void configure(String line) {
+    public void configure(String line) {
         try {
             Files.writeString(folder.resolve("zoo.cfg"), line + "\n", StandardOpenOption.APPEND);
         } catch (IOException e) {
@@ -116,7 +116,7 @@ public final class ServerProcess {
     }
 
     /** Adds JVM options from the next start on. */
-    void addJavaOptions(List<String> options) {
+    public void addJavaOptions(List<String> options) {
         List<String> all = new ArrayList<>(javaOptions);
         all.addAll(options);
         javaOptions = all;

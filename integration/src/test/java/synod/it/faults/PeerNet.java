@@ -23,10 +23,18 @@ public final class PeerNet implements AutoCloseable {
 
     /** @param peerPorts the peer ports of the servers 1, 2, ... */
     public PeerNet(List<Integer> peerPorts) {
+        this(peerPorts, false);
+    }
+
+    /** @param isBothWays true if servers with lower numbers connect too, as followers do with ZAB */
+    public PeerNet(List<Integer> peerPorts, boolean isBothWays) {
         this.peerPorts = List.copyOf(peerPorts);
         for (int dialling = 2; dialling <= peerPorts.size(); dialling++) {
             for (int accepting = 1; accepting < dialling; accepting++) {
                 links.put(new Pair(dialling, accepting), new Link(peerPorts.get(accepting - 1)));
+                if (isBothWays) {
+                    links.put(new Pair(accepting, dialling), new Link(peerPorts.get(dialling - 1)));
+                }
             }
         }
     }

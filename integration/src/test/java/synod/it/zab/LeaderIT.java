@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.SortedMap;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
@@ -43,13 +42,6 @@ class LeaderIT {
         client.delete(root + "/e", -1);
     }
 
-    private static void assertSameTrees(Cluster cluster) throws Exception {
-        SortedMap<String, String> first = TreeCopy.of(cluster.servers().get(0));
-        for (ServerProcess server : cluster.servers()) {
-            assertThat(TreeCopy.of(server)).as("server " + server.id()).isEqualTo(first);
-        }
-    }
-
     @Test
     void apacheServersFollow() throws Exception {
         Cluster cluster =
@@ -62,7 +54,7 @@ class LeaderIT {
         write(there, "/b");
         assertThat(refusal(there, "/b")).isEqualTo(KeeperException.Code.NODEEXISTS);
         assertThat(refusal(here, "/x/y")).isEqualTo(KeeperException.Code.NONODE);
-        assertSameTrees(cluster);
+        TreeCopy.assertEqual(cluster.servers());
 
         // A follower without data needs the whole state.
         cluster.servers().get(0).kill();
@@ -71,7 +63,7 @@ class LeaderIT {
         cluster.startAll();
         cluster.awaitServing();
         write(there, "/d");
-        assertSameTrees(cluster);
+        TreeCopy.assertEqual(cluster.servers());
         here.close();
         there.close();
     }
@@ -99,7 +91,7 @@ class LeaderIT {
             writer.close();
             cluster.startAll();
             cluster.awaitServing();
-            assertSameTrees(cluster);
+            TreeCopy.assertEqual(cluster.servers());
         }
         assertThat(Clients.reconnected(client).exists("/r3", false)).isNotNull();
         client.close();

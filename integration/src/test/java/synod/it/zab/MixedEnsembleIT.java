@@ -1,9 +1,6 @@
 package synod.it.zab;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.List;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +14,7 @@ import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 
 /**
- * Kills and pauses the servers of mixed ensembles under load. No acknowledged write and no session may be lost, and all
+ * Kills, pauses and cuts off the servers of mixed ensembles under load. No acknowledged write and no session may be lost, and all
  * servers must have the same znodes at the end.
  */
 @Tag("full")
@@ -25,6 +22,7 @@ import synod.it.cluster.ServerProcess;
 class MixedEnsembleIT {
     private static final int WRITES_BEFORE = 100;
     private static final int WRITES_AFTER = 10;
+    private static final int RESETS_PER_THOUSAND = 100;
     private static final long PAUSE_NANOS = 1_000_000_000L;
 
     /** A client gives up its session when it has reached no server for the timeout, and servers start slowly under load. */
@@ -43,9 +41,10 @@ class MixedEnsembleIT {
     @ParameterizedTest
     @MethodSource("ensembles")
     void killsAndPausesLoseNothing(List<Product> products) throws Exception {
-        try (Cluster cluster = Cluster.startMixed(products, List.of(), List.of(LONG_SESSIONS));
+        try (Cluster cluster = Cluster.prepareMixed(products, List.of(), List.of(LONG_SESSIONS), true)
+                        .startAndWait();
                 Load load = Load.start(cluster, 11)) {
-            for (int fault = 0; fault < 5; fault++) {
+            for (int fault = 0; fault < 6; fault++) {
                 load.awaitAcknowledged(WRITES_BEFORE);
                 inject(cluster, fault);
                 cluster.startAll();
@@ -54,10 +53,7 @@ class MixedEnsembleIT {
                 load.assertIdleSessionsLive();
             }
             load.audit();
-            SortedMap<String, String> first = TreeCopy.of(cluster.servers().get(0));
-            for (ServerProcess server : cluster.servers()) {
-                assertThat(TreeCopy.of(server)).as("server " + server.id()).isEqualTo(first);
-            }
+            TreeCopy.assertEqual(cluster.servers());
         }
     }
 
@@ -67,14 +63,24 @@ class MixedEnsembleIT {
             case 1 -> cluster.awaitFollower().kill();
             case 2 -> {
                 ServerProcess leader = cluster.awaitLeader();
-                long begin = System.nanoTime();
                 leader.pause();
-                Awaitility.await("a pause")
-                        .atMost(Cluster.MAX_WAIT)
-                        .until(() -> System.nanoTime() - begin > PAUSE_NANOS);
+                awaitPause();
                 leader.resume();
+            }
+            case 4 -> {
+                cluster.net().isolate(cluster.awaitLeader().id());
+                awaitPause();
+                cluster.net().heal();
+                cluster.net().resets(RESETS_PER_THOUSAND);
+                awaitPause();
+                cluster.net().heal();
             }
             default -> cluster.servers().forEach(ServerProcess::kill);
         }
+    }
+
+    private static void awaitPause() {
+        long begin = System.nanoTime();
+        Awaitility.await("a pause").atMost(Cluster.MAX_WAIT).until(() -> System.nanoTime() - begin > PAUSE_NANOS);
     }
 }

@@ -1,5 +1,7 @@
 package synod.it.zab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,6 +30,15 @@ public final class TreeCopy {
             client.close();
         }
         return znodes;
+    }
+
+    /** Checks that the servers have the same znodes, and that none has seen a packet against the rules of ZAB. */
+    public static void assertEqual(List<ServerProcess> servers) throws KeeperException, InterruptedException {
+        SortedMap<String, String> first = of(servers.get(0));
+        for (ServerProcess server : servers) {
+            assertThat(of(server)).as("server " + server.id()).isEqualTo(first);
+            assertThat(server.countInLog("it violated rule")).isZero();
+        }
     }
 
     private static void read(ZooKeeper client, String path, SortedMap<String, String> znodes)

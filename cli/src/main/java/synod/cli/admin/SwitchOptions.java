@@ -1,0 +1,110 @@
+package synod.cli.admin;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options that name the HTTP ports of all servers, and the questions to those ports about a migration. */
+final class SwitchOptions {
+    private static final long POLL_MILLIS = 100;
+
+    @Option(
+            names = "--admin",
+            required = true,
+            split = ",",
+            paramLabel = "HOST:PORT",
+            description = "HTTP ports of all servers.")
+    private List<String> addresses = new ArrayList<>();
+
+    @Option(names = "--auth-file", paramLabel = "FILE", description = "File with your login, from synod token create.")
+    private @Nullable Path authFile;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "120",
+            description = "Maximum time to wait for the servers (${DEFAULT-VALUE}).")
+    private int seconds;
+
+    private final Map<String, AdminClient> clients = new LinkedHashMap<>();
+
+    /** The answer of one server. */
+    record Report(String address, AdminClient client, Map<String, @Nullable Object> fields) {
+        String text(String name) {
+            return String.valueOf(fields.get(name));
+        }
+
+        boolean is(String name) {
+            return Objects.equals(fields.get(name), true);
+        }
+
+        boolean isLeader() {
+            return is("is_serving") && text("id").equals(text("leader"));
+        }
+
+        boolean servesWith(String protocol) {
+            return is("is_serving") && text("protocol").equals(protocol);
+        }
+    }
+
+    List<String> addresses() {
+        return addresses;
+    }
+
+    Report ask(String address) throws InterruptedException {
+        AdminClient client =
+                clients.computeIfAbsent(address, named -> new AdminClient(named, AdminClient.authorization(authFile)));
+        return new Report(address, client, client.run("migration"));
+    }
+
+    /** Asks all members, and fails if one is missing. */
+    List<Report> askAll() throws InterruptedException {
+        List<Report> all = new ArrayList<>();
+        for (String address : addresses) {
+            all.add(ask(address));
+        }
+        if (all.get(0).fields.get("members") instanceof List<?> members) {
+            for (Object member : members) {
+                if (all.stream().noneMatch(report -> member.equals(report.fields.get("id")))) {
+                    throw new AdminException(
+                            AdminException.USAGE, "--admin must name every member, also server " + member);
+                }
+            }
+        }
+        return all;
+    }
+
+    /** Waits until each server passes a test. A server may restart meanwhile. */
+    void awaitAll(String goal, Predicate<Report> isDone) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        for (String address : addresses) {
+            while (!passes(address, isDone)) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new AdminException(
+                            AdminException.FAILED,
+                            address + " has not " + goal + " after " + seconds
+                                    + " s. See synod migrate status. It is safe to run this command again");
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        }
+    }
+
+    private boolean passes(String address, Predicate<Report> test) throws InterruptedException {
+        try {
+            return test.test(ask(address));
+        } catch (AdminException e) {
+            if (e.exitCode() == AdminException.NOT_CONNECTED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}
