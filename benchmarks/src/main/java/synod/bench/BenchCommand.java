@@ -57,6 +57,7 @@ public final class BenchCommand {
               --sessions N        idle sessions, and watching sessions (10000; quick 1000)
               --trials N          how often each of kill, terminate and stop runs, in all rounds (10; quick 2)
               --systems A,B[,C]   two or three of apache, baseline, synod (apache,synod; with --baseline all three).
+                                  For ensembles also zab (Synod with ZAB), and mixed (one such server among Apache's).
                                   The report compares the last one with the others: two builds of Synod in
                                   percent with the noise, different products as a ratio.
                                   The same system twice shows the noise of the method.

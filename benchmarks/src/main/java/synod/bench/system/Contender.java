@@ -31,7 +31,10 @@ public record Contender(Kind kind, Path home) {
                 // The admin page needs a web server, which is not among the jars, and a port.
                 "-Dzookeeper.admin.enableServer=false"),
         BASELINE("baseline", "Synod, baseline", "cli/target/lib", "synod.server.Main", ""),
-        SYNOD("synod", "Synod", "cli/target/lib", "synod.server.Main", "");
+        SYNOD("synod", "Synod", "cli/target/lib", "synod.server.Main", ""),
+        ZAB("zab", "Synod with ZAB", "cli/target/lib", "synod.server.Main", ""),
+        /** The first server is Synod with ZAB, and the others are Apache ZooKeeper. */
+        MIXED("mixed", "Mixed ensemble", "cli/target/lib", "synod.server.Main", "");
 
         /** Name on the command line. */
         public final String id;
@@ -87,7 +90,12 @@ public record Contender(Kind kind, Path home) {
 
     /** Returns true for all builds of Synod. */
     public boolean isSynod() {
-        return kind != Kind.APACHE;
+        return kind != Kind.APACHE && kind != Kind.MIXED;
+    }
+
+    /** Returns the system of the server with this number. */
+    Contender ofServer(int id) {
+        return kind == Kind.MIXED ? new Contender(id == 1 ? Kind.ZAB : Kind.APACHE, home) : this;
     }
 
     /** The folder with the jars of the server. */
@@ -121,7 +129,7 @@ public record Contender(Kind kind, Path home) {
      * the class archive of this build. The method creates the archive if it is missing or older than the jars.
      */
     public List<String> startOptions() throws IOException, InterruptedException {
-        if (kind == Kind.APACHE) {
+        if (!isSynod()) {
             return List.of();
         }
         int version = Runtime.version().feature();

@@ -323,6 +323,9 @@ public final class RunningEnsemble implements AutoCloseable {
         text.append("4lw.commands.whitelist=srvr,mntr\n");
         settings.forEach(line -> text.append(line).append('\n'));
         if (members.size() > 1) {
+            if (contender.ofServer(member.id).kind() == Contender.Kind.ZAB) {
+                text.append("synod.protocol=zab\n");
+            }
             for (Member each : listed) {
                 text.append("server.").append(each.id).append("=127.0.0.1:");
                 text.append(each.peerPort).append(':').append(each.electionPort).append('\n');
@@ -335,11 +338,12 @@ public final class RunningEnsemble implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(javaOptions);
-        command.addAll(contender.ownOptions());
+        Contender own = contender.ofServer(member.id);
+        command.addAll(own.ownOptions());
         command.add("-Dlogback.configurationFile=" + folder.resolve("logback.xml"));
         command.add("-cp");
-        command.add(contender.library().resolve("*").toString());
-        command.add(contender.main());
+        command.add(own.library().resolve("*").toString());
+        command.add(own.main());
         command.add(member.folder.resolve("zoo.cfg").toString());
         return new ProcessBuilder(command)
                 .directory(member.folder.toFile())
