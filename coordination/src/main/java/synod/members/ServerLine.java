@@ -105,6 +105,21 @@ public record ServerLine(
         return new HostPort(peerAddress.host(), electionPort);
     }
 
+    /** Returns true if another file may mean this server by an election address. A server often lists itself as 0.0.0.0. */
+    public boolean mayBeAt(HostPort election) {
+        String host = peerAddress.host();
+        return electionPort == election.port()
+                && (host.equals(election.host())
+                        || host.equals("0.0.0.0")
+                        || election.host().equals("0.0.0.0"));
+    }
+
+    /** Returns true if a list has this server with other ports for servers. */
+    public boolean hasOtherPortsIn(ServerList list) {
+        ServerLine other = list.find(id);
+        return other != null && (other.electionPort != electionPort || other.peerAddress.port() != peerAddress.port());
+    }
+
     /** Returns the same server as a voter or as an observer. */
     public ServerLine withRole(boolean observes) {
         return new ServerLine(id, peerAddress, electionPort, observes, clientAddress);

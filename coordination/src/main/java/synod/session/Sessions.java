@@ -43,6 +43,7 @@ public final class Sessions {
     private final SessionIndex slots = new SessionIndex();
     private int[] timeouts = new int[slots.capacity()];
     private long[] attachments = new long[slots.capacity()];
+    private Bytes key = Bytes.EMPTY;
     private long created;
     private long digest = Hash64.SEED;
 
@@ -182,8 +183,19 @@ public final class Sessions {
             throw new InvariantViolationException("this Java platform has no SHA-256: " + e.getMessage());
         }
         sha.update(secret);
+        sha.update(key.toArray());
         sha.update(ByteBuffer.allocate(Long.BYTES).putLong(id).flip());
         return Bytes.wrap(Arrays.copyOf(sha.digest(), PASSWORD_SIZE));
+    }
+
+    /** Adds a key of this ensemble to the secret. This changes the passwords of all sessions except imported and portable ones. */
+    public void useKey(Bytes ensembleKey) {
+        key = Bytes.wrap(ensembleKey.toArray());
+    }
+
+    /** Returns the key of this ensemble, which {@link #snapshot} does not contain; empty if there is none. */
+    public Bytes key() {
+        return key;
     }
 
     /** Returns true if these bytes are the password of the id. The duration does not depend on the first difference. */

@@ -3,6 +3,7 @@ package synod.runtime;
 import io.netty.channel.SingleThreadEventLoop;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import synod.kernel.Bytes;
 import synod.replica.zookeeper.SaslStep;
 import synod.tree.Identity;
@@ -27,17 +28,22 @@ final class ClientRoute implements ClientEvents {
     /**
      * Disconnects the clients as soon as the next node serves, and passes new ones to it.
      *
-     * @param latest monotonic nanoseconds at which the clients have to look for another server
+     * @param newest supplies the loop of the newest node
+     * @param latest monotonic nanoseconds at which the clients are disconnected anyway. No leader hears of their pings, so
+     *     their sessions could end without a sign
      */
-    void moveTo(NodeLoop<?> next, long latest) {
-        if (next.isRetired) {
+    void moveTo(Supplier<NodeLoop<?>> newest, long latest) {
+        NodeLoop<?> next = newest.get();
+        if (next == target && !next.isRetired) {
             return;
         }
-        if (next.isServing() || System.nanoTime() - latest > 0) {
+        if (target.current() != null && ((!next.isRetired && next.isServing()) || System.nanoTime() - latest > 0)) {
             target.stop();
+        }
+        if (target.current() == null && !next.isRetired) {
             target = next;
         } else {
-            loop.schedule(() -> moveTo(next, latest), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            loop.schedule(() -> moveTo(newest, latest), CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -115,7 +115,7 @@ public final class NodeHost {
                 fatalExit,
                 this::writeEvents,
                 discard -> inBackground("reload the data from disk", () -> restart(discard)),
-                end -> inBackground("switch the protocol", () -> switchProtocol(end)),
+                this::onProtocolEnded,
                 settings.environment().wallMillis(),
                 random.nextLong());
         ZabNodeSettings zab = settings.zab();
@@ -184,6 +184,12 @@ public final class NodeHost {
         protocol.startLinks();
     }
 
+    private void onProtocolEnded(ProtocolEnd end) {
+        int shortestSession = settings.replica().zookeeper().minSessionTimeoutMillis();
+        route.moveTo(() -> loop, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(shortestSession / 2));
+        inBackground("switch the protocol", () -> switchProtocol(end));
+    }
+
     private synchronized void switchProtocol(ProtocolEnd end) {
         if (isStopped) {
             return;
@@ -195,6 +201,7 @@ public final class NodeHost {
         NodeProtocol next = protocolAfter(end.change());
         sockets.loop()
                 .submit(() -> {
+                    next.loop().connect(Objects.requireNonNull(allClients), next.links());
                     protocol = next;
                     loop = next.loop();
                     version = -1;
@@ -206,9 +213,6 @@ public final class NodeHost {
         } catch (IOException e) {
             fatalExit.stop(ExitCode.ADDRESS, e.getMessage() + ". Start this server again", e);
         }
-        sockets.loop()
-                .execute(() -> route.moveTo(
-                        next.loop(), System.nanoTime() + settings.replica().leaderlessNanos()));
     }
 
     /** Returns the present protocol. Any thread may call it. */

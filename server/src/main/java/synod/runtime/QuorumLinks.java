@@ -13,10 +13,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,10 @@ import synod.members.ServerLine;
 final class QuorumLinks {
     private static final Logger log = LoggerFactory.getLogger("peers");
     private static final int CONNECT_MILLIS = 5_000;
+    private static final int PIECE_BYTES = 256 << 10;
+
+    /** A connection that gets no answer for this time is closed. A learner then connects again. */
+    private static final int UNANSWERED_SECONDS = 30;
 
     /** Limits the memory for incomplete packets. It is above the largest number of members. */
     private static final int MAX_CONNECTIONS = 512;
@@ -57,7 +63,11 @@ final class QuorumLinks {
     private final class Connection extends ChannelInboundHandlerAdapter {
         private final long number;
         private @Nullable Channel channel;
-        private ByteBuf pending = Unpooled.buffer();
+        private final ArrayDeque<ByteBuf> pending = new ArrayDeque<>();
+
+        /** The most bytes of one flush so far. A snapshot is written at once, and must not count as a backlog. */
+        private long largestFlush;
+
         private boolean isMarked;
 
         private Connection(long number) {
@@ -65,7 +75,10 @@ final class QuorumLinks {
         }
 
         private void write(Bytes bytes) {
-            pending.writeBytes(bytes.array(), bytes.offset(), bytes.length());
+            if (pending.isEmpty() || pending.getLast().readableBytes() >= PIECE_BYTES) {
+                pending.add(Unpooled.buffer());
+            }
+            pending.getLast().writeBytes(bytes.array(), bytes.offset(), bytes.length());
             if (!isMarked) {
                 isMarked = true;
                 written.add(this);
@@ -79,15 +92,18 @@ final class QuorumLinks {
                 return;
             }
             ChannelOutboundBuffer queue = open.unsafe().outboundBuffer();
-            if (queue != null && queue.totalPendingWriteBytes() > settings.maxQueuedBytes()) {
+            if (queue != null && queue.totalPendingWriteBytes() > settings.maxQueuedBytes() + largestFlush) {
                 log.warn("closing a connection to a server that does not read: {}", open.remoteAddress());
                 open.close();
                 return;
             }
-            if (pending.isReadable()) {
-                open.writeAndFlush(pending);
-                pending = Unpooled.buffer();
+            long bytes = 0;
+            while (!pending.isEmpty()) {
+                bytes += pending.getFirst().readableBytes();
+                open.write(pending.removeFirst());
             }
+            largestFlush = Math.max(largestFlush, bytes);
+            open.flush();
         }
 
         @Override
@@ -98,6 +114,15 @@ final class QuorumLinks {
             }
             channel = context.channel();
             flush();
+            context.executor()
+                    .schedule(
+                            () -> {
+                                if (largestFlush == 0) {
+                                    context.close();
+                                }
+                            },
+                            UNANSWERED_SECONDS,
+                            TimeUnit.SECONDS);
         }
 
         @Override

@@ -56,6 +56,18 @@ final class ZabLog {
                             ((ZabReplicaNote.Malformed) note).problem());
                 }
             }
+            case LOADED -> {
+                ZabReplicaNote.Loaded loaded = (ZabReplicaNote.Loaded) note;
+                if (loaded.lastZxid() < 0) {
+                    log.info("no data on disk yet");
+                } else {
+                    log.info(
+                            "loaded {} znodes at zxid 0x{}; the journal ends at zxid 0x{}",
+                            loaded.znodes(),
+                            Long.toHexString(loaded.snapshotZxid()),
+                            Long.toHexString(loaded.lastZxid()));
+                }
+            }
             case DATA_LOST ->
                 log.error(
                         "the disk has lost data of this server: it copies everything from a leader that the others elect,"
@@ -66,14 +78,18 @@ final class ZabLog {
     static void onSwitch(ProtocolEnd end) {
         String to = end.change().to() == ServerProtocol.ZAB ? "ZAB" : "Multi-Paxos";
         String zxid = Long.toHexString(end.change().zxid());
-        if (end.isNamed()) {
+        if (end.isNamed() && end.state() != null) {
             log.info("switching to {} at zxid 0x{}", to, zxid);
         } else {
             log.warn(
-                    "the ensemble has switched to {} at zxid 0x{} without this data folder. This server copies the data from the"
+                    "the ensemble has switched to {} at zxid 0x{} without this server. It copies the data from the"
                             + " others. Its earlier files get the prefix old-: delete them when it serves clients",
                     to,
                     zxid);
         }
+    }
+
+    static void onOtherPorts() {
+        log.error("the new members have other ports for this server: restart it, so that it listens on them");
     }
 }

@@ -3,16 +3,31 @@ package synod.runtime;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.members.ServerLine;
+import synod.members.ServerList;
 import synod.replica.zab.ZabPorts;
 import synod.replica.zab.ZabReplica;
+import synod.zab.ZabNote;
 
 /** Event loop of a node that uses ZAB. It adds the connections between the servers. */
 final class ZabLoop extends NodeLoop<ZabReplica> implements ZabPorts, ZabEvents {
 
+    private final ServerLine own;
     private @Nullable QuorumLinks quorum;
 
-    ZabLoop(Context process) {
+    ZabLoop(Context process, ServerLine own) {
         super(process);
+        this.own = own;
+    }
+
+    @Override
+    public void note(Note note) {
+        super.note(note);
+        if (note instanceof ZabNote.MembersActivated activated
+                && own.hasOtherPortsIn(ServerList.of(activated.members().membership()))) {
+            ZabLog.onOtherPorts();
+        }
     }
 
     /** Sets the connections to other servers. Call it before all other methods. */

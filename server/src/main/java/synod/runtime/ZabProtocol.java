@@ -28,7 +28,7 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
             NodeLoop.Context process,
             Background names,
             @Nullable ProtocolSwitch since) {
-        this.loop = new ZabLoop(process);
+        this.loop = new ZabLoop(process, settings.links().own());
         this.replica = settings.replica();
         this.since = since;
         this.elections = new ElectionLinks(sockets, settings.links(), loop, names);

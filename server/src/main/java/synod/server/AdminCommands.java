@@ -64,7 +64,7 @@ final class AdminCommands {
         all.ofMachine();
         all.commands.addAll(new BackupCommands(configuration, node).all(callers));
         all.commands.addAll(new MemberCommands(node, Release.current().version()).all(callers));
-        all.commands.addAll(new MigrationCommands(node).all(callers));
+        all.commands.addAll(new MigrationCommands(configuration, node).all(callers));
         all.commands.addAll(new UpgradeCommands(node).all(callers));
         all.commands.addAll(new FlowCommands(node).all(callers));
         return all.commands;

@@ -50,8 +50,8 @@ final class BackupCommands {
     private void snapshot(AdminRequest request, Consumer<AdminAnswer> then) {
         AdminSettings settings = configuration.admin();
         if (node.protocol() == ServerProtocol.ZAB) {
-            log.warn("refused a request for a snapshot: with synod.protocol=zab, no server can start from it. Ask a"
-                    + " server of Apache ZooKeeper");
+            log.warn("refused a request for a snapshot: there are no backups with ZAB. Stop one server and copy"
+                    + " its data folder, or run synod migrate switch first");
             then.accept(AdminAnswer.ofStatus(UNAVAILABLE));
         } else if (settings == null || !settings.givesSnapshots()) {
             log.warn("refused a request for a snapshot: admin.snapshot.enabled is false");

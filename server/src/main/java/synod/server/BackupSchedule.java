@@ -17,6 +17,7 @@ import synod.transfer.BackupFolder;
 import synod.transfer.BackupName;
 import synod.transfer.BackupWriter;
 import synod.transfer.TransferException;
+import synod.wire.quorum.ServerProtocol;
 
 /**
  * Takes backups on a schedule. The leader does it, and tells the others, so that the next leader continues the schedule.
@@ -91,6 +92,10 @@ final class BackupSchedule implements AutoCloseable {
                 && (status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE);
         boolean isDue = wallMillis - Math.max(lastMillis, knownMillis) >= settings.everyMillis();
         if (status != null && leads && isScanned && !isRunning && isDue && wallMillis >= notBeforeMillis) {
+            if (node.protocol() == ServerProtocol.ZAB) {
+                fail(wallMillis, "there are no backups with ZAB: run synod migrate switch");
+                return;
+            }
             isRunning = true;
             progressMillis = wallMillis;
             long ensemble = status.ensembleId();

@@ -36,6 +36,7 @@ final class DataFolder implements AutoCloseable {
     static final int FORMAT = 3;
 
     private static final String TITLE = "synod data folder";
+    private static final String EXCHANGE = "exchange";
 
     /** The number of a server that has never been in an ensemble. */
     private static final NodeId ALONE = NodeId.of(1);
@@ -271,9 +272,7 @@ final class DataFolder implements AutoCloseable {
             channel.force(true);
         }
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel folder = FileChannel.open(root, StandardOpenOption.READ)) {
-            folder.force(true);
-        }
+        fsync(root);
     }
 
     /** Returns the number of the server that the folder belongs to. */
@@ -281,25 +280,39 @@ final class DataFolder implements AutoCloseable {
         return server;
     }
 
-    /**
-     * Renames the folders of the journal and of the snapshots, and creates empty ones durably.
-     *
-     * @return the new name of the journal's folder; null if it was empty
-     */
-    @Nullable
-    Path setAside() throws IOException {
+    /** Renames the folders of the journal and of the snapshots, and creates empty ones durably. */
+    void setAside() throws IOException {
         String suffix = ".old-" + System.currentTimeMillis();
-        Path moved = null;
+
         for (Path folder : List.of(snapshots, journal)) {
-            moved = hasFiles(folder) ? Files.move(folder, Path.of(folder + suffix)) : null;
-            Files.createDirectories(folder);
-            for (Path above : List.of(folder.resolve(".."), folder.resolve("../.."))) {
-                try (FileChannel channel = FileChannel.open(above, StandardOpenOption.READ)) {
-                    channel.force(true);
-                }
+            if (hasFiles(folder)) {
+                Files.move(folder, Path.of(folder + suffix));
             }
+            Files.createDirectories(folder);
+            fsync(folder.resolve(".."));
+            fsync(folder.resolve("../.."));
         }
-        return moved;
+    }
+
+    /** Returns true if the journal has files that are no leftovers of an interrupted takeover or export. */
+    boolean hasOwnData() throws IOException {
+        return (hasFiles(journal) || hasFiles(snapshots)) && !Files.exists(root.resolve(EXCHANGE));
+    }
+
+    /** Marks the time in which both Synod and Apache ZooKeeper have files with the same data. */
+    void markExchange(boolean isOpen) throws IOException {
+        if (isOpen) {
+            Files.writeString(root.resolve(EXCHANGE), "");
+        } else {
+            Files.deleteIfExists(root.resolve(EXCHANGE));
+        }
+        fsync(root);
+    }
+
+    private static void fsync(Path folder) throws IOException {
+        try (FileChannel opened = FileChannel.open(folder, StandardOpenOption.READ)) {
+            opened.force(true);
+        }
     }
 
     /** Returns the folder of the snapshots. */

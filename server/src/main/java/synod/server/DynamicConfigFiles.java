@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -71,7 +72,8 @@ final class DynamicConfigFiles {
 
     private static void replace(Path target, String text) throws IOException {
         Path fresh = target.resolveSibling(target.getFileName() + ".tmp");
-        Files.writeString(fresh, text);
+        Files.writeString(
+                fresh, text, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
         Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
     }
 }

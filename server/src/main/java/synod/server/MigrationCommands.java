@@ -1,5 +1,7 @@
 package synod.server;
 
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,16 +12,26 @@ import synod.admin.AdminAnswer;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRequest;
 import synod.admin.AdminRole;
+import synod.journal.JournalSettings;
+import synod.kernel.Bytes;
 import synod.kernel.NodeId;
+import synod.replica.Node;
 import synod.replica.Status;
-import synod.replica.migration.Switcher;
 import synod.runtime.NodeHost;
+import synod.session.Sessions;
 
 /** HTTP commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
 final class MigrationCommands {
+    private static final long MIB = 1 << 20;
+
+    /** The size of a znode without its path and data, in memory or in a snapshot. */
+    private static final long ZNODE_BYTES = 100;
+
+    private final ServerConfiguration configuration;
     private final NodeHost node;
 
-    MigrationCommands(NodeHost node) {
+    MigrationCommands(ServerConfiguration configuration, NodeHost node) {
+        this.configuration = configuration;
         this.node = node;
     }
 
@@ -40,6 +52,7 @@ final class MigrationCommands {
         fields.put("leader", leader == null ? null : leader.value());
         fields.put(
                 "members", node.membership().all().stream().map(NodeId::value).toList());
+        fields.put("shortage", shortage());
         node.migrate(switcher -> {
             fields.put("is_finished", !switcher.isMigrating());
             fields.put("obstacle", switcher.obstacle(dropsLocks(request)));
@@ -62,9 +75,31 @@ final class MigrationCommands {
 
     private void finish(AdminRequest request, Consumer<AdminAnswer> then) {
         if (node.isServing()) {
-            node.migrate(Switcher::finish);
+            byte[] key = new byte[Sessions.PASSWORD_SIZE];
+            new SecureRandom().nextBytes(key);
+            node.migrate(switcher -> switcher.finish(Bytes.wrap(key)));
         }
         status(request, then);
+    }
+
+    /** Returns the resource that this server lacks for a switch, or null. A committed switch cannot be taken back. */
+    private @Nullable String shortage() {
+        Node replica = node.replica();
+        long tree = replica == null
+                ? 0
+                : replica.tree().approximateDataSize()
+                        + ZNODE_BYTES * replica.tree().nodeCount();
+        // Two trees, and room for the garbage collector.
+        if (Runtime.getRuntime().maxMemory() < 3 * tree) {
+            return "needs a heap of " + 3 * tree / MIB + " MiB: restart it with a higher -Xmx";
+        }
+        long files = tree + 2L * JournalSettings.defaults().segmentBytes();
+        for (Path folder : List.of(configuration.dataDirectory(), configuration.journalDirectory())) {
+            if (folder.toFile().getUsableSpace() < files) {
+                return "needs " + files / MIB + " MiB of free space in " + folder;
+            }
+        }
+        return null;
     }
 
     private String protocol() {

@@ -84,6 +84,7 @@ public final class ServerReplacement {
                 // Apache ZooKeeper would start with no data here, and vote.
                 apache.block();
             }
+            folder.markExchange(false);
             return folder;
         } catch (TransferException | IOException | DiskFailureException e) {
             folder.close();
@@ -95,6 +96,10 @@ public final class ServerReplacement {
     private static void takeOver(
             VoterFolder apache, DataFolder folder, ServerConfiguration configuration, Ensemble ensemble)
             throws TransferException, IOException {
+        if (folder.hasOwnData()) {
+            throw new TransferException(folder.root()
+                    + " has data too. Move away the older one of the folders synod and version-2, also in dataLogDir");
+        }
         // Apache ZooKeeper does not lock its folder, but it always listens on this port.
         try (ServerSocket election = new ServerSocket()) {
             try {
@@ -105,10 +110,8 @@ public final class ServerReplacement {
                         "the election port is not free (" + e.getMessage() + "). Stop that server first");
             }
             ZabData data = apache.read();
-            Path earlier = folder.setAside();
-            if (earlier != null) {
-                log.warn("moved earlier data of Synod to {}: Apache ZooKeeper has used this folder last", earlier);
-            }
+            folder.markExchange(true);
+            folder.setAside();
             try (FileDisk journal = FileDisk.open(folder.journal());
                     FileDisk snapshots = FileDisk.open(folder.snapshots())) {
                 data.write(
@@ -138,8 +141,10 @@ public final class ServerReplacement {
         try (DataFolder folder = DataFolder.openBesideApache(
                 configuration.dataDirectory(), configuration.journalDirectory(), ensemble.self())) {
             ZabData data = data(folder, configuration, ensemble);
+            folder.markExchange(true);
             apache.write(data);
             folder.setAside();
+            folder.markExchange(false);
             return summary(data);
         } catch (DataFolderException | UnusableFormatException | UnusableStateException | DiskFailureException e) {
             throw new TransferException(String.valueOf(e.getMessage()));

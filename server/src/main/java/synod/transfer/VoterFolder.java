@@ -43,7 +43,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
 
     /** Returns true if there is a snapshot. A standalone server has no epochs. */
     public boolean hasSnapshots() throws TransferException {
-        return ZooKeeperFolder.hasSnapshots(dataDirectory);
+        return !ZooKeeperFolder.snapshots(dataDirectory).isEmpty();
     }
 
     /** Reads the newest good snapshot, the whole log after it, and both epochs. */
@@ -64,9 +64,13 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
                             "transactions are missing between " + Zxid.text(last) + " and " + Zxid.text(zxid));
                 }
             });
-            if (!damaged.isEmpty() && Zxid.epoch(snapshot.zxid()) < current && log.isEmpty()) {
-                // The damaged snapshot may have come from a leader. Then no log has its transactions.
-                throw new TransferException(damaged.get(0));
+            for (long skipped : ZooKeeperFolder.snapshots(dataDirectory)) {
+                // A damaged snapshot may have come from a leader. Then no log has its transactions.
+                if (skipped > snapshot.zxid() && log.stream().noneMatch(logged -> logged.zxid() == skipped)) {
+                    throw new TransferException(
+                            String.join("; ", damaged)
+                                    + ". Move the folder version-2 away while all other servers run: this one then copies their data");
+                }
             }
             return new ZabData(snapshot.state(), log, Math.max(accepted, current), current);
         });

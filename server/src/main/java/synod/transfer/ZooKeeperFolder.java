@@ -72,8 +72,11 @@ final class ZooKeeperFolder {
                         : ", only a log. Start ZooKeeper once on this folder, so that it writes one"));
     }
 
-    static boolean hasSnapshots(Path folder) throws TransferException {
-        return isOne(folder) && !numbered(files(folder), SNAPSHOT).isEmpty();
+    /** Returns the zxids in the names of all snapshots. */
+    static List<Long> snapshots(Path folder) throws TransferException {
+        return isOne(folder)
+                ? numbered(files(folder), SNAPSHOT).stream().map(Numbered::zxid).toList()
+                : List.of();
     }
 
     /** Reads one snapshot file without a log. */

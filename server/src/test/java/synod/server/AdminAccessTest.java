@@ -32,12 +32,22 @@ final class AdminAccessTest {
 
     /** The commands that need a role. Everyone may use the others, as in ZooKeeper. */
     private static final Map<String, AdminRole> PROTECTED = Map.of(
-            "member_change", AdminRole.ADMIN,
-            "member_transfer", AdminRole.OPERATOR,
-            "snapshot", AdminRole.OPERATOR,
-            "restore", AdminRole.OPERATOR,
-            "upgrade_finish", AdminRole.OPERATOR,
-            "flow_steps", AdminRole.OPERATOR);
+            "member_change",
+            AdminRole.ADMIN,
+            "member_transfer",
+            AdminRole.OPERATOR,
+            "snapshot",
+            AdminRole.OPERATOR,
+            "restore",
+            AdminRole.OPERATOR,
+            "upgrade_finish",
+            AdminRole.OPERATOR,
+            "migration_switch",
+            AdminRole.ADMIN,
+            "migration_finish",
+            AdminRole.ADMIN,
+            "flow_steps",
+            AdminRole.OPERATOR);
 
     @TempDir
     Path folder;

@@ -164,6 +164,7 @@ public final class MigrateVerb {
                     state = obstacle == null ? "leads, and can switch" : "leads, and cannot switch: " + obstacle;
                 }
                 out().printf("%s  server %s  %-5s  %s%n", address, report.text("id"), report.text("protocol"), state);
+                report.requireRoom();
             }));
         }
         return code;
@@ -201,6 +202,7 @@ public final class MigrateVerb {
             }
             List<SwitchOptions.Report> all = servers.askAll();
             if (all.stream().noneMatch(report -> report.text("protocol").equals(to))) {
+                all.forEach(SwitchOptions.Report::requireRoom);
                 Object obstacle = leaderOf(all)
                         .run("migration_switch", Map.of("to", to, "drop", drop))
                         .get("obstacle");

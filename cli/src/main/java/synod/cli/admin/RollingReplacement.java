@@ -38,6 +38,9 @@ final class RollingReplacement {
             out.println();
             MigrationPlan plan = plan(ensemble, files);
             plan.warnings().forEach(warning -> out.println("Warning: " + warning));
+            if (!isBack) {
+                out.println("Take a backup now: Synod takes none while it uses ZAB.");
+            }
             String steps = plan.steps(isBack).stream()
                     .map(server -> "server " + plan.numberOf(server))
                     .collect(Collectors.joining(", then "));

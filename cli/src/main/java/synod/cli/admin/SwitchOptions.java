@@ -45,6 +45,13 @@ final class SwitchOptions {
             return Objects.equals(fields.get(name), true);
         }
 
+        void requireRoom() {
+            if (fields.get("shortage") != null) {
+                throw new AdminException(
+                        AdminException.FAILED, "for a switch, server " + text("id") + " " + text("shortage"));
+            }
+        }
+
         boolean isLeader() {
             return is("is_serving") && text("id").equals(text("leader"));
         }

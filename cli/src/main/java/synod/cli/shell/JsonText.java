@@ -166,6 +166,9 @@ public final class JsonText {
         if (token == JsonToken.VALUE_NUMBER_INT) {
             return in.getLongValue();
         }
+        if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
+            return in.getBooleanValue();
+        }
         return token == JsonToken.VALUE_NULL ? null : in.getString();
     }
 }

@@ -22,7 +22,6 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
-import org.apache.zookeeper.cli.SetQuotaCommand;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
 import org.awaitility.Awaitility;
@@ -36,6 +35,10 @@ import synod.it.cluster.Cluster;
 import synod.it.cluster.ClusterLogs;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.wire.zookeeper.ConnectRequest;
+import synod.wire.zookeeper.RequestEncoder;
 
 /** A leader of each product, with a follower of each, gives the same answers to clients and to a scripted learner. */
 @Tag("full")
@@ -59,10 +62,11 @@ class BothLeadersIT {
         Cluster cluster = Cluster.prepareMixed(
                 List.of(product == Product.ZAB ? Product.APACHE : Product.ZAB, product, product),
                 List.of(),
-                List.of("extendedTypesEnabled=true", "enforceQuota=true"),
+                List.of("extendedTypesEnabled=true", "enforceQuota=true", MigrationSteps.LONG_SESSIONS),
                 false);
         cluster.servers().forEach(server -> server.addJavaOptions(List.of("-Dznode.container.checkIntervalMs=100")));
         ServerProcess leader = cluster.startAndWait().moveLeadership(product);
+        assertStartOfEpochIsKnown(leader);
         try (ZooKeeperAdmin here = new ZooKeeperAdmin(leader.address(), 10_000, event -> {});
                 ZooKeeperAdmin there =
                         new ZooKeeperAdmin(cluster.servers().get(0).address(), 10_000, event -> {})) {
@@ -77,6 +81,19 @@ class BothLeadersIT {
         Commands.Outcome compared =
                 new Commands(leader.folder(), cluster.connectString()).run("", "migrate", "compare");
         assertThat(compared.code()).as(compared.out()).isZero();
+    }
+
+    /** Before the first transaction of an epoch, Apache's leader shows its clients the zxid {@code (epoch, 0)}. */
+    private static void assertStartOfEpochIsKnown(ServerProcess leader) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), leader.clientPort())) {
+            ByteWriter out = new ByteWriter(64);
+            RequestEncoder.connect(
+                    out, new ConnectRequest(0, 1L << 32, 60_000, 0, Bytes.wrap(new byte[16]), false, false));
+            socket.getOutputStream().write(out.toBytes().toArray());
+            assertThat(socket.getInputStream().read())
+                    .as("the first byte of a reply")
+                    .isZero();
+        }
     }
 
     private static void assertSynchronization(int port, ZooKeeper client) throws Exception {
@@ -143,7 +160,14 @@ class BothLeadersIT {
 
         StatsTrack quota = new StatsTrack();
         quota.setCountHardLimit(2);
-        SetQuotaCommand.createQuota(writer, root, quota);
+        String limits = "/zookeeper/quota" + root;
+        writer.create(limits, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        writer.create(limits + "/zookeeper_limits", quota.getStatsBytes(), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        writer.create(
+                limits + "/zookeeper_stats",
+                new StatsTrack().getStatsBytes(),
+                Ids.OPEN_ACL_UNSAFE,
+                CreateMode.PERSISTENT);
         writer.create(root + "/fits", new byte[7], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         assertThatThrownBy(() -> writer.create(root + "/more", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                 .isInstanceOf(KeeperException.QuotaExceededException.class);

@@ -3,18 +3,25 @@ package synod.it.zab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,26 +34,27 @@ import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
 import synod.it.thirdparty.SteadyWriters;
 import synod.kernel.Bytes;
+import synod.replica.zookeeper.ZooKeeperSettings;
 import synod.session.Sessions;
 import synod.transfer.SavedState;
 
 /**
  * Moves an ensemble of Apache ZooKeeper to Synod and back with {@code bin/synod migrate}, while clients write. The test prints
- * the output of the commands and the gaps of each client. {@code -Dsynod.znodes} sets the size of the tree, and
- * {@code -Dsynod.switches} the number of switches in each direction.
+ * the output of the commands and the gaps of each client. {@code -Dsynod.it.znodes} sets the size of the tree, and
+ * {@code -Dsynod.it.switches} the number of switches in each direction.
  */
 @Tag("full")
 @SuppressWarnings("try") // The library's close may be interrupted.
 @ExtendWith(ClusterLogs.class)
 class MigrationIT {
-    private static final int ZNODES = Integer.getInteger("synod.znodes", 1_000);
-    private static final int SWITCHES = Integer.getInteger("synod.switches", 1);
+    private static final int ZNODES = Integer.getInteger("synod.it.znodes", 1_000);
+    private static final int SWITCHES = Integer.getInteger("synod.it.switches", 1);
     private static final int CHILDREN = 500;
     private static final String REQUEST = "please replace ";
 
     private final long began = System.nanoTime();
-    private final Cluster cluster =
-            Cluster.prepare(new Shape(Product.APACHE, 3), List.of(MigrationSteps.LONG_SESSIONS));
+    private final Cluster cluster = Cluster.prepare(
+            new Shape(Product.APACHE, 3), List.of(MigrationSteps.LONG_SESSIONS, "minSessionTimeout=4000"));
     private final MigrationSteps steps = new MigrationSteps(cluster);
     private final ServerProcess first = cluster.servers().get(0);
     private final Commands commands = new Commands(first.folder().resolve(".."), cluster.connectString());
@@ -83,31 +91,61 @@ class MigrationIT {
 
     @Test
     void finishEndsTheWayBack() throws Exception {
-        for (ServerProcess server : cluster.servers()) {
-            steps.toSynod(server);
-        }
-        cluster.awaitServing();
+        startSynod();
         assertThat(admin("finish").err()).contains("run synod migrate switch first");
         steps.switchTo("paxos");
         try (ZooKeeper early = Clients.connect(first.address(), 60_000, event -> {})) {
             assertThat(admin("finish").code()).isZero();
 
             assertThat(admin("switch", "--to=zab").err()).contains("the migration is finished");
-            try (ZooKeeper late = Clients.connect(first.address())) {
-                assertThat(hasPasswordOfApache(early)).isTrue();
-                assertThat(hasPasswordOfApache(late)).isFalse();
+            try (ZooKeeper late = Clients.connect(first.address(), 60_000, event -> {})) {
+                assertThat(hasPublicPassword(early)).isTrue();
+                assertThat(hasPublicPassword(late)).isFalse();
+                steps.ask(first, "snapshot?streaming=false");
+                first.stop();
+                assertThat(MigrationSteps.export(first).err()).contains("this server uses Multi-Paxos");
+                MigrationSteps.configure(first, "admin.enableServer=false");
+                first.start();
+                Clients.reconnected(early).create("/early", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+                Clients.reconnected(late).create("/late", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             }
-            first.stop();
-            assertThat(MigrationSteps.export(first).err()).contains("this server uses Multi-Paxos");
-            MigrationSteps.configure(first, "admin.enableServer=false");
-            first.start();
-            Clients.reconnected(early).create("/after", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         }
     }
 
-    private static boolean hasPasswordOfApache(ZooKeeper client) {
-        return new Sessions(Sessions.ZOOKEEPER_SECRET)
-                .isPassword(client.getSessionId(), Bytes.wrap(client.getSessionPasswd()));
+    @Test
+    void clientsReadUntilTheNextProtocolServes() throws Exception {
+        // The first election is late. A server waits for it for half of the shortest session timeout.
+        startSynod("synod.electionTimeoutMillis=3000", "minSessionTimeout=60000");
+        ServerProcess leader = steps.awaitReady();
+        CountDownLatch disconnected = new CountDownLatch(1);
+        try (ZooKeeper client = Clients.connect(leader.address(), 60_000, event -> {
+            if (event.getState() == KeeperState.Disconnected) {
+                disconnected.countDown();
+            }
+        })) {
+            Awaitility.await("the switch")
+                    .atMost(Cluster.MAX_WAIT)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() -> steps.ask(leader, "migration_switch?to=paxos").contains("\"protocol\":\"paxos"));
+
+            assertThat(client.exists("/", false)).isNotNull();
+            assertThat(disconnected.await(Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+            assertThat(steps.ask(leader, "migration")).contains("\"is_serving\":true");
+        }
+    }
+
+    private void startSynod(String... settings) throws IOException {
+        for (ServerProcess server : cluster.servers()) {
+            steps.toSynod(server, settings);
+        }
+        cluster.awaitServing();
+    }
+
+    private static boolean hasPublicPassword(ZooKeeper client) {
+        return Stream.of(Sessions.ZOOKEEPER_SECRET, ZooKeeperSettings.DEFAULT_SESSION_SECRET)
+                .anyMatch(secret ->
+                        new Sessions(secret).isPassword(client.getSessionId(), Bytes.wrap(client.getSessionPasswd())));
     }
 
     private void fill() throws Exception {

@@ -44,7 +44,7 @@ final class MigrationSteps {
     }
 
     /** Kills a server, and starts Synod on its folder. */
-    void toSynod(ServerProcess server) throws IOException {
+    void toSynod(ServerProcess server, String... settings) throws IOException {
         server.kill();
         configure(
                 server,
@@ -52,6 +52,7 @@ final class MigrationSteps {
                 "admin.serverAddress=127.0.0.1",
                 "admin.serverPort=" + adminPorts.get(server.id() - 1),
                 Backup.SUPER_DIGEST);
+        List.of(settings).forEach(server::configure);
         server.use(Product.ZAB);
         server.start();
     }

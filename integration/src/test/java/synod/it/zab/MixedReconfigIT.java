@@ -130,6 +130,9 @@ class MixedReconfigIT {
             Clients.reconnected(admin);
             assertThatThrownBy(() -> admin.reconfigure(null, "1", null, 1, null))
                     .isInstanceOf(KeeperException.BadVersionException.class);
+            assertThatThrownBy(() -> admin.reconfigure("server.1=127.0.0.1:1:2;3", null, null, -1, null))
+                    .as("other ports of a member")
+                    .isInstanceOf(KeeperException.BadArgumentsException.class);
             assertThatThrownBy(() -> admin.reconfigure("server.9=x", null, null, -1, null))
                     .isInstanceOf(KeeperException.BadArgumentsException.class);
             assertThatThrownBy(() -> admin.reconfigure("server.9=127.0.0.1:1:2;3", "1", null, -1, null))

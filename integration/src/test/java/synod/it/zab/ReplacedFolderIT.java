@@ -69,6 +69,15 @@ class ReplacedFolderIT {
         writer.start();
         cluster.awaitServing();
         assertThat(TreeCopy.of(writer)).containsKey("/again49");
+
+        replaced.kill();
+        Files.writeString(replaced.folder().resolve("data/version-2/currentEpoch"), "1");
+        replaced.start();
+        replaced.expectEnd();
+        assertThat(replaced.awaitEnd())
+                .as("old files of Apache ZooKeeper beside newer data")
+                .isEqualTo(6);
+        assertThat(replaced.countInLog("has data too")).isOne();
     }
 
     private static void writeWithout(ServerProcess absent, Cluster cluster, String prefix) throws Exception {

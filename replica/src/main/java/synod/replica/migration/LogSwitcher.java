@@ -10,6 +10,8 @@ import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.members.ServerLine;
+import synod.members.ServerList;
 import synod.multipaxos.NodeNumbers;
 import synod.replica.log.CommandLog;
 import synod.replica.log.LogApplier;
@@ -93,7 +95,8 @@ public final class LogSwitcher implements Switcher {
         for (NodeId member : log.membership().all()) {
             PeerMessage.SwitchReport report = reports.get(member);
             if (report == null) {
-                return "server " + member.value() + " is not connected, or was not started with synod.protocol=zab";
+                return "server " + member.value() + " is not connected, or lacks synod.protocol=zab."
+                        + " A server that has joined without this line needs an empty data folder too";
             }
             if (!report.isInSync()) {
                 return "server " + member.value() + " is not in sync yet: wait for it";
@@ -122,8 +125,8 @@ public final class LogSwitcher implements Switcher {
     }
 
     @Override
-    public void finish() {
-        ZooKeeperCommands.finishMigration(host.commands);
+    public void finish(Bytes key) {
+        ZooKeeperCommands.finishMigration(host.commands, key);
     }
 
     /** Returns true if the leader must not propose other commands now. */
@@ -150,15 +153,20 @@ public final class LogSwitcher implements Switcher {
             way.port().sendToElection(from, new ElectionMessage.Switched(way.since()));
         } else if (switched.change().equals(applied)) {
             leave(way, switched.change(), host.state);
-        } else if (switched.change().zxid() > Math.max(way.since().zxid(), host.state.zxid())
-                && log.leader() == null
-                && isApplied()) {
+        } else if (switched.change().zxid() > way.since().zxid() && isMissed(from, switched.change())) {
             leave(way, switched.change(), null);
         }
     }
 
-    private boolean isApplied() {
-        return log.chosenUpTo() == applier.appliedSlot() && (applier.end() == null || applied != null);
+    private boolean isMissed(NodeId from, ProtocolSwitch change) {
+        boolean isFinished = applier.appliedSlot() > 0 && !isMigrating();
+        boolean mayStillApply = log.leader() != null
+                || log.chosenUpTo() > applier.appliedSlot()
+                || (applier.end() != null && applied == null);
+        return !isFinished
+                && !mayStillApply
+                && change.zxid() > host.state.zxid()
+                && (change.names(self, diskId) || change.concerns(log.membership(), from));
     }
 
     /** Returns the time at which {@link #endOfBatch} is due. */
@@ -236,8 +244,7 @@ public final class LogSwitcher implements Switcher {
         PeerMessage.SwitchReport own = new PeerMessage.SwitchReport(
                 diskId,
                 host.isSteady.getAsBoolean() && (log.isVoting() || members.indexOf(self) < 0),
-                fixed == null
-                        || (fixed.all().equals(members.all()) && fixed.quorums().equals(members.quorums())),
+                fixed == null || areSame(fixed, members),
                 log.durableUpTo() >= storedAt);
         reports.put(self, own);
         for (NodeId member : members.all()) {
@@ -248,6 +255,18 @@ public final class LogSwitcher implements Switcher {
                 }
             }
         }
+    }
+
+    private static boolean areSame(Membership inFile, Membership inLog) {
+        ServerList current = ServerList.of(inLog);
+        return inFile.all().equals(inLog.all())
+                && inFile.quorums().equals(inLog.quorums())
+                && ServerList.of(inFile).servers().stream().allMatch(line -> {
+                    ServerLine other = current.find(line.id());
+                    return other != null
+                            && other.mayBeAt(line.electionAddress())
+                            && other.peerAddress().port() == line.peerAddress().port();
+                });
     }
 
     private void leave(WayBack back, ProtocolSwitch change, @Nullable ZooKeeperState state) {

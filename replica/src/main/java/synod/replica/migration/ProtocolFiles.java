@@ -19,7 +19,7 @@ import synod.zab.Zxid;
  * <ol>
  *   <li>The new files are written with the prefix {@code next-ZXID-}.
  *   <li>The file {@code protocol.decided} appears with the switch in it. This is the step that changes the protocol.
- *   <li>The old files get the prefix {@code old-}, and {@code protocol.decided} becomes {@code protocol}.
+ *   <li>The old files get the prefix {@code old-ZXID-}, and {@code protocol.decided} becomes {@code protocol}.
  *   <li>The new files lose their prefix.
  * </ol>
  *
@@ -44,18 +44,19 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
         // A killed process may have left names that are visible and not durable.
         journal.fsyncDirectory();
         if (journal.exists(DECIDED)) {
+            String old = prefix(OLD, read(DECIDED));
             forEachFile((disk, name) -> {
                 if (!name.startsWith(CURRENT) && !name.startsWith(NEXT) && !name.startsWith(OLD)) {
-                    disk.rename(name, OLD + name);
+                    disk.rename(name, old + name);
                 }
             });
             journal.rename(DECIDED, CURRENT);
             journal.fsyncDirectory();
         }
-        ProtocolSwitch last = journal.exists(CURRENT) ? read() : null;
+        ProtocolSwitch last = journal.exists(CURRENT) ? read(CURRENT) : null;
         forEachFile((disk, name) -> {
-            if (last != null && name.startsWith(prefix(last))) {
-                disk.rename(name, name.substring(prefix(last).length()));
+            if (last != null && name.startsWith(prefix(NEXT, last))) {
+                disk.rename(name, name.substring(prefix(NEXT, last).length()));
             } else if (name.startsWith(NEXT)) {
                 disk.delete(name);
             }
@@ -74,8 +75,8 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
             throw SwitchRule.ONE_DURABLE_STEP.broken(
                     "this server has switched at " + Zxid.text(last.zxid()) + " already");
         }
-        deleteOld();
-        writer.accept(new PrefixedDisk(journal, prefix(change)), new PrefixedDisk(snapshots, prefix(change)));
+        writer.accept(
+                new PrefixedDisk(journal, prefix(NEXT, change)), new PrefixedDisk(snapshots, prefix(NEXT, change)));
         try (DiskFile file = journal.open(DRAFT)) {
             file.truncate(0);
             file.write(0, ByteBuffer.wrap(change.encoded().toArray()));
@@ -86,17 +87,17 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
         recover();
     }
 
-    /** Deletes the files of the protocol before the last switch. No server reads them. */
-    public void deleteOld() {
+    /** Deletes the files of the protocol before a switch. No server reads them. */
+    public void deleteOld(ProtocolSwitch change) {
         forEachFile((disk, name) -> {
-            if (name.startsWith(OLD)) {
+            if (name.startsWith(prefix(OLD, change))) {
                 disk.delete(name);
             }
         });
     }
 
-    private static String prefix(ProtocolSwitch change) {
-        return NEXT + Long.toHexString(change.zxid()) + "-";
+    private static String prefix(String kind, ProtocolSwitch change) {
+        return kind + Long.toHexString(change.zxid()) + "-";
     }
 
     private void forEachFile(BiConsumer<Disk, String> action) {
@@ -106,14 +107,14 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
         }
     }
 
-    private ProtocolSwitch read() {
-        try (DiskFile file = journal.open(CURRENT)) {
+    private ProtocolSwitch read(String name) {
+        try (DiskFile file = journal.open(name)) {
             ByteBuffer content = ByteBuffer.allocate((int) Math.min(MAX_BYTES, file.size()));
             file.read(0, content);
             return ProtocolSwitch.decode(Bytes.wrap(content.array()));
         } catch (MalformedBytesException e) {
             throw new UnusableStateException(
-                    "the file \"" + CURRENT + "\" next to the journal is damaged (" + e.getMessage()
+                    "the file \"" + name + "\" next to the journal is damaged (" + e.getMessage()
                             + "). Move the data folder away: a server with an empty one copies the data from the others");
         }
     }

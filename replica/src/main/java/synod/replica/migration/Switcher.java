@@ -1,6 +1,7 @@
 package synod.replica.migration;
 
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 
 /** Switches the ensemble of a node to the other protocol. Each call is an input of that node. */
 public interface Switcher {
@@ -21,6 +22,10 @@ public interface Switcher {
     /** Returns true if the ensemble can still go back to Apache ZooKeeper with its sessions. */
     boolean isMigrating();
 
-    /** Gives up the way back. Has no effect with ZAB. */
-    void finish();
+    /**
+     * Gives up the way back. Has no effect with ZAB.
+     *
+     * @param key random bytes for the passwords of later sessions
+     */
+    void finish(Bytes key);
 }

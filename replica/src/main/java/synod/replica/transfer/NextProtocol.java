@@ -37,7 +37,7 @@ public final class NextProtocol {
             throw SwitchRule.ZXIDS_GROW.broken("the state has the zxid " + Zxid.text(last.zxid()));
         }
         if (!end.isNamed()) {
-            // Keep the old files: a wrong address may have connected this server to another ensemble.
+
             files.replace(change, (journal, snapshots) -> {});
             return;
         }
@@ -58,7 +58,10 @@ public final class NextProtocol {
                 log.fsync();
             }
         });
-        files.deleteOld();
+        // Without the state, this server has only the word of another one. Its files then stay for the operator.
+        if (first != null) {
+            files.deleteOld(change);
+        }
     }
 
     /** The switch forms the ensemble, so the log does not wait for all voters as that of a new ensemble does. */

@@ -192,6 +192,9 @@ final class RequestResolver {
         } catch (InvalidServersException e) {
             return new Txn.Failed(zxid, time, e.code());
         }
+        if (movesAMember(ServerList.of(current.membership()), ServerList.of(wanted))) {
+            return new Txn.Failed(zxid, time, ErrorCode.BAD_ARGUMENTS);
+        }
         if (!core.canChangeTo(wanted)) {
             return new Txn.Failed(zxid, time, ErrorCode.NEW_CONFIG_NO_QUORUM);
         }
@@ -199,6 +202,11 @@ final class RequestResolver {
             return new Txn.Failed(zxid, time, ErrorCode.NO_AUTH);
         }
         return new Txn.Configure(zxid, time, MembersText.encode(new ZabMembers(zxid, wanted)));
+    }
+
+    /** A running Synod server keeps its ports, so the others would not reach it at new ones. */
+    private static boolean movesAMember(ServerList current, ServerList wanted) {
+        return wanted.servers().stream().anyMatch(line -> line.hasOtherPortsIn(current));
     }
 
     private static Txn refused(Reply reply, long zxid, long time) {

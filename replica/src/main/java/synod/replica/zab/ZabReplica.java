@@ -96,7 +96,8 @@ public final class ZabReplica extends ZabService {
     @Override
     public void onElectionMessage(NodeId from, ElectionMessage message) {
         if (message instanceof ElectionMessage.Switched switched) {
-            switcher.onSwitched(switched.change(), transaction -> effects.deliver(transaction.zxid(), transaction));
+            switcher.onSwitched(
+                    from, switched.change(), transaction -> effects.deliver(transaction.zxid(), transaction));
         } else if (message instanceof ElectionMessage.Vote vote && switcher.admitsVote(from, vote.tag())) {
             onVote(from, vote.notification());
         }

@@ -7,7 +7,8 @@ public sealed interface ZabReplicaNote extends Note {
     /** One constant for each record, so that a switch without a default covers every note. */
     enum Kind {
         MALFORMED,
-        DATA_LOST
+        DATA_LOST,
+        LOADED
     }
 
     /** Returns the constant of this record. */
@@ -26,6 +27,19 @@ public sealed interface ZabReplicaNote extends Note {
         @Override
         public Kind kind() {
             return Kind.DATA_LOST;
+        }
+    }
+
+    /**
+     * This server has read its disk.
+     *
+     * @param znodes the number of znodes in the snapshot
+     * @param lastZxid the last logged transaction; -1 without data
+     */
+    record Loaded(long snapshotZxid, int znodes, long lastZxid) implements ZabReplicaNote {
+        @Override
+        public Kind kind() {
+            return Kind.LOADED;
         }
     }
 }

@@ -17,6 +17,7 @@ import synod.replica.zookeeper.ZooKeeperState;
 import synod.wire.quorum.QuorumPacket;
 import synod.wire.quorum.SessionPackets;
 import synod.zab.Zab;
+import synod.zab.Zxid;
 
 /** The ZooKeeper service of a server with ZAB: its state, which a leader can replace, and its clients. */
 abstract class ZabService extends ZooKeeperNode {
@@ -77,6 +78,7 @@ abstract class ZabService extends ZooKeeperNode {
         }
         isServing = core.isServing();
         if (isServing) {
+            clients.acceptEpochStart(Zxid.of(core.epoch(), 0));
             commands.showVersion(core.members().membership(), core.members().version());
             ports.note(new ReplicaNote.Serving(Objects.requireNonNull(core.leader())));
         } else {

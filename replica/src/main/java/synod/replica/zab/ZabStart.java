@@ -12,7 +12,6 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
 import synod.replica.DiskReader;
-import synod.replica.ReplicaNote;
 import synod.replica.log.ServerStart;
 import synod.replica.log.UnusableStateException;
 import synod.replica.zookeeper.ZooKeeperCommands;
@@ -142,13 +141,8 @@ public final class ZabStart implements DiskReader {
                 isEmpty && isVoter && since == null ? new NewEnsemble(settings.membership(), settings.self()) : null;
         ZabReplica replica =
                 new ZabReplica(settings, ports, start, restored, commands, storage, founding, opened.diskId(), since);
-        ZooKeeperState state = commands.state();
-        ports.note(new ReplicaNote.Restored(
-                zxid,
-                replica.status().chosenSlot(),
-                state.zxid(),
-                state.tree().nodeCount(),
-                state.sessions().size()));
+        ports.note(new ZabReplicaNote.Loaded(
+                zxid, replica.tree().nodeCount(), replica.status().chosenSlot()));
         return replica;
     }
 

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
@@ -114,7 +115,7 @@ final class ZabSwitcher implements Switcher {
     }
 
     @Override
-    public void finish() {
+    public void finish(Bytes key) {
         // The way back stays open as long as the ensemble uses ZAB.
     }
 
@@ -172,14 +173,16 @@ final class ZabSwitcher implements Switcher {
      *
      * @param deliver applies a committed transaction
      */
-    void onSwitched(ProtocolSwitch change, Consumer<Transaction> deliver) {
+    void onSwitched(NodeId from, ProtocolSwitch change, Consumer<Transaction> deliver) {
         Zab zab = core.get();
         if (hasLeft || change.zxid() <= sinceZxid()) {
             return;
         }
         if (change.equals(logged(zab))) {
             zab.undelivered().forEach(deliver);
-        } else if (zab.lastLogged() < change.zxid() && !zab.isServing()) {
+        } else if (zab.lastLogged() < change.zxid()
+                && !zab.isServing()
+                && (change.names(self, diskId) || change.concerns(zab.members().membership(), from))) {
             leave(change, null);
         }
     }

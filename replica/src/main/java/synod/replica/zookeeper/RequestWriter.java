@@ -15,7 +15,7 @@ import synod.kernel.Bytes;
  * remove lapsed  = 6:1  path:sized  mzxid:8  pzxid:8
  * bounded        = 7:1  as operation
  * upgrade        = 8:1  session:8  timeoutMillis:4
- * finish         = 9:1
+ * finish         = 9:1 key:sized
  * sized          = length:4  bytes:length
  * </pre>
  *

@@ -10,6 +10,9 @@ final class ServerContext {
     /** Milliseconds since 1970. */
     long wallMillis;
 
+    /** With ZAB, the zxid {@code (epoch, 0)} of the leader that this server is in sync with. No transaction has it. */
+    long epochStart;
+
     ServingMode mode = ServingMode.NONE;
 
     /** Returns true if new clients of all kinds are taken. */

@@ -65,7 +65,7 @@ final class SessionHandshake {
             clients.close(connection, CloseReason.NOT_SERVING);
             return;
         }
-        if (request.lastZxidSeen() > state.zxid()) {
+        if (request.lastZxidSeen() > Math.max(state.zxid(), server.epochStart)) {
             port.note(new ClientNote.ClientAhead(connection.address(), request.lastZxidSeen(), state.zxid()));
             clients.close(connection, CloseReason.CLIENT_AHEAD);
             return;

@@ -121,6 +121,11 @@ public final class ZooKeeperClients implements ClientSide {
         touched = receiver;
     }
 
+    /** Accepts clients that have seen the start of an epoch of ZAB. Leaders of Apache ZooKeeper show it as their last zxid. */
+    public void acceptEpochStart(long zxid) {
+        server.epochStart = zxid;
+    }
+
     /** Connects the changes of the members, which clients can ask for. */
     public void changeMembersWith(MemberChanges members) {
         drainNanos = members.settings().drainNanos();

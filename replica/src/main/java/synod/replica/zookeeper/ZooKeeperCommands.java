@@ -97,10 +97,19 @@ public final class ZooKeeperCommands implements StateMachine {
         }
     }
 
-    /** Submits the command that finishes a migration. */
-    public static void finishMigration(CommandLog log) {
-        log.begin().writeByte(RequestKind.FINISH_MIGRATION.code());
+    /** Submits the command that finishes a migration, with a random key for the passwords of later sessions. */
+    public static void finishMigration(CommandLog log, Bytes key) {
+        ByteWriter out = log.begin();
+        out.writeByte(RequestKind.FINISH_MIGRATION.code());
+        out.writeSized(key);
         log.submit(0);
+    }
+
+    private void endMigration(Bytes key) {
+        if (state.isMigrating()) {
+            state.setMigrating(false);
+            sessions.useKey(key);
+        }
     }
 
     private void showMembership(Bytes lines, long zxid, long timeMillis) {
@@ -127,7 +136,7 @@ public final class ZooKeeperCommands implements StateMachine {
         switch (RequestKind.of(command.readByte())) {
             case OPERATION -> applyOperation(command, turn, false);
             case BOUNDED_OPERATION -> applyOperation(command, turn, true);
-            case FINISH_MIGRATION -> state.setMigrating(false);
+            case FINISH_MIGRATION -> endMigration(command.readSized());
             case REMOVE_LAPSED -> removeExpired(command, turn);
             case CREATE_SESSION -> createSession(command);
             case ATTACH_SESSION -> attachSession(command);

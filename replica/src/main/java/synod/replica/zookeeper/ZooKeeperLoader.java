@@ -25,6 +25,7 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     private long zxid;
     private long attachments;
     private boolean isMigrating;
+    private Bytes key = Bytes.EMPTY;
 
     /** @param sessionSecret the key of the sessions' passwords */
     ZooKeeperLoader(Bytes sessionSecret) {
@@ -41,7 +42,7 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
                     zxid = in.readLong();
                     attachments = in.readLong();
                     isMigrating = in.remaining() > 0 && in.readBoolean();
-                    in.end();
+                    key = Bytes.wrap(in.readBytes(in.remaining()).toArray());
                     part = Part.SESSIONS;
                 }
                 case SESSIONS -> {
@@ -66,6 +67,7 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
         try {
             ZooKeeperState state = new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments);
             state.setMigrating(isMigrating);
+            state.sessions().useKey(key);
             return new ZooKeeperCommands(state);
         } catch (MalformedSnapshotException e) {
             throw new MalformedBytesException(String.valueOf(e.getMessage()));

@@ -12,7 +12,7 @@ import synod.tree.SnapshotCursor;
  * The section of the ZooKeeper service in a snapshot.
  *
  * <pre>
- * first block  = zxid:8  attachments:8, and 1:1 during a migration
+ * first block  = zxid:8  attachments:8, and after a switch of the protocol: is migrating:1 key of passwords
  * then         = the snapshot of the sessions, then the snapshot of the tree
  * </pre>
  */
@@ -27,8 +27,9 @@ final class ZooKeeperSection implements SnapshotSection {
         ByteWriter out = new ByteWriter(2 * Long.BYTES);
         out.writeLong(state.zxid());
         out.writeLong(state.attachments());
-        if (state.isMigrating()) {
-            out.writeBoolean(true);
+        if (state.isMigrating() || state.sessions().key().length() > 0) {
+            out.writeBoolean(state.isMigrating());
+            out.write(state.sessions().key());
         }
         first = out.toBytes();
         sessions = state.sessions().snapshot();

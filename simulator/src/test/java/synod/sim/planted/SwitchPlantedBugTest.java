@@ -47,8 +47,8 @@ final class SwitchPlantedBugTest {
                 PlantedBug.of(
                         "SW8: a server that has left votes in ZAB after a restart",
                         REPLICA + "migration/ProtocolFiles.java",
-                        "journal.exists(CURRENT) ? read() : null;",
-                        "journal.exists(CURRENT) ? read() : null; journal.delete(CURRENT);"),
+                        "journal.exists(CURRENT) ? read(CURRENT) : null;",
+                        "journal.exists(CURRENT) ? read(CURRENT) : null; journal.delete(CURRENT);"),
                 PlantedBug.of(
                         "SW9: the log waits for every voter",
                         REPLICA + "transfer/NextProtocol.java",

@@ -6,7 +6,10 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Member;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.members.ServerLine;
+import synod.members.ServerList;
 import synod.multipaxos.NodeNumbers;
 import synod.wire.peer.NodeIdCodec;
 import synod.wire.peer.ValueCodec;
@@ -29,6 +32,22 @@ public record ProtocolSwitch(long zxid, ServerProtocol to, ZabMembers members, N
     /** Returns true if a server is a member with this disk, whose id is not 0. */
     public boolean names(NodeId server, long diskId) {
         return diskId != 0 && diskIds.of(server) == diskId;
+    }
+
+    /**
+     * Returns true if a server with these members may give up its data for this switch. A wrong address can connect it to
+     * another ensemble, so the sender must be a member, and both lists must have servers in common.
+     */
+    public boolean concerns(Membership known, NodeId sender) {
+        ServerList listed = ServerList.of(members.membership());
+        long common = ServerList.of(known).servers().stream()
+                .filter(line -> {
+                    ServerLine other = listed.find(line.id());
+                    return other != null && other.mayBeAt(line.electionAddress());
+                })
+                .count();
+        // One common line may be the wrong address itself.
+        return known.contains(sender) && common > 1;
     }
 
     /** Returns the bytes. */
