@@ -48,7 +48,7 @@ final class Legend {
         entry("process; time runs downward", () -> line("line", WIDTH / 2));
         states.forEach((tone, name) -> entry(name, () -> line("line is " + Label.tone(tone), WIDTH / 2)));
         if (!ballots.isEmpty()) {
-            entry("one colour per ballot", this::ballots);
+            entry("one colour per ballot or epoch", this::ballots);
         }
         for (End end : End.values()) {
             if (arrows.stream().anyMatch(arrow -> arrow.end() == end)) {

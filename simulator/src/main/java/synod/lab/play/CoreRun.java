@@ -27,6 +27,9 @@ import synod.sim.EffectList;
  * @param <V> what they deliver
  */
 abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolRun {
+    /** Connection of messages that may arrive in any order. */
+    static final long NO_CONNECTION = 0;
+
     /** Description of a message for the picture. */
     record Words(String detail, Tone tone, boolean isShown) {}
 
@@ -49,6 +52,7 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
 
     private final List<Actor> actors = new ArrayList<>();
     private final TreeMap<Long, M> messages = new TreeMap<>();
+    private final List<Flight> lost = new ArrayList<>();
     private long sent;
 
     CoreRun(Recorder recorder, long seed) {
@@ -77,6 +81,11 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
     abstract E tick(long coin);
 
     abstract Words words(M message);
+
+    /** Returns the number of the connection of a message. In each direction, a connection keeps the order and has no gaps. */
+    long connection(M message) {
+        return NO_CONNECTION;
+    }
 
     /** Called when a process sends a message. */
     abstract void leaves(int node, M message);
@@ -119,17 +128,43 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
 
     @Override
     final void deliver(Flight flight, boolean again) {
+        if (lost.stream().anyMatch(other -> isBehind(flight, other))) {
+            gone(flight, "the connection is broken");
+            return;
+        }
+        arrived(flight, again);
+        handle(flight.to(), received(id(flight.from()), message(flight)));
+    }
+
+    private M message(Flight flight) {
         M message = messages.get(flight.number());
         if (message == null) {
             throw new IllegalStateException("no such message: " + flight);
         }
-        arrived(flight, again);
-        handle(flight.to(), received(id(flight.from()), message));
+        return message;
     }
 
     @Override
     final void lose(Flight flight) {
-        messages.remove(flight.number());
+        if (isOrdered(flight)) {
+            lost.add(flight);
+        }
+    }
+
+    @Override
+    final boolean isOrdered(Flight flight) {
+        return connection(message(flight)) != NO_CONNECTION;
+    }
+
+    @Override
+    final boolean isWaiting(Flight flight) {
+        return isOrdered(flight) && inTransit().stream().anyMatch(other -> isBehind(flight, other));
+    }
+
+    private boolean isBehind(Flight flight, Flight other) {
+        return other.number() < flight.number()
+                && other.from() == flight.from()
+                && connection(message(other)) == connection(message(flight));
     }
 
     @Override
@@ -166,7 +201,7 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
     }
 
     @Override
-    final void loseDisk(Line line, int node) {
+    void loseDisk(Line line, int node) {
         crash(node);
         actors.get(node).durable.clear();
         recorder.event(Kind.DISK_LOST, node, "disk lost", "", Tone.PLAIN);

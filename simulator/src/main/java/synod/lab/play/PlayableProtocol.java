@@ -25,7 +25,9 @@ public enum PlayableProtocol {
     /** Single-decree Paxos. */
     PAXOS("paxos", "single-decree Paxos"),
     /** Multi-Paxos, which orders a log of commands. */
-    MULTI_PAXOS("multipaxos", "Multi-Paxos");
+    MULTI_PAXOS("multipaxos", "Multi-Paxos"),
+    /** ZAB, the protocol of Apache ZooKeeper. */
+    ZAB("zab", "ZAB");
 
     private final String word;
     private final String title;
@@ -47,7 +49,12 @@ public enum PlayableProtocol {
 
     /** Returns true for protocols that commit transactions. */
     public boolean isCommitment() {
-        return this != PAXOS && this != MULTI_PAXOS;
+        return this != PAXOS && !isLog();
+    }
+
+    /** Returns true for protocols in which a leader orders a log. */
+    public boolean isLog() {
+        return this == MULTI_PAXOS || this == ZAB;
     }
 
     /** Returns the names of all protocols, as used on the command line. */

@@ -64,6 +64,16 @@ abstract class ProtocolRun {
     /** Loses a message. */
     abstract void lose(Flight flight);
 
+    /** Returns true if a message belongs to a connection, which keeps the order and makes no copies. */
+    boolean isOrdered(Flight flight) {
+        return false;
+    }
+
+    /** Returns true if a message waits for an earlier one of its connection. */
+    boolean isWaiting(Flight flight) {
+        return false;
+    }
+
     abstract boolean isUp(int node);
 
     abstract boolean isPaused(int node);

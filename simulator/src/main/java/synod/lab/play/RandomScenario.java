@@ -48,7 +48,7 @@ public final class RandomScenario {
                 + "protocol " + protocol.word() + "\n"
                 + switch (protocol) {
                     case PAXOS -> "nodes    P Q A B C\nproposers P Q\nacceptors A B C\n";
-                    case MULTI_PAXOS -> "nodes    A B C\n";
+                    case MULTI_PAXOS, ZAB -> "nodes    A B C\n";
                     case PAXOS_COMMIT -> "nodes    lead A B P Q R\nparticipants A B\nacceptors P Q R\n";
                     default -> "nodes    coord A B C\n";
                 };
@@ -61,6 +61,7 @@ public final class RandomScenario {
                 act("propose Q Y");
             }
             case MULTI_PAXOS -> act("run 1s until A leads");
+            case ZAB -> act("run 1s until C leads");
             default -> act("begin");
         }
         for (int step = 0; step < STEPS; step++) {
@@ -80,22 +81,23 @@ public final class RandomScenario {
                 act("resume " + head.nodes().get(node));
             }
         }
-        act(protocol == PlayableProtocol.MULTI_PAXOS ? "run 1s" : "run 3s");
+        act(protocol.isLog() ? "run 1s" : "run 3s");
         act("expect nothing broken");
     }
 
     /** Delivers a message, or lets time pass if there is none. */
     private void proceed() {
-        if (protocol == PlayableProtocol.MULTI_PAXOS && random.nextInt(3) == 0) {
+        if (protocol.isLog() && random.nextInt(3) == 0) {
             commands++;
             act("propose " + anyNode() + " x=" + commands);
             return;
         }
         List<Flight> flights = runner.protocolRun().inTransit().stream()
                 .filter(flight -> flight.isShown() && !runner.protocolRun().isPaused(flight.to()))
+                .filter(flight -> !runner.protocolRun().isWaiting(flight))
                 .toList();
         if (flights.isEmpty()) {
-            act(protocol == PlayableProtocol.MULTI_PAXOS ? "run 30ms" : "run 300ms");
+            act(protocol.isLog() ? "run 30ms" : "run 300ms");
         } else {
             act("deliver 1 " + one(flights));
         }

@@ -56,6 +56,7 @@ public final class ScenarioRunner {
         this.run = switch (scenario.protocol()) {
             case PAXOS -> new PaxosRun(scenario, recorder, seed);
             case MULTI_PAXOS -> new MultiPaxosRun(scenario, recorder, seed);
+            case ZAB -> new ZabRun(scenario, recorder, seed);
             default -> CommitRun.of(scenario, recorder, seed);
         };
     }
@@ -106,6 +107,8 @@ public final class ScenarioRunner {
             case "heal" -> step("the partition ends", this::heal);
             case "run" -> run(line);
             case "note" -> step(text(line), () -> note(line));
+            case "hide" -> hide(line);
+            case "show" -> step(text(line), () -> show(line));
             case "expect" -> expect(line);
             default -> other(line);
         }
@@ -117,7 +120,8 @@ public final class ScenarioRunner {
         if (!isKnown[0] && !isLenient) {
             throw line.wrong(
                     "\"" + line.verb() + "\" is unknown here: expected deliver, duplicate, drop, crash, restart,"
-                            + " lose-disk, pause, resume, timer, run, partition, heal, note, expect, or an action of "
+                            + " lose-disk, pause, resume, timer, run, partition, heal, note, hide, show, expect,"
+                            + " or an action of "
                             + scenario.protocol().word());
         }
     }
@@ -133,6 +137,18 @@ public final class ScenarioRunner {
 
     private void note(Line line) {
         recorder.event(Kind.NOTE, -1, "note", text(line), Tone.PLAIN);
+    }
+
+    private void hide(Line line) {
+        if (!line.rest().isEmpty()) {
+            throw line.wrong("expected nothing after \"hide\"");
+        }
+        recorder.hideSteps();
+    }
+
+    private void show(Line line) {
+        recorder.event(Kind.NOTE, -1, "note", "Not drawn: " + text(line), Tone.PLAIN);
+        recorder.showSteps();
     }
 
     private static String text(Line line) {
@@ -226,6 +242,9 @@ public final class ScenarioRunner {
         int delivered = 0;
         for (Flight next = next(choice); next != null && delivered < choice.max; next = next(choice)) {
             Flight flight = next;
+            if (again && run.isOrdered(flight)) {
+                throw line.wrong(flight.name() + " belongs to a connection, which makes no copies");
+            }
             run.moveTo(flight.dueNanos());
             arrive(flight, again);
             delivered++;
@@ -244,7 +263,8 @@ public final class ScenarioRunner {
     private String inTransit() {
         List<String> found = new ArrayList<>();
         for (Flight flight : run.inTransit()) {
-            found.add(flight.name() + " from " + run.names.get(flight.from()) + " to " + run.names.get(flight.to()));
+            found.add(flight.name() + " from " + run.names.get(flight.from()) + " to " + run.names.get(flight.to())
+                    + (run.isWaiting(flight) ? " (behind an earlier message)" : ""));
         }
         return found.isEmpty() ? "none" : String.join(", ", found);
     }
@@ -268,7 +288,7 @@ public final class ScenarioRunner {
     /** Returns the next matching message that can arrive, or null. */
     private @Nullable Flight next(Choice choice) {
         return run.inTransit().stream()
-                .filter(flight -> choice.has(flight) && !run.isPaused(flight.to()))
+                .filter(flight -> choice.has(flight) && !run.isPaused(flight.to()) && !run.isWaiting(flight))
                 .min(Comparator.comparingLong(Flight::dueNanos).thenComparingLong(Flight::number))
                 .orElse(null);
     }

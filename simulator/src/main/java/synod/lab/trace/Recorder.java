@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import synod.lab.trace.Trace.Check;
 import synod.lab.trace.Trace.Event;
 import synod.lab.trace.Trace.Kind;
@@ -24,6 +25,7 @@ public final class Recorder {
     private final List<Event> events = new ArrayList<>();
     private long nanos;
     private String caption = "";
+    private @Nullable HiddenSteps hiddenSteps;
 
     /** @param nodes the names of the processes */
     public Recorder(List<String> nodes) {
@@ -62,10 +64,27 @@ public final class Recorder {
 
     /** Ends the step, with the new state of each process. Omits the step if it only has timers without an effect. */
     public void end(List<List<String>> states) {
-        if (events.stream().anyMatch(event -> event.kind() != Kind.TIMER)) {
+        if (hiddenSteps != null) {
+            events.forEach(hiddenSteps::add);
+        } else if (events.stream().anyMatch(event -> event.kind() != Kind.TIMER)) {
             steps.add(new Step(nanos, caption, events, states));
         }
         events.clear();
+    }
+
+    /** Omits all steps until {@link #showSteps}. */
+    public void hideSteps() {
+        if (hiddenSteps == null) {
+            hiddenSteps = new HiddenSteps();
+        }
+    }
+
+    /** Records steps again, and adds a summary of the omitted ones to the current step. */
+    public void showSteps() {
+        if (hiddenSteps != null) {
+            events.addAll(hiddenSteps.events());
+            hiddenSteps = null;
+        }
     }
 
     /** Returns the colour of a ballot. The same ballot always has the same colour. */
