@@ -164,6 +164,14 @@ final class Leader {
         }
         link.deadline = now + settings.initNanos() + settings.syncNanos();
         links.put(from, link);
+        if (isEpochFixed
+                && message.acceptedEpoch() > epoch
+                && members.active().membership().contains(from)) {
+            // A failed leader has given that epoch to this member, which could otherwise never join again.
+            epochs.accept(message.acceptedEpoch(), out);
+            failure = from + " has promised a higher epoch";
+            return;
+        }
         if (isEpochFixed) {
             out.send(from, new Message.LeaderInfo(link.connection, epoch));
             return;

@@ -182,4 +182,18 @@ class ZabRulesTest {
         assertThat(gap.receive(3, new Message.Proposal(1, transaction(1, 2))))
                 .anyMatch(effect -> effect.contains("I20"));
     }
+
+    @Test
+    void memberWithAHigherPromiseGetsANewEpoch() {
+        ServerScript leader = ServerScript.establishedLeader();
+        leader.receive(9, new Message.LearnerInfo(11, 5, false));
+        assertThat(leader.core().isEstablished())
+                .as("after a server that is no member")
+                .isTrue();
+
+        assertThat(leader.receive(1, new Message.LearnerInfo(10, 5, false)))
+                .contains(
+                        "persist " + new Record.AcceptedEpoch(5),
+                        "note " + new ZabNote.LookingAgain("n1 has promised a higher epoch"));
+    }
 }

@@ -89,7 +89,9 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
     }
 
     private static long last(List<Transaction> transactions) {
-        return transactions.isEmpty() ? 0 : transactions.get(transactions.size() - 1).zxid();
+        return transactions.isEmpty()
+                ? 0
+                : transactions.get(transactions.size() - 1).zxid();
     }
 
     @Override
@@ -211,7 +213,13 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
         for (Record entry : records) {
             switch (entry.kind()) {
                 case ACCEPTED_EPOCH -> remark(node, "promises " + ((Record.AcceptedEpoch) entry).epoch());
-                case APPENDED -> remark(node, "logs " + Zxid.text(((Record.Appended) entry).transaction().zxid()));
+                case APPENDED ->
+                    remark(
+                            node,
+                            "logs "
+                                    + Zxid.text(((Record.Appended) entry)
+                                            .transaction()
+                                            .zxid()));
                 case TRUNCATED -> remark(node, "truncates to " + Zxid.text(((Record.Truncated) entry).zxid()));
                 case REPLACED -> {
                     Server server = servers.get(node);
@@ -260,7 +268,8 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
                 recorder.event(Kind.STATE, node, "has no leader", reason, Tone.PLAIN);
             }
             case PROPOSAL_DROPPED -> {
-                String text = new String(((ZabNote.ProposalDropped) ofZab).data().toArray(), StandardCharsets.UTF_8);
+                String text =
+                        new String(((ZabNote.ProposalDropped) ofZab).data().toArray(), StandardCharsets.UTF_8);
                 recorder.event(Kind.ANSWERED, node, "refuses " + text, "", Tone.ABORTED);
             }
             case PEER_ERROR -> {
@@ -314,8 +323,10 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
         String wanted = String.join(" ", expected.subList(2, expected.size()));
         return switch (expected.get(1)) {
             case "elected" -> equal(node, wanted, () -> name(core(node).leader()));
-            case "follows" -> equal(node, wanted, () -> isFollowing(node) ? name(core(node).leader()) : NOTHING);
-            case "promised" -> equal(node, wanted, () -> String.valueOf(core(node).acceptedEpoch()));
+            case "follows" ->
+                equal(node, wanted, () -> isFollowing(node) ? name(core(node).leader()) : NOTHING);
+            case "promised" ->
+                equal(node, wanted, () -> String.valueOf(core(node).acceptedEpoch()));
             case "epoch" -> equal(node, wanted, () -> String.valueOf(core(node).epoch()));
             case "logged" -> equal(node, wanted, () -> Zxid.text(core(node).lastLogged()));
             case "synced" -> equal(node, wanted, () -> servers.get(node).synced);
@@ -332,7 +343,9 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
 
     private List<String> commands(int node) {
         List<Transaction> applied = servers.get(node).applied;
-        return applied.isEmpty() ? List.of(NOTHING) : applied.stream().map(ZabMessageText::command).toList();
+        return applied.isEmpty()
+                ? List.of(NOTHING)
+                : applied.stream().map(ZabMessageText::command).toList();
     }
 
     private String state(int node) {

@@ -1,5 +1,6 @@
 package synod.sim.zab;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -35,6 +36,9 @@ final class SwitchOperator {
 
     private int switchesAtLoss;
 
+    /** No switch begins before this time, because a disk is about to change. */
+    private long busyUntil;
+
     SwitchOperator(ZabWorld world, List<ZabServer> servers, SplittableRandom random) {
         this.world = world;
         this.servers = servers;
@@ -53,15 +57,53 @@ final class SwitchOperator {
 
     /** Takes the next steps. To be called every 100 ms. */
     void act() {
+        if (world.queue().now() < busyUntil) {
+            return;
+        }
+        if (areInSyncWithZab() && random.nextInt(12) == 0) {
+            ZabServer replaced = anyServer();
+            changeLastCopy(replaced, () -> {
+                // The new folder does not know the last switch, so it cannot refuse an older one.
+                lost = null;
+                replaced.replace();
+            });
+            return;
+        }
+        if (unlucky != null && servers.stream().allMatch(ZabServer::isServing) && random.nextInt(12) == 0) {
+            changeLastCopy(unlucky, this::loseDisk);
+            return;
+        }
         for (ZabServer server : servers) {
             if (server.replica() == null && random.nextInt(3) == 0) {
                 server.start();
-            } else if (server.replica() instanceof ZabReplica && random.nextInt(150) == 0) {
-                server.replace();
+
             } else if (random.nextInt(3) == 0) {
                 server.input(node -> begin(node.switcher()));
             }
         }
+    }
+
+    private boolean areInSyncWithZab() {
+        return servers.stream().allMatch(server -> server.replica() instanceof ZabReplica)
+                && servers.stream()
+                        .map(ZabServer::replica)
+                        .anyMatch(node -> node != null && node.switcher().obstacle(false) == null);
+    }
+
+    /** Lets one server miss some writes, and cuts off a second one. A third one must not forget these writes in a change. */
+    private void changeLastCopy(ZabServer witness, Runnable change) {
+        List<ZabServer> others = new ArrayList<>(servers);
+        others.remove(witness);
+        long delay = 100 * MILLISECOND;
+        busyUntil = world.queue().now() + 2 * delay;
+        world.isolate(others.remove(random.nextInt(others.size())), delay);
+        world.queue().at(world.queue().now() + delay, () -> {
+            if (!world.isHealthy()) {
+                change.run();
+                witness.start();
+                world.isolate(others.get(0), 15 * delay);
+            }
+        });
     }
 
     private void begin(Switcher switcher) {

@@ -327,6 +327,11 @@ public final class ZabWorld {
                 }
             }
         }
+        for (long owner : replica.tree().ephemeralOwners()) {
+            if (!replica.sessions().contains(owner)) {
+                throw new IllegalStateException(server.id + " has an ephemeral znode without a session");
+            }
+        }
         Node first = servers.get(0).replica();
         if (first != null
                 && TreeImport.copyOf(first.tree(), 0).digest()

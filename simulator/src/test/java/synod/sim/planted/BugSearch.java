@@ -38,6 +38,10 @@ final class BugSearch {
         assertThat(seed)
                 .as("'%s' went unnoticed in %d runs of the simulation '%s'", bug, SEEDS, simulation)
                 .isLessThanOrEqualTo(SEEDS);
+        assertThat((@Nullable Object)
+                        Hunt.class.getMethod(simulation, long.class).invoke(null, seed))
+                .as("seed %d without the bug", seed)
+                .isNull();
         if (REWRITES) {
             remembered.record(key, seed);
         } else if (!HUNTS) {

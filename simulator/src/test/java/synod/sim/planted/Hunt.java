@@ -152,4 +152,11 @@ public final class Hunt {
                 ZabWorld.run(seed, ZabWorld.Plan.SWITCHES, TraceSink.NONE).failure();
         return failure == null ? null : failure.toString();
     }
+
+    /** Runs whole servers with ZAB. */
+    public static @Nullable String zabServers(long seed) {
+        Throwable failure =
+                ZabWorld.run(seed, ZabWorld.Plan.FAULTS, TraceSink.NONE).failure();
+        return failure == null ? null : failure.toString();
+    }
 }

@@ -29,6 +29,7 @@ final class PlantedBugTest {
                 new BugList("decree", CorePlantedBugTest.bugsOfTheDecree().toList()),
                 new BugList("log", CorePlantedBugTest.bugsOfTheLog().toList()),
                 new BugList("zab", ZabPlantedBugTest.bugs().toList()),
+                new BugList("zabServers", ZabPlantedBugTest.bugsOfServers().toList()),
                 new BugList("switches", SwitchPlantedBugTest.bugs().toList()),
                 new BugList("world", ReplicaPlantedBugTest.bugs().toList()),
                 new BugList("membership", MembershipPlantedBugTest.bugs().toList()),

@@ -98,13 +98,7 @@ final class SwitchPlantedBugTest {
                         "SW16: sessions of the log get passwords that ZAB refuses",
                         REPLICA + "zookeeper/ZooKeeperCommands.java",
                         "session = state.isMigrating()",
-                        "session = false"),
-                PlantedBug.of(
-                        "I19: followers end sessions",
-                        REPLICA + "zab/ZabReplica.java",
-                        "clients.onTick(core.isEstablished());",
-                        "if (clients.leadingSinceNanos() == 0) { clients.onLeading(true); }"
-                                + " clients.onTick(true);"));
+                        "session = false"));
     }
 
     @ParameterizedTest

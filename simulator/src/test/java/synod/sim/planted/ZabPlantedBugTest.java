@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 final class ZabPlantedBugTest {
     private static final String ZAB = "consensus/src/main/java/synod/zab/";
+    private static final String REPLICA = "replica/src/main/java/synod/replica/";
 
     static Stream<PlantedBug> bugs() {
         return Stream.of(
@@ -94,6 +95,27 @@ final class ZabPlantedBugTest {
                         ZAB + "Zab.java",
                         "!members.isObserver(voter)",
                         "true"));
+    }
+
+    static Stream<PlantedBug> bugsOfServers() {
+        return Stream.of(
+                PlantedBug.of(
+                        "I19: followers end sessions",
+                        REPLICA + "zab/ZabReplica.java",
+                        "clients.onTick(core.isEstablished());",
+                        "if (clients.leadingSinceNanos() == 0) { clients.onLeading(true); }"
+                                + " clients.onTick(true);"),
+                PlantedBug.of(
+                        "ephemeral znodes outlive their session (as in ZOOKEEPER-2355)",
+                        REPLICA + "zookeeper/OrderedTransactions.java",
+                        "next.zxid());\n            replay.apply(change, changes);",
+                        "next.zxid());"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugsOfServers")
+    void isFoundInWholeServers(PlantedBug bug) throws Exception {
+        BugSearch.assertFound("zabServers", bug);
     }
 
     @ParameterizedTest
