@@ -32,7 +32,8 @@ public final class MembersText {
                     : Long.parseLong(text.substring(at + VERSION.length()).strip(), 16);
             return new ZabMembers(version, ServerList.parse(text).membership());
         } catch (IllegalArgumentException e) {
-            throw new MalformedBytesException("the members cannot be read: " + e.getMessage());
+            // The reason quotes the text, and bytes from the network must not reach a log.
+            throw new MalformedBytesException("a list of members cannot be read, or is no ensemble");
         }
     }
 }
