@@ -1,9 +1,6 @@
 package synod.tree;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 
 /** Builds a tree from the znodes of a ZooKeeper snapshot. Each parent arrives before its children. */
@@ -72,49 +69,5 @@ public final class TreeImport {
         }
         tree.restore(zxid, Hash64.SEED);
         return tree;
-    }
-
-    /**
-     * Returns a copy that depends only on the znodes, and not on the transactions that made them. Its digest is the same on
-     * all servers with the same znodes. The content of {@code /zookeeper/config} is left out, because servers differ in it.
-     *
-     * @param source is only read; another thread may read it at the same time
-     * @param zxid position of the copy
-     */
-    public static Tree copyOf(Tree source, long zxid) {
-        TreeImport copy = new TreeImport();
-        TreeExport.write(source, new TreeExport.Sink() {
-            @Override
-            public void onAccessList(long number, List<Acl> list) {
-                // The copy numbers the lists in the order of their first use.
-            }
-
-            @Override
-            public void onZnode(Bytes path, @Nullable Bytes data, long list, Stat stat, int creates, long lifetime) {
-                List<Acl> acl = list == TreeExport.OPEN_LIST ? Acl.OPEN : source.acls.list((int) list);
-                try {
-                    copy.add(
-                            path.equals(Paths.CONFIG)
-                                    ? new StoredZnode(path, Bytes.EMPTY, acl, 0, 0, 0, 0, 0, 0, stat.aversion(), 0, 0)
-                                    : new StoredZnode(
-                                            path,
-                                            data,
-                                            acl,
-                                            stat.czxid(),
-                                            stat.mzxid(),
-                                            stat.ctime(),
-                                            stat.mtime(),
-                                            stat.version(),
-                                            creates,
-                                            stat.aversion(),
-                                            lifetime,
-                                            stat.pzxid()));
-                } catch (MalformedBytesException e) {
-                    throw new InvariantViolationException("a tree cannot be copied: " + e.getMessage());
-                }
-            }
-        });
-        copy.tree.restore(zxid, copy.tree.contentDigest());
-        return copy.tree;
     }
 }
