@@ -58,7 +58,7 @@ public final class TreeExport {
         }
     }
 
-    private static Bytes child(Bytes parent, byte[] name, int offset, int length) {
+    static Bytes child(Bytes parent, byte[] name, int offset, int length) {
         ByteWriter path = new ByteWriter(parent.length() + 1 + length);
         path.write(parent);
         path.writeByte('/');

@@ -24,6 +24,7 @@ public final class ReplicaStart implements DiskReader {
     private final StateLoader state;
     private final PaxosLogLoader log;
     private @Nullable WayBack wayBack;
+    private long waitedNanos;
 
     /** Creates a start without data. */
     public ReplicaStart(ReplicaSettings settings) {
@@ -44,6 +45,14 @@ public final class ReplicaStart implements DiskReader {
                 settings.membership(),
                 settings.paxos(),
                 settings.zookeeper().reads() != ReadMode.QUORUM);
+    }
+
+    /**
+     * Lets the first election begin without the usual wait. This is safe only for the first start of a disk that a switch
+     * names: after any earlier start, this server may have granted a lease.
+     */
+    public void skipFirstWait() {
+        waitedNanos = settings.paxos().electionTimeoutNanos();
     }
 
     /** Allows the replica to return to ZAB. */
@@ -102,7 +111,7 @@ public final class ReplicaStart implements DiskReader {
                 ports,
                 ports,
                 ports::note,
-                now,
+                now - waitedNanos,
                 coin);
         Replica replica = new Replica(
                 settings,

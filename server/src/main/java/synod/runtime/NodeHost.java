@@ -199,6 +199,9 @@ public final class NodeHost {
         closeFiles(false);
         ReplicaFiles.switchProtocol(settings, settings.journal().withIdentity(random.nextLong()), end);
         NodeProtocol next = protocolAfter(end.change());
+        if (end.isNamed()) {
+            next.expectNewFiles();
+        }
         sockets.loop()
                 .submit(() -> {
                     next.loop().connect(Objects.requireNonNull(allClients), next.links());

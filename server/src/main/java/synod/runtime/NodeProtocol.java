@@ -20,6 +20,9 @@ interface NodeProtocol {
     @Nullable
     ServerLinks links();
 
+    /** Tells that the next {@link #open} finds files that a switch has just written for a disk that it names. */
+    default void expectNewFiles() {}
+
     /** Opens the files and reads the data. Not for the event loop. */
     ReplicaFiles open(NodeSettings settings, JournalSettings journal);
 

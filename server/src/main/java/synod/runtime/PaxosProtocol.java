@@ -22,6 +22,7 @@ final class PaxosProtocol implements NodeProtocol {
     private @Nullable ElectionLinks elections;
 
     private @Nullable WayBack wayBack;
+    private boolean hasNewFiles;
 
     /** The data of the last {@link #open}, for the next {@link #install}. */
     private volatile @Nullable ReplicaStart start;
@@ -71,10 +72,19 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
+    public void expectNewFiles() {
+        hasNewFiles = true;
+    }
+
+    @Override
     public ReplicaFiles open(NodeSettings settings, JournalSettings journal) {
         ReplicaStart loader = new ReplicaStart(settings.replica());
         if (wayBack != null) {
             loader.allow(wayBack);
+        }
+        if (hasNewFiles) {
+            hasNewFiles = false;
+            loader.skipFirstWait();
         }
         ReplicaFiles files = ReplicaFiles.open(settings, journal, loader);
         start = loader;

@@ -54,7 +54,7 @@ final class MigrationCommands {
                 "members", node.membership().all().stream().map(NodeId::value).toList());
         fields.put("shortage", shortage());
         node.migrate(switcher -> {
-            fields.put("is_finished", !switcher.isMigrating());
+            fields.put("is_finished", node.isServing() && !switcher.isMigrating());
             fields.put("obstacle", switcher.obstacle(dropsLocks(request)));
         });
         then.accept(AdminAnswer.of(fields));
@@ -67,9 +67,11 @@ final class MigrationCommands {
             then.accept(AdminAnswer.failed("the argument \"to\" must be paxos or zab"));
             return;
         }
-        if (!protocol().equals(to)) {
-            node.migrate(switcher -> switcher.begin(dropsLocks(request)));
-        }
+        node.migrate(switcher -> {
+            if (!protocol().equals(to) && switcher.obstacle(dropsLocks(request)) == null) {
+                switcher.begin(dropsLocks(request));
+            }
+        });
         status(request, then);
     }
 

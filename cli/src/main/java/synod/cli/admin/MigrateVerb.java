@@ -201,16 +201,15 @@ public final class MigrateVerb {
                         AdminException.USAGE, "--to must be paxos or zab, and --drop accepts only locks");
             }
             List<SwitchOptions.Report> all = servers.askAll();
+            Map<String, String> request = Map.of("to", to, "drop", drop);
             if (all.stream().noneMatch(report -> report.text("protocol").equals(to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);
-                Object obstacle = leaderOf(all)
-                        .run("migration_switch", Map.of("to", to, "drop", drop))
-                        .get("obstacle");
+                Object obstacle = leaderOf(all).run("migration_switch", request).get("obstacle");
                 if (obstacle != null) {
                     throw new AdminException(AdminException.FAILED, "no switch: " + obstacle);
                 }
             }
-            servers.awaitAll("switched", report -> report.servesWith(to));
+            servers.awaitAll(report -> report.servesWith(to), "migration_switch", request);
             out().println(
                             to.equals(ZAB)
                                     ? "All servers use ZAB. To return to Apache ZooKeeper: synod migrate replace --back"
@@ -233,8 +232,8 @@ public final class MigrateVerb {
                             report.address() + " does not serve with Multi-Paxos: run synod migrate switch first");
                 }
             }
-            leaderOf(all).run("migration_finish");
-            servers.awaitAll("finished", report -> report.is("is_finished"));
+
+            servers.awaitAll(report -> report.is("is_finished"), "migration_finish", Map.of());
             out().println(
                             "The migration is finished. Remove synod.protocol=zab from the files; it takes effect at the next restart.");
         });

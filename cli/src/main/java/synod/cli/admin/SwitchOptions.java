@@ -88,30 +88,36 @@ final class SwitchOptions {
         return all;
     }
 
-    /** Waits until each server passes a test. A server may restart meanwhile. */
-    void awaitAll(String goal, Predicate<Report> isDone) throws InterruptedException {
+    /**
+     * Waits until each server passes a test. A server may restart meanwhile.
+     *
+     * @param command is repeated for a leader that does not pass, because a request ends with its leadership
+     */
+    void awaitAll(Predicate<Report> isDone, String command, Map<String, String> arguments) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        for (String address : addresses) {
-            while (!passes(address, isDone)) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new AdminException(
-                            AdminException.FAILED,
-                            address + " has not " + goal + " after " + seconds
-                                    + " s. See synod migrate status. It is safe to run this command again");
+        List<String> open = new ArrayList<>(addresses);
+        while (!open.isEmpty()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new AdminException(
+                        AdminException.FAILED,
+                        "not done after " + seconds + " s: " + String.join(", ", open)
+                                + ". See synod migrate status. It is safe to run this command again");
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            for (String address : List.copyOf(open)) {
+                try {
+                    Report report = ask(address);
+                    if (isDone.test(report)) {
+                        open.remove(address);
+                    } else if (report.isLeader()) {
+                        report.client.run(command, arguments);
+                    }
+                } catch (AdminException e) {
+                    if (e.exitCode() != AdminException.NOT_CONNECTED) {
+                        throw e;
+                    }
                 }
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
-        }
-    }
-
-    private boolean passes(String address, Predicate<Report> test) throws InterruptedException {
-        try {
-            return test.test(ask(address));
-        } catch (AdminException e) {
-            if (e.exitCode() == AdminException.NOT_CONNECTED) {
-                return false;
-            }
-            throw e;
         }
     }
 }

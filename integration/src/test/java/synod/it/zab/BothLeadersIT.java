@@ -169,6 +169,8 @@ class BothLeadersIT {
                 Ids.OPEN_ACL_UNSAFE,
                 CreateMode.PERSISTENT);
         writer.create(root + "/fits", new byte[7], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        // Apache's leader checks quotas against its applied tree. One of the two clients is connected to it.
+        watcher.setData("/", null, -1);
         assertThatThrownBy(() -> writer.create(root + "/more", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
                 .isInstanceOf(KeeperException.QuotaExceededException.class);
         assertThatThrownBy(() -> writer.multi(List.of(Op.delete(root + "/fits", 0), Op.check(root, 9))))

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,11 +16,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -114,8 +113,8 @@ class MigrationIT {
 
     @Test
     void clientsReadUntilTheNextProtocolServes() throws Exception {
-        // The first election is late. A server waits for it for half of the shortest session timeout.
-        startSynod("synod.electionTimeoutMillis=3000", "minSessionTimeout=60000");
+        // A server waits for the next protocol for half of the shortest session timeout.
+        startSynod("minSessionTimeout=60000");
         ServerProcess leader = steps.awaitReady();
         CountDownLatch disconnected = new CountDownLatch(1);
         try (ZooKeeper client = Clients.connect(leader.address(), 60_000, event -> {
@@ -123,15 +122,19 @@ class MigrationIT {
                 disconnected.countDown();
             }
         })) {
-            Awaitility.await("the switch")
-                    .atMost(Cluster.MAX_WAIT)
-                    .pollInterval(Duration.ofMillis(5))
-                    .until(() -> steps.ask(leader, "migration_switch?to=paxos").contains("\"protocol\":\"paxos"));
+            steps.ask(leader, "migration_switch?to=paxos");
+            try {
+                long end = System.nanoTime() + Cluster.MAX_WAIT.toNanos();
+                while (disconnected.getCount() > 0 && System.nanoTime() < end) {
+                    assertThat(client.exists("/", false)).isNotNull();
+                }
+            } catch (KeeperException.ConnectionLossException e) {
+                // The end of the connection has met a read.
+            }
 
-            assertThat(client.exists("/", false)).isNotNull();
             assertThat(disconnected.await(Cluster.MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
-            assertThat(steps.ask(leader, "migration")).contains("\"is_serving\":true");
+            assertThat(steps.ask(leader, "migration")).contains("\"protocol\":\"paxos", "\"is_serving\":true");
         }
     }
 
@@ -215,8 +218,12 @@ class MigrationIT {
     private void assertSameDigests() throws Exception {
         Set<Long> digests = new HashSet<>();
         for (ServerProcess server : cluster.servers()) {
-            Path snapshot = server.folder().resolve("data/synod/snapshots/snapshot-0000000000000001-0000000000000001");
-            digests.add(SavedState.read(snapshot, null).state().tree().digest());
+            try (Stream<Path> files = Files.list(server.folder().resolve("data/synod/snapshots"))) {
+                Path oldest = files.filter(file -> file.toString().contains("/snapshot-0000000000000001-"))
+                        .findFirst()
+                        .orElseThrow();
+                digests.add(SavedState.read(oldest, null).state().tree().digest());
+            }
         }
         assertThat(digests).hasSize(1);
     }

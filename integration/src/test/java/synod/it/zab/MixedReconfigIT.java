@@ -105,7 +105,8 @@ class MixedReconfigIT {
             byte[] reply = Awaitility.await(roles)
                     .atMost(Cluster.MAX_WAIT)
                     .ignoreExceptionsMatching(e -> e instanceof KeeperException.ConnectionLossException
-                            || e instanceof KeeperException.NewConfigNoQuorum)
+                            || e instanceof KeeperException.NewConfigNoQuorum
+                            || e instanceof KeeperException.ReconfigInProgress)
                     .until(() -> admin.reconfigure(null, null, lines, -1, stat), Objects::nonNull);
             assertThat(new String(reply, StandardCharsets.UTF_8).lines()).containsAll(lines);
         }

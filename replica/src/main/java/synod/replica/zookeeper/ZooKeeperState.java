@@ -1,8 +1,8 @@
 package synod.replica.zookeeper;
 
 import synod.session.Sessions;
+import synod.tree.CanonicalTree;
 import synod.tree.Tree;
-import synod.tree.TreeImport;
 
 /**
  * The replicated state of the ZooKeeper service: znodes, sessions, and the counters that number changes and attachments.
@@ -97,7 +97,7 @@ public final class ZooKeeperState {
         for (long id : sessions.ids()) {
             portable.open(id, sessions.timeoutMillis(id), 0, switchZxid);
         }
-        ZooKeeperState copy = new ZooKeeperState(TreeImport.copyOf(tree, switchZxid), portable, switchZxid, 0);
+        ZooKeeperState copy = new ZooKeeperState(CanonicalTree.of(tree, switchZxid), portable, switchZxid, 0);
         copy.isMigrating = true;
         return copy;
     }

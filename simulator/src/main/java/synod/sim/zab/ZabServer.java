@@ -68,6 +68,7 @@ final class ZabServer implements ZabPorts, Ports {
     private boolean isSyncing;
     private boolean isWriting;
     private boolean isReopening;
+    private boolean hasNewFiles;
     private @Nullable ProtocolSwitch since;
     private @Nullable ProtocolEnd protocolEnd;
 
@@ -149,6 +150,9 @@ final class ZabServer implements ZabPorts, Ports {
         ReplicaStart loader =
                 new ReplicaStart(ReplicaSettings.tiny(id, settings.membership()).after(change));
         loader.allow(settings.wayBack(change, this));
+        if (hasNewFiles) {
+            loader.skipFirstWait();
+        }
         NodeStorage opened = NodeStorage.open(disk, disk, journalSettings(), loader);
         storage = opened;
         return loader.start(opened.opened(), this, now(), wallMillis(), random.nextLong());
@@ -263,7 +267,9 @@ final class ZabServer implements ZabPorts, Ports {
             if (isReopening || protocolEnd != null) {
                 closeFiles();
                 crash();
+                hasNewFiles = protocolEnd != null && protocolEnd.isNamed();
                 start();
+                hasNewFiles = false;
                 return;
             }
             long deadline = Math.max(server.deadline(), world.queue().now() + 1_000);

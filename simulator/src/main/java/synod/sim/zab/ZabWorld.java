@@ -24,8 +24,8 @@ import synod.session.Sessions;
 import synod.sim.multipaxos.RunTrace;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.time.EventQueue;
+import synod.tree.CanonicalTree;
 import synod.tree.Paths;
-import synod.tree.TreeImport;
 import synod.tree.Znode;
 import synod.wire.quorum.ElectionMessage;
 import synod.wire.quorum.QuorumMessageCodec;
@@ -334,8 +334,8 @@ public final class ZabWorld {
         }
         Node first = servers.get(0).replica();
         if (first != null
-                && TreeImport.copyOf(first.tree(), 0).digest()
-                        != TreeImport.copyOf(replica.tree(), 0).digest()) {
+                && CanonicalTree.of(first.tree(), 0).digest()
+                        != CanonicalTree.of(replica.tree(), 0).digest()) {
             throw new IllegalStateException(server.id + " and " + servers.get(0).id + " have different trees");
         }
     }
