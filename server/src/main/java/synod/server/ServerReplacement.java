@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,12 +49,12 @@ public final class ServerReplacement {
     private static ServerConfiguration read(Path file, @Nullable String assumedId) throws TransferException {
         try {
             String text = PropertiesText.read(file);
+            // The other properties belong to this command, and a server would refuse them.
+            SortedMap<String, String> properties = Main.systemProperties();
+            properties.keySet().removeIf(name -> name.startsWith("synod."));
             boolean hasProtocol = text.lines().anyMatch(line -> line.strip().matches("synod\\.protocol\\s*=\\s*zab"));
             return ZooConfig.parse(
-                    hasProtocol ? text : text + "\nsynod.protocol=zab",
-                    file.toString(),
-                    Main.systemProperties(),
-                    folder -> {
+                    hasProtocol ? text : text + "\nsynod.protocol=zab", file.toString(), properties, folder -> {
                         String myid = DataFolder.readMyId(folder);
                         return myid == null ? assumedId : myid;
                     });
