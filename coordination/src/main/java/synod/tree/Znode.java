@@ -3,6 +3,7 @@ package synod.tree;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 
 /**
@@ -104,6 +105,13 @@ public final class Znode {
             return ZnodeRecord.creates(record) != 0 || (unusedMillis > 0 && idleMillis > unusedMillis);
         }
         return idleMillis > Lifetime.ttlMillis(lifetime);
+    }
+
+    /** Appends the length of the data, or -1 if there is none, and then the data. This allocates nothing. */
+    public void writeData(ByteWriter out) {
+        int length = dataLength();
+        out.writeInt(ZnodeRecord.hasData(record) ? length : -1);
+        out.write(record, record.length - length, length);
     }
 
     /** Returns the data without a copy; null if the znode has none. */

@@ -114,7 +114,7 @@ public final class ReplyEncoder {
     /** Writes the reply to getData. */
     public static void data(ByteWriter out, int xid, long zxid, Znode node) {
         int start = begin(out, xid, zxid);
-        buffer(out, node.data());
+        node.writeData(out);
         stat(out, node);
         end(out, start);
     }
@@ -235,7 +235,7 @@ public final class ReplyEncoder {
     /** Writes one result of a multiRead: data and Stat. */
     public static void multiReadData(ByteWriter out, Znode node) {
         multiHeader(out, OpCode.GET_DATA, false, 0);
-        buffer(out, node.data());
+        node.writeData(out);
         stat(out, node);
     }
 
