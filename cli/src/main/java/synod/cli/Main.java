@@ -127,7 +127,8 @@ public final class Main implements Runnable {
     private static CommandLine line(Verbs verbs, Predicate<String> isWanted) {
         CommandLine line = new CommandLine(new Main());
         line.setExecutionExceptionHandler((failure, command, result) -> {
-            if (Verbs.isVerb(command.getCommandName())) {
+            // A command of a group can have the name of a shell command, as in "token create".
+            if (line.equals(command.getParent()) && Verbs.isVerb(command.getCommandName())) {
                 return command.getExecutionExceptionHandler().handleExecutionException(failure, command, result);
             }
             PrintWriter err = command.getErr();

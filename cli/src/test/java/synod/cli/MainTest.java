@@ -58,6 +58,28 @@ final class MainTest {
     }
 
     @Test
+    void everyCommandOfAGroupHasHelp() {
+        Main.line()
+                .getSubcommands()
+                .forEach((name, group) -> group.getSubcommands()
+                        .keySet()
+                        .forEach(command -> assertThat(run(name, command, "--help"))
+                                .as(name + " " + command)
+                                .isZero()));
+    }
+
+    @Test
+    void errorOfACommandInAGroupIsReported() throws Exception {
+        CommandLine line = Main.line().setErr(new PrintWriter(new StringWriter()));
+        CommandLine create =
+                line.parseArgs("token", "create", "me").asCommandLineList().get(2);
+
+        assertThat(line.getExecutionExceptionHandler()
+                        .handleExecutionException(new UserErrorException("wrong"), create, line.getParseResult()))
+                .isEqualTo(CommandLine.ExitCode.USAGE);
+    }
+
+    @Test
     void limitsHelpToEightyColumns() {
         List<String> tooLong = new ArrayList<>();
         collectLongLines(Main.line(), tooLong);

@@ -25,11 +25,14 @@ import synod.replica.Node;
 import synod.replica.Status;
 import synod.replica.members.MemberChanges;
 import synod.runtime.NodeHost;
+import synod.wire.quorum.ServerProtocol;
 
 /** HTTP commands that list and change the members of the ensemble. {@code bin/synod member} uses them. */
 final class MemberCommands {
     private static final String NOT_POSSIBLE =
             "this server cannot change the members: it uses another protocol, or still loads its data";
+    private static final String ONLY_PAXOS =
+            "this ensemble uses ZAB: see its servers with synod status, and change them with reconfig";
 
     private final NodeHost node;
     private final String release;
@@ -50,7 +53,7 @@ final class MemberCommands {
     }
 
     private void list(AdminRequest request, Consumer<AdminAnswer> then) {
-        then.accept(AdminAnswer.of(fields()));
+        then.accept(node.protocol() == ServerProtocol.ZAB ? AdminAnswer.failed(ONLY_PAXOS) : AdminAnswer.of(fields()));
     }
 
     /**

@@ -188,7 +188,8 @@ final class AdminClient {
             Map<String, @Nullable Object> fields = JsonText.parse(response.body());
             Object error = fields.get("error");
             if (response.statusCode() != 200 || error != null) {
-                throw new AdminException(AdminException.FAILED, "the server refused: " + error);
+                String advice = response.statusCode() == 401 ? "; " + reason(401) : "";
+                throw new AdminException(AdminException.FAILED, "the server refused: " + error + advice);
             }
             return fields;
         } catch (IllegalArgumentException e) {

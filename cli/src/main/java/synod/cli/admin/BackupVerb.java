@@ -63,6 +63,7 @@ public final class BackupVerb {
 
     @Command(
             name = "save",
+            mixinStandardHelpOptions = true,
             description = "Saves a backup, and checks it.",
             footer = {"", "Clients are not affected. The file appears only when it is complete."})
     int save(
@@ -100,7 +101,10 @@ public final class BackupVerb {
                                 + Instant.ofEpochMilli(name.timeMillis()));
     }
 
-    @Command(name = "verify", description = "Reads backups completely and checks them.")
+    @Command(
+            name = "verify",
+            mixinStandardHelpOptions = true,
+            description = "Reads backups completely and checks them.")
     int verify(@Parameters(paramLabel = "FILE", arity = "1..*", description = "The backups.") List<Path> files)
             throws InterruptedException {
         int code = 0;
@@ -110,7 +114,10 @@ public final class BackupVerb {
         return code;
     }
 
-    @Command(name = "list", description = "Lists the backups in a folder, newest first.")
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "Lists the backups in a folder, newest first.")
     int list(@Parameters(paramLabel = "DIR", description = "The folder.") Path folder) throws InterruptedException {
         return run(out -> {
             if (!Files.isDirectory(folder)) {

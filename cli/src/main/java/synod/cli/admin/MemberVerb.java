@@ -88,7 +88,7 @@ public final class MemberVerb {
         return spec.commandLine().getOut();
     }
 
-    @Command(name = "list", description = "Prints each server, and how many may fail.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "Prints each server, and how many may fail.")
     int list(
             @Mixin AdminOptions server,
             @Option(names = "--json", description = "Prints the answer of the server as JSON.") boolean isJson)
@@ -136,7 +136,7 @@ public final class MemberVerb {
         }
     }
 
-    @Command(name = "add", description = "Adds a running server, as a voter.")
+    @Command(name = "add", mixinStandardHelpOptions = true, description = "Adds a running server, as a voter.")
     int add(
             @Parameters(
                             paramLabel = "N=HOST:PORT:PORT",
@@ -155,21 +155,24 @@ public final class MemberVerb {
         });
     }
 
-    @Command(name = "promote", description = "Gives an observer a vote.")
+    @Command(name = "promote", mixinStandardHelpOptions = true, description = "Gives an observer a vote.")
     int promote(
             @Parameters(paramLabel = "N", description = "Number of the server.") long id, @Mixin ChangeOptions options)
             throws InterruptedException {
         return run(() -> change("promote " + id, line(options, id).withRole(false), List.of(), options));
     }
 
-    @Command(name = "demote", description = "Makes a voter an observer.")
+    @Command(name = "demote", mixinStandardHelpOptions = true, description = "Makes a voter an observer.")
     int demote(
             @Parameters(paramLabel = "N", description = "Number of the server.") long id, @Mixin ChangeOptions options)
             throws InterruptedException {
         return run(() -> change("demote " + id, line(options, id).withRole(true), List.of(), options));
     }
 
-    @Command(name = "remove", description = "Removes a server. Ends when it is not needed any more.")
+    @Command(
+            name = "remove",
+            mixinStandardHelpOptions = true,
+            description = "Removes a server. Ends when it is not needed any more.")
     int remove(
             @Parameters(paramLabel = "N", description = "Number of the server.") long id, @Mixin ChangeOptions options)
             throws InterruptedException {
@@ -181,6 +184,7 @@ public final class MemberVerb {
 
     @Command(
             name = "replace",
+            mixinStandardHelpOptions = true,
             description = "Replaces a server by another one, in one step.",
             footer = {
                 "",
@@ -206,7 +210,10 @@ public final class MemberVerb {
         });
     }
 
-    @Command(name = "transfer", description = "Hands leadership over to another voter.")
+    @Command(
+            name = "transfer",
+            mixinStandardHelpOptions = true,
+            description = "Hands leadership over to another voter.")
     int transfer(
             @Parameters(arity = "0..1", paramLabel = "N", description = "Number of the next leader.") @Nullable Long id,
             @Option(names = "--json", description = "Prints the members afterwards, as JSON.") boolean isJson,
@@ -238,7 +245,10 @@ public final class MemberVerb {
         });
     }
 
-    @Command(name = "wait", description = "Waits until the last change is complete, or until all servers are ready.")
+    @Command(
+            name = "wait",
+            mixinStandardHelpOptions = true,
+            description = "Waits until the last change is complete, or until all servers are ready.")
     int await(
             @Option(names = "--complete", description = "Waits until servers that have left may be stopped.")
                     boolean untilComplete,

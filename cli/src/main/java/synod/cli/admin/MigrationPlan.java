@@ -67,7 +67,11 @@ final class MigrationPlan {
                 .map(line -> line.id().value() & ID_BITS)
                 .sorted()
                 .toList();
-        if (servers.stream().allMatch(server -> server.isSynod() && !listed.contains(server.id()))) {
+        // With Multi-Paxos, the ids of sessions begin in the same way on all servers.
+        if (servers.size() > 1
+                && servers.stream()
+                        .allMatch(server -> server.isSynod()
+                                && server.id() == servers.get(0).id())) {
             problems.add(
                     "the ensemble uses Multi-Paxos already. For the way back, run synod migrate switch --to zab first");
         } else if (!servers.stream().map(LiveServer::id).sorted().toList().equals(listed)) {

@@ -59,6 +59,7 @@ public final class TokenVerb {
 
     @Command(
             name = "create",
+            mixinStandardHelpOptions = true,
             description = "Creates a token and prints it. It is shown only once.",
             footer = {"", "An older token with the same name ends."})
     int create(
@@ -81,7 +82,7 @@ public final class TokenVerb {
         });
     }
 
-    @Command(name = "delete", description = "Deletes a token.")
+    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Deletes a token.")
     int delete(
             @Parameters(paramLabel = "NAME", description = "Owner of the token.") String name,
             @picocli.CommandLine.Mixin Location location) {
@@ -93,7 +94,10 @@ public final class TokenVerb {
         });
     }
 
-    @Command(name = "list", description = "Prints the owner and the role of each token.")
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "Prints the owner and the role of each token.")
     int list(@picocli.CommandLine.Mixin Location location) {
         return change(location, file -> {
             for (AdminTokens.Entry entry : file.tokens().entries()) {

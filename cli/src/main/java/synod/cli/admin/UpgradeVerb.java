@@ -53,7 +53,10 @@ public final class UpgradeVerb {
         int run() throws InterruptedException;
     }
 
-    @Command(name = "status", description = "Prints the feature level and the levels that each server supports.")
+    @Command(
+            name = "status",
+            mixinStandardHelpOptions = true,
+            description = "Prints the feature level and the levels that each server supports.")
     int status(@Mixin AdminOptions options) throws InterruptedException {
         return run(() -> {
             UpgradeStatus status = UpgradeStatus.of(options.client().run("upgrade"));
@@ -70,6 +73,7 @@ public final class UpgradeVerb {
 
     @Command(
             name = "finish",
+            mixinStandardHelpOptions = true,
             description = "Raises the feature level to the highest one that all servers support.",
             footer = {"", "You need a login with the role operator, see synod token --help."})
     int finish(

@@ -72,6 +72,7 @@ public final class RecoverVerb {
 
     @Command(
             name = "inspect",
+            mixinStandardHelpOptions = true,
             description = "Writes down what the disk of a stopped server knows.",
             footer = {"", "The data folder is only read."})
     int inspect(
@@ -100,7 +101,10 @@ public final class RecoverVerb {
         return millis == 0 ? "an unknown time" : Instant.ofEpochMilli(millis).toString();
     }
 
-    @Command(name = "plan", description = "Decides how to continue, and prints what is lost. Changes nothing.")
+    @Command(
+            name = "plan",
+            mixinStandardHelpOptions = true,
+            description = "Decides how to continue, and prints what is lost. Changes nothing.")
     int plan(
             @Parameters(paramLabel = "FILE", arity = "1..*", description = "Files of synod recover inspect.")
                     List<Path> files,
@@ -146,6 +150,7 @@ public final class RecoverVerb {
 
     @Command(
             name = "apply",
+            mixinStandardHelpOptions = true,
             description = "Writes a backup with the data of the plan.",
             footer = {"", "The old data folder is only read. Move it away before synod seed."})
     int apply(

@@ -65,6 +65,7 @@ public final class SnapshotVerb {
 
     @Command(
             name = "import",
+            mixinStandardHelpOptions = true,
             description = "Makes a backup from the data of a stopped ZooKeeper server.",
             footer = {
                 "",
@@ -97,6 +98,7 @@ public final class SnapshotVerb {
 
     @Command(
             name = "export",
+            mixinStandardHelpOptions = true,
             description = "Makes a dataDir from which Apache ZooKeeper 3.9 starts.",
             footer = {"", "For an ensemble, run it for each server, with its own --myid and the same FILE."})
     int exportData(
@@ -114,7 +116,10 @@ public final class SnapshotVerb {
         });
     }
 
-    @Command(name = "stat", description = "Prints the number of znodes and sessions, and the largest znodes.")
+    @Command(
+            name = "stat",
+            mixinStandardHelpOptions = true,
+            description = "Prints the number of znodes and sessions, and the largest znodes.")
     int stat(@Parameters(paramLabel = "FILE", description = "File or dataDir.") Path file) {
         return run(out -> {
             SavedState saved = SavedState.read(file, null);
@@ -128,7 +133,10 @@ public final class SnapshotVerb {
         });
     }
 
-    @Command(name = "verify", description = "Reads files completely and checks all checksums.")
+    @Command(
+            name = "verify",
+            mixinStandardHelpOptions = true,
+            description = "Reads files completely and checks all checksums.")
     int verify(@Parameters(paramLabel = "FILE", arity = "1..*", description = "Files or dataDirs.") List<Path> files) {
         int code = 0;
         for (Path file : files) {
@@ -140,7 +148,7 @@ public final class SnapshotVerb {
         return code;
     }
 
-    @Command(name = "dump", description = "Prints the znodes, one per line.")
+    @Command(name = "dump", mixinStandardHelpOptions = true, description = "Prints the znodes, one per line.")
     int dump(
             @Parameters(paramLabel = "FILE", description = "File or dataDir.") Path file,
             @Option(names = "--path", defaultValue = "/", paramLabel = "PATH", description = "Only this subtree.")
@@ -195,6 +203,7 @@ public final class SnapshotVerb {
 
     @Command(
             name = "diff",
+            mixinStandardHelpOptions = true,
             description = "Compares the znodes of two files.",
             footer = {"", "Exit codes: 0 equal, 1 different or unreadable, 2 invalid command line."})
     int diff(

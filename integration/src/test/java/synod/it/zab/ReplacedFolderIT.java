@@ -46,6 +46,7 @@ class ReplacedFolderIT {
         assertThat(TreeCopy.of(behind)).containsKey("/apache49");
         assertThat(steps.ask(replaced, "migration_switch?to=paxos")).contains("server 1 is not in sync");
         assertThat(MigrationSteps.export(replaced).err()).contains("is in use");
+        assertThat(steps.ask(replaced, "members")).contains("this ensemble uses ZAB");
 
         writer.start();
         cluster.awaitServing();
