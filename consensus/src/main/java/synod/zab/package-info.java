@@ -29,7 +29,7 @@
  *
  * <p><b>Rules.</b> {@link synod.zab.ZabRule} lists the rules I1 to I20.
  *
- * <p><b>Not included.</b> Changes of the membership; synchronization from log files on disk; recovery of a voter that has
+ * <p><b>Not included.</b> Synchronization from log files on disk; recovery of a voter that has
  * lost its disk, which Apache ZooKeeper does not have either.
  */
 @NullMarked

@@ -117,7 +117,6 @@ public final class ZabStart implements DiskReader {
      * @param opened the journal and its damage
      */
     public ZabReplica start(OpenedJournal opened, ZabPorts ports, ServerStart start) {
-
         ZabStorage storage =
                 new ZabStorage(ports, settings.snapshots(), opened.journal().lastPosition(), start.coin());
         List<Record> history = new ArrayList<>();
