@@ -16,7 +16,7 @@ import synod.kernel.NodeId;
  * <p>An IPv6 address needs brackets.
  *
  * @param peerAddress the address for the other servers
- * @param electionPort shown to clients, but unused: elections use the port of {@code peerAddress}
+ * @param electionPort the port for the elections of ZAB; Multi-Paxos uses the port of {@code peerAddress}
  * @param isObserver true if the server does not vote
  * @param clientAddress the address for clients; null if the line has none
  */

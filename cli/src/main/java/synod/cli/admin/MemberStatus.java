@@ -3,6 +3,7 @@ package synod.cli.admin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +123,7 @@ record MemberStatus(
     }
 
     private static boolean is(@Nullable Object value) {
-        return "true".equals(String.valueOf(value));
+        return Objects.equals(value, true);
     }
 
     /** Returns a sentence about the open change, or null. */

@@ -1,10 +1,13 @@
 package synod.lab.play;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 import synod.kernel.Core;
 import synod.kernel.Effects;
 import synod.kernel.InvariantViolationException;
@@ -328,5 +331,16 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
                 named(words.detail()),
                 words.tone(),
                 words.isShown());
+    }
+
+    /** Runs the action {@code propose} of a replicated log. */
+    final void propose(Line line, Function<Bytes, E> proposal) {
+        if (line.rest().size() != 2) {
+            throw line.wrong("expected a process and a command, as in \"propose A x=1\"");
+        }
+        int node = node(line, line.rest().get(0));
+        String command = line.rest().get(1);
+        recorder.event(Kind.ASKED, node, command, "", Tone.PLAIN);
+        handle(node, proposal.apply(Bytes.wrap(command.getBytes(StandardCharsets.UTF_8))));
     }
 }

@@ -222,7 +222,7 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     @Override
     boolean act(Line line) {
         switch (line.verb()) {
-            case "propose" -> propose(line);
+            case "propose" -> propose(line, Event.Propose::new);
             case "read" -> read(line);
             case "transfer" -> handle(node(line, only(line)), new Event.Transfer(null));
             default -> {
@@ -237,16 +237,6 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
             throw line.wrong("expected one process after \"" + line.verb() + "\"");
         }
         return line.rest().get(0);
-    }
-
-    private void propose(Line line) {
-        if (line.rest().size() != 2) {
-            throw line.wrong("expected a process and a command, as in \"propose A x=1\"");
-        }
-        int node = node(line, line.rest().get(0));
-        String command = line.rest().get(1);
-        recorder.event(Kind.ASKED, node, command, "", Tone.PLAIN);
-        handle(node, new Event.Propose(Bytes.wrap(command.getBytes(StandardCharsets.UTF_8))));
     }
 
     /** Answers a local read at once, and other reads after the log has confirmed them. */

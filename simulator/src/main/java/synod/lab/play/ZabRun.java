@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import synod.kernel.Bytes;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
@@ -149,23 +148,13 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
     @Override
     boolean act(Line line) {
         switch (line.verb()) {
-            case "propose" -> propose(line);
+            case "propose" -> propose(line, Event.Propose::new);
             case "snapshot" -> snapshot(line);
             default -> {
                 return false;
             }
         }
         return true;
-    }
-
-    private void propose(Line line) {
-        if (line.rest().size() != 2) {
-            throw line.wrong("expected a process and a command, as in \"propose A x=1\"");
-        }
-        int node = node(line, line.rest().get(0));
-        String command = line.rest().get(1);
-        recorder.event(Kind.ASKED, node, command, "", Tone.PLAIN);
-        handle(node, new Event.Propose(Bytes.wrap(command.getBytes(StandardCharsets.UTF_8))));
     }
 
     private void snapshot(Line line) {
