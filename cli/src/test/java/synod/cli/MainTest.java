@@ -59,11 +59,11 @@ final class MainTest {
 
     @Test
     void everyCommandOfAGroupHasHelp() {
-        Main.line()
-                .getSubcommands()
+        CommandLine line = Main.line().setOut(new PrintWriter(out));
+        line.getSubcommands()
                 .forEach((name, group) -> group.getSubcommands()
                         .keySet()
-                        .forEach(command -> assertThat(run(name, command, "--help"))
+                        .forEach(command -> assertThat(line.execute(name, command, "--help"))
                                 .as(name + " " + command)
                                 .isZero()));
     }
