@@ -22,6 +22,7 @@
     <module>wire</module>
     <module>resilience</module>
     <module>lock-protocol</module>
+    <module>lock-verifier</module>
     <module>client</module>
     <module>transactions</module>
     <module>replica</module>
@@ -146,6 +147,11 @@
       <dependency>
         <groupId>synod</groupId>
         <artifactId>lock-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>synod</groupId>
+        <artifactId>lock-verifier</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -9,6 +9,9 @@
   <artifactId>cli</artifactId>
   <name>Synod: cli</name>
 
+  <properties>
+    <curator.artifacts>curator-recipes,curator-framework,curator-client,zookeeper,zookeeper-jute,audience-annotations,commons-io</curator.artifacts>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>synod</groupId>
@@ -81,7 +84,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>jline,jackson-core,benchmarks,jmh-core,jopt-simple,commons-math3,HdrHistogram</excludeArtifactIds>
+              <excludeArtifactIds>jline,jackson-core,benchmarks,jmh-core,jopt-simple,commons-math3,HdrHistogram,${curator.artifacts}</excludeArtifactIds>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
@@ -107,7 +110,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib/bench</outputDirectory>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>benchmarks,jmh-core,jopt-simple,commons-math3,HdrHistogram</includeArtifactIds>
+              <includeArtifactIds>benchmarks,jmh-core,jopt-simple,commons-math3,HdrHistogram,${curator.artifacts}</includeArtifactIds>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>

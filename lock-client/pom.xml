@@ -19,6 +19,10 @@
       <artifactId>lock-protocol</artifactId>
     </dependency>
     <dependency>
+      <groupId>synod</groupId>
+      <artifactId>lock-verifier</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>

@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>synod</groupId>
+      <artifactId>lock-verifier</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
       <artifactId>server</artifactId>
     </dependency>
     <dependency>

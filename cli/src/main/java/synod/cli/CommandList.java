@@ -36,7 +36,7 @@ final class CommandList implements IHelpSectionRenderer {
                             "upgrade",
                             "token")),
             new Group("Znodes and sessions (also in synod shell)", OTHERS),
-            new Group("Locks", List.of("lock", "locks")),
+            new Group("Locks", List.of("lock", "locks", "guard")),
             new Group("Protocols and measurements", List.of("sim", "lab", "tx", "bench")),
             new Group("Command line", List.of("shell", "completion", "help")));
 

@@ -16,6 +16,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -212,6 +214,9 @@ final class EnsembleVerb implements Callable<Integer> {
         text.append("synod.locks.port=")
                 .append(basePort + LOCK_DISTANCE + number - 1)
                 .append('\n');
+        text.append(IntStream.rangeClosed(1, servers)
+                .mapToObj(other -> other + ":" + (basePort + LOCK_DISTANCE + other - 1))
+                .collect(Collectors.joining(",", "synod.locks.serverPorts=", "\n")));
         if (servers == 1) {
             text.append("standaloneEnabled=false\n");
         }

@@ -30,8 +30,12 @@ public enum Part {
     RESILIENCE(List.of("synod.resilience"), Set.of()),
     /** Classes that protoc generates from the schema of the lock service. */
     LOCK_PROTOCOL(List.of("synod.locks"), Set.of()),
+    /** The check of sequencers. It needs no other part, so that any resource can use it. */
+    LOCK_VERIFIER(List.of("synod.fencing"), Set.of()),
     /** The Java clients. */
-    CLIENT(List.of("synod.client"), Set.of("KERNEL", "COORDINATION", "WIRE", "RESILIENCE", "LOCK_PROTOCOL")),
+    CLIENT(
+            List.of("synod.client"),
+            Set.of("KERNEL", "COORDINATION", "WIRE", "RESILIENCE", "LOCK_PROTOCOL", "LOCK_VERIFIER")),
     /** Threads, sockets, disks and clocks. */
     SERVER(
             List.of(
@@ -42,14 +46,26 @@ public enum Part {
                     "synod.metrics",
                     "synod.gateway",
                     "synod.admin",
+                    "synod.dns",
                     "synod.server"),
             Set.of("KERNEL", "CONSENSUS", "COORDINATION", "STORAGE", "WIRE", "REPLICA", "CLIENT")),
     /** The gRPC port of the lock service, in an optional library. */
-    LOCK_GATEWAY(List.of("synod.lockgateway"), Set.of("KERNEL", "COORDINATION", "REPLICA", "SERVER", "LOCK_PROTOCOL")),
+    LOCK_GATEWAY(
+            List.of("synod.lockgateway"),
+            Set.of("KERNEL", "COORDINATION", "REPLICA", "SERVER", "LOCK_PROTOCOL", "LOCK_VERIFIER")),
     /** Benchmarks. */
     BENCHMARKS(
             List.of("synod.bench"),
-            Set.of("KERNEL", "CONSENSUS", "COORDINATION", "STORAGE", "WIRE", "REPLICA", "SERVER", "CLIENT")),
+            Set.of(
+                    "KERNEL",
+                    "CONSENSUS",
+                    "COORDINATION",
+                    "STORAGE",
+                    "WIRE",
+                    "REPLICA",
+                    "SERVER",
+                    "CLIENT",
+                    "LOCK_PROTOCOL")),
     /** Command line. No other production code may use the simulator. */
     CLI(
             List.of("synod.cli"),
@@ -64,7 +80,8 @@ public enum Part {
                     "SERVER",
                     "CLIENT",
                     "TRANSACTIONS",
-                    "BENCHMARKS")),
+                    "BENCHMARKS",
+                    "LOCK_VERIFIER")),
     /** Rules of this module, for tests only. */
     RULES(List.of("synod.rules"), Set.of());
 

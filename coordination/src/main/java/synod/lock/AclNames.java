@@ -23,6 +23,7 @@ public record AclNames(Bytes read, Bytes write, Bytes change) {
     /** The name of the access list that contains only super users. It needs no file. */
     public static final Bytes SUPER = Bytes.EMPTY;
 
+    private static final int MAX_NAME_BYTES = 64;
     private static final int NEW_LINE = '\n';
 
     /** Permits everything to all clients. */
@@ -30,6 +31,11 @@ public record AclNames(Bytes read, Bytes write, Bytes change) {
 
     /** Permits all clients to read, and only super users to write. */
     static final AclNames READ_ONLY = new AclNames(ANYONE, SUPER, SUPER);
+
+    /** Returns true if no name is too long. */
+    boolean isValid() {
+        return Math.max(read.length(), Math.max(write.length(), change.length())) <= MAX_NAME_BYTES;
+    }
 
     /** Returns the path of the file that lists the principals of an access list. */
     static Bytes file(Bytes list) {

@@ -24,7 +24,10 @@ public sealed interface LockCommand {
         SET_ACL(7),
         ACQUIRE(8),
         RELEASE(9),
-        END_DELAY(10);
+        END_DELAY(10),
+        ADD_KEY(11),
+        SET_STRETCH(12),
+        FENCED(13);
 
         /** The number of this kind in the log. */
         final int code;
@@ -139,6 +142,34 @@ public sealed interface LockCommand {
         @Override
         public Kind kind() {
             return Kind.END_DELAY;
+        }
+    }
+
+    /**
+     * Adds a key for sequencers.
+     *
+     * @param session a session of a super user; 0 for the first key, which the master adds
+     */
+    record AddKey(long session, SigningKey key) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.ADD_KEY;
+        }
+    }
+
+    /** Sets {@link CellState#stretch}. Only the master sends this command. */
+    record SetStretch(int factor) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.SET_STRETCH;
+        }
+    }
+
+    /** Applies a {@link SetContent}, {@link SetAcl} or {@link Delete} only while a lock is held as a sequencer describes. */
+    record Fenced(Sequencer sequencer, LockCommand change) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.FENCED;
         }
     }
 }

@@ -23,6 +23,9 @@ import synod.lock.LockHold.Mode;
  * acquire       = session:8  handle:8  instance:8  mode:1  may wait:1  delay:4  wants fence:1
  * release       = session:8  handle:8  instance:8
  * end delay     = session:8  handle:8  instance:8
+ * add key       = session:8 public key private key
+ * set stretch   = factor:1
+ * fenced        = sequencer kind:1 fields
  * </pre>
  */
 public final class LockCommandCodec {
@@ -91,6 +94,17 @@ public final class LockCommandCodec {
                 LockCommand.EndDelay end = (LockCommand.EndDelay) command;
                 writeThree(out, end.session(), end.handle(), end.instance());
             }
+            case ADD_KEY -> {
+                LockCommand.AddKey add = (LockCommand.AddKey) command;
+                out.writeLong(add.session());
+                add.key().write(out);
+            }
+            case SET_STRETCH -> out.writeByte(((LockCommand.SetStretch) command).factor());
+            case FENCED -> {
+                LockCommand.Fenced fenced = (LockCommand.Fenced) command;
+                out.writeSized(fenced.sequencer().encode());
+                writeWithoutLeadership(out, fenced.change());
+            }
         }
     }
 
@@ -129,7 +143,22 @@ public final class LockCommandCodec {
      * @throws MalformedBytesException if the bytes are not a command
      */
     public static LockCommand read(ByteReader in) throws MalformedBytesException {
-        return switch (readKind(in)) {
+        return read(readKind(in), in);
+    }
+
+    private static LockCommand readFenced(ByteReader in) throws MalformedBytesException {
+        Sequencer sequencer = Sequencer.decode(in.readSized());
+        LockCommand.Kind kind = readKind(in);
+        if (kind != LockCommand.Kind.SET_CONTENT
+                && kind != LockCommand.Kind.SET_ACL
+                && kind != LockCommand.Kind.DELETE) {
+            throw new MalformedBytesException("a sequencer for a command of kind " + kind);
+        }
+        return new LockCommand.Fenced(sequencer, read(kind, in));
+    }
+
+    private static LockCommand read(LockCommand.Kind kind, ByteReader in) throws MalformedBytesException {
+        return switch (kind) {
             case OPEN_SESSION ->
                 new LockCommand.OpenSession(
                         in.readLong(), in.readBoolean(), readStrings(in), readString(in), in.readInt());
@@ -167,6 +196,9 @@ public final class LockCommandCodec {
                         in.readBoolean());
             case RELEASE -> new LockCommand.Release(in.readLong(), in.readLong(), in.readLong());
             case END_DELAY -> new LockCommand.EndDelay(in.readLong(), in.readLong(), in.readLong());
+            case ADD_KEY -> new LockCommand.AddKey(in.readLong(), SigningKey.read(in));
+            case SET_STRETCH -> new LockCommand.SetStretch(in.readByte());
+            case FENCED -> readFenced(in);
         };
     }
 

@@ -7,7 +7,7 @@ public interface LockFences {
     /** Shows nothing. */
     LockFences NONE = new LockFences() {
         @Override
-        public void onChange(Bytes lock, int changes, boolean isWanted, long timeMillis) {}
+        public void onChange(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {}
 
         @Override
         public int version(Bytes lock) {
@@ -18,10 +18,10 @@ public interface LockFences {
     /**
      * A lock has become exclusively held, or this has ended.
      *
-     * @param changes 2 if the lock has passed from one holder to the next, otherwise 1
+     * @param isHeld true if the lock has a new exclusive holder, false if it has none
      * @param isWanted true if the new holder needs a fence
      */
-    void onChange(Bytes lock, int changes, boolean isWanted, long timeMillis);
+    void onChange(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis);
 
     /** Returns the version of the fence of a lock, which is odd while the lock is exclusively held; -1 if there is no fence. */
     int version(Bytes lock);

@@ -10,7 +10,7 @@ import synod.kernel.SnapshotSection;
  * The state of the lock service in a snapshot. {@link LockStateCodec} has the layout of sessions and nodes.
  *
  * <pre>
- * first block = version:1  sessions opened:8  last instance:8  sessions:4  nodes:4
+ * first block = version:1  sessions opened:8  last instance:8  sessions:4  nodes:4 (cell state, unless it is new)
  * then        = blocks of complete items: the sessions, then the nodes, each followed by its content
  * last block  = digest:8
  * </pre>
@@ -37,6 +37,9 @@ final class LockSection implements SnapshotSection {
         out.writeLong(state.lastInstance());
         out.writeInt(sessions.size());
         out.writeInt(nodes.size());
+        if (!state.cell().equals(CellState.NEW)) {
+            state.cell().write(out);
+        }
         header = out.toBytes();
     }
 

@@ -23,6 +23,12 @@ public record LockSession(long id, long key, boolean isSuper, List<Bytes> princi
     /** The longest lease. */
     public static final int MAX_LEASE_MILLIS = 60_000;
 
+    /** The highest factor by which a busy master lengthens leases. The default lease then is the longest one. */
+    public static final int MAX_STRETCH = MAX_LEASE_MILLIS / DEFAULT_LEASE_MILLIS;
+
+    /** The maximum number of open sessions. */
+    public static final int MAX_SESSIONS = 100_000;
+
     /** The longest label. */
     public static final int MAX_LABEL_BYTES = 256;
 

@@ -36,6 +36,8 @@ final class LockState {
 
     private final ByteWriter scratch = new ByteWriter(256);
 
+    final LockUsage usage = new LockUsage();
+    private CellState cell = CellState.NEW;
     private long sessionsOpened;
     private long lastInstance;
 
@@ -56,6 +58,21 @@ final class LockState {
     void restore(long opened, long instance) {
         sessionsOpened = opened;
         lastInstance = instance;
+    }
+
+    CellState cell() {
+        return cell;
+    }
+
+    void put(CellState next) {
+        sum += hash(next) - hash(cell);
+        cell = next;
+    }
+
+    private long hash(CellState values) {
+        scratch.reset();
+        values.write(scratch);
+        return LockStateCodec.hash(scratch);
     }
 
     long sessionsOpened() {
@@ -105,14 +122,14 @@ final class LockState {
         if (path.length() > 1) {
             first.writeByte('/');
         }
-        int prefix = first.length();
+
         // No name contains this byte, so all children come after it.
         first.writeByte(0);
         Bytes start = first.toBytes();
         List<LockNode> children = new ArrayList<>(directory.children());
         for (Map.Entry<Bytes, Long> entry : names.tailMap(start).entrySet()) {
             Bytes name = entry.getKey();
-            if (depth(name) != depth(start) || !name.slice(0, prefix).equals(start.slice(0, prefix))) {
+            if (!Paths.parent(name).equals(path)) {
                 break;
             }
             LockNode child = nodes.get(entry.getValue());
@@ -138,8 +155,10 @@ final class LockState {
         LockNode before = nodes.put(node.instance(), node);
         if (before == null) {
             names.put(node.path(), node.instance());
+            usage.add(node.path(), LockUsage.cost(node.path(), node.content()));
         } else {
             sum -= hash(before);
+            usage.add(node.path(), node.content().length() - before.content().length());
         }
         sum += hash(node);
     }
@@ -147,6 +166,7 @@ final class LockState {
     void remove(LockNode node) {
         nodes.remove(node.instance());
         names.remove(node.path());
+        usage.add(node.path(), -LockUsage.cost(node.path(), node.content()));
         sum -= hash(node);
     }
 

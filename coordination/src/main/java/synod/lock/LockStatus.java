@@ -38,8 +38,18 @@ public enum LockStatus {
     NOT_MASTER(16),
     /** A new master waits until all sessions know it. It answers only KeepAlives. */
     TAKING_OVER(17),
-    /** The client observes too many nodes. */
-    TOO_MANY(18);
+    /** The client observes too many nodes, or the cell has too many sessions or keys. */
+    TOO_MANY(18),
+    /** The subtree or the cell would exceed its quota. */
+    OVER_QUOTA(19),
+    /** The bytes are no sequencer, or this cell has not signed them. */
+    BAD_SEQUENCER(20),
+    /** The client wants another cell. */
+    UNKNOWN_CELL(21),
+    /** The client needs another version of the protocol. */
+    OTHER_VERSION(22),
+    /** Too many calls wait at this server. The client can send the call again. */
+    BUSY(23);
 
     private final int code;
 

@@ -77,14 +77,40 @@ public final class LockTable implements StateMachine {
             case ACQUIRE -> acquire((LockCommand.Acquire) command);
             case RELEASE -> release((LockCommand.Release) command);
             case END_DELAY -> endDelay((LockCommand.EndDelay) command);
+            case ADD_KEY -> addKey((LockCommand.AddKey) command);
+            case SET_STRETCH -> {
+                state.put(new CellState(((LockCommand.SetStretch) command).factor(), cell().keys()));
+                yield LockStatus.OK;
+            }
+            case FENCED -> {
+                LockCommand.Fenced fenced = (LockCommand.Fenced) command;
+                yield isValid(fenced.sequencer()) ? apply(fenced.change()) : LockStatus.NOT_HELD;
+            }
         };
+    }
+
+    private LockStatus addKey(LockCommand.AddKey add) {
+        LockSession session = state.session(add.session());
+        boolean isPermitted = add.session() == 0 ? cell().keys().isEmpty() : session != null && session.isSuper();
+        if (!isPermitted) {
+            return LockStatus.NO_PERMISSION;
+        }
+        if (cell().keys().size() >= SigningKey.MAX_KEYS) {
+            return LockStatus.TOO_MANY;
+        }
+        state.put(cell().withKey(add.key()));
+        return LockStatus.OK;
     }
 
     private LockStatus openSession(LockCommand.OpenSession open) {
         if (open.leaseMillis() < LockSession.MIN_LEASE_MILLIS
                 || open.leaseMillis() > LockSession.MAX_LEASE_MILLIS
-                || open.label().length() > LockSession.MAX_LABEL_BYTES) {
+                || open.label().length() > LockSession.MAX_LABEL_BYTES
+                || open.principals().stream().anyMatch(principal -> principal.length() > MAX_PATH_BYTES)) {
             return LockStatus.BAD_ARGUMENT;
+        }
+        if (state.sessions().size() >= LockSession.MAX_SESSIONS) {
+            return LockStatus.TOO_MANY;
         }
         value = state.nextSession();
         state.put(new LockSession(
@@ -119,7 +145,8 @@ public final class LockTable implements StateMachine {
             return LockStatus.NO_SESSION;
         }
         Bytes path = create.path();
-        if (path.length() > MAX_PATH_BYTES || !Paths.isValid(path)) {
+        AclNames acl = create.acl();
+        if (!isName(path) || (acl != null && !acl.isValid())) {
             return LockStatus.BAD_NAME;
         }
         if (create.content().length() > LockNode.MAX_CONTENT_BYTES) {
@@ -139,8 +166,11 @@ public final class LockTable implements StateMachine {
         if (!isListed(session, parent.acl().write())) {
             return LockStatus.NO_PERMISSION;
         }
+        if (!state.usage.hasRoom(path, LockUsage.cost(path, create.content()))) {
+            return LockStatus.OVER_QUOTA;
+        }
         long last = state.lastInstance();
-        AclNames acl = create.acl();
+
         LockNode node = LockNode.create(
                 state.nextInstance(),
                 path,
@@ -215,6 +245,10 @@ public final class LockTable implements StateMachine {
         if (set.expected() != LockCommand.ANY_GENERATION && set.expected() != node.contentGeneration()) {
             return LockStatus.CHANGED;
         }
+        if (!state.usage.hasRoom(
+                node.path(), set.content().length() - node.content().length())) {
+            return LockStatus.OVER_QUOTA;
+        }
         LockNode next = node.withContent(set.content());
         state.put(next);
         value = next.contentGeneration();
@@ -236,6 +270,9 @@ public final class LockTable implements StateMachine {
         }
         if (set.expected() != LockCommand.ANY_GENERATION && set.expected() != node.aclGeneration()) {
             return LockStatus.CHANGED;
+        }
+        if (!set.acl().isValid()) {
+            return LockStatus.BAD_NAME;
         }
         LockNode next = node.withAcl(set.acl());
         state.put(next);
@@ -334,8 +371,8 @@ public final class LockTable implements StateMachine {
     private void writeFence(Bytes path, @Nullable LockHold before, @Nullable LockHold after) {
         boolean isSame = before == null ? after == null : before.equals(after);
         if (!isSame) {
-            int changes = before != null && after != null ? 2 : 1;
-            fences.onChange(path, changes, after != null && after.hasFence(), timeMillis);
+
+            fences.onChange(path, after != null, after != null && after.hasFence(), timeMillis);
         }
     }
 
@@ -358,6 +395,21 @@ public final class LockTable implements StateMachine {
         }
         LockNode file = list.equals(AclNames.SUPER) ? null : state.node(AclNames.file(list));
         return file != null && AclNames.lists(content(file), session.principals());
+    }
+
+    /** Returns true if a node can have this path. */
+    public static boolean isName(Bytes path) {
+        return path.length() <= MAX_PATH_BYTES && Paths.isValid(path);
+    }
+
+    /** Returns the keys and the stretch of the leases. */
+    public CellState cell() {
+        return state.cell();
+    }
+
+    /** Returns the bytes that all nodes count against the quota of the cell. */
+    public long usedBytes() {
+        return state.usage.total();
     }
 
     /** Returns true if a session may read a node. */

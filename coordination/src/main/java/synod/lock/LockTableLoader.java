@@ -48,6 +48,9 @@ public final class LockTableLoader implements SectionLoader<LockTable> {
         state.restore(in.readLong(), in.readLong());
         sessionsLeft = in.readInt();
         nodesLeft = in.readInt();
+        if (in.remaining() > 0) {
+            state.put(CellState.read(in));
+        }
         if (sessionsLeft < 0 || nodesLeft < 1) {
             throw new MalformedBytesException(sessionsLeft + " sessions and " + nodesLeft + " nodes for locks");
         }

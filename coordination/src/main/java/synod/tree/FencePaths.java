@@ -18,8 +18,8 @@ public final class FencePaths {
     /** The parent of all fences. */
     static final Bytes ROOT = Paths.of("/synod/fences");
 
-    private static final int ANY_VERSION = -1;
-    private static final Bytes PARENT = Paths.of("/synod");
+    /** The version that matches all others. No fence has it. */
+    static final int ANY_VERSION = -1;
 
     /** No client can prove this identity. */
     private static final Identity SERVERS = Identity.of("servers", "");
@@ -49,26 +49,37 @@ public final class FencePaths {
 
     /** Returns true if a client must not write a znode. */
     static boolean isForbidden(Bytes path, Caller caller) {
-        int length = ROOT.length();
-        // Most paths differ in the second or third byte.
-        return path.length() >= length
-                && path.at(1) == 's'
-                && path.at(2) == 'y'
-                && path.slice(0, length).equals(ROOT)
-                && (path.length() == length || path.at(length) == '/')
-                && !caller.identities().contains(SERVERS);
+        return Paths.isWithin(path, ROOT) && !caller.identities().contains(SERVERS);
+    }
+
+    /** Returns true if a version of a fence means that the lock is held. */
+    static boolean isHeld(int version) {
+        return (version & 1) == 1;
+    }
+
+    /** Returns true if a fence exists, or if a guard names its lock. */
+    public static boolean isUsed(Tree tree, Bytes fence) {
+        return tree.find(fence, new Znode()) || tree.guards.needs(fence);
+    }
+
+    /** Returns the next version with the right meaning. The present one may come from an import, which has no locks. */
+    static int next(int version, boolean isHeld) {
+        int next = version + (isHeld(version) == isHeld ? 2 : 1);
+        return next == ANY_VERSION ? next + 2 : next;
     }
 
     /**
      * Writes a fence at this zxid. Creates it and its parents if they are missing.
      *
-     * @param steps the number by which the version grows
+     * @param isHeld true if the lock has a new exclusive holder, false if it has none
      */
     public static Reply write(
-            Tree tree, Bytes fence, Bytes lock, int steps, long zxid, long timeMillis, Changes changes) {
+            Tree tree, Bytes fence, Bytes lock, boolean isHeld, long zxid, long timeMillis, Changes changes) {
         Znode found = new Znode();
+        int version = tree.find(fence, found) ? found.version() : 0;
+        int steps = next(version, isHeld) - version;
         List<Request> parts = new ArrayList<>();
-        for (Bytes path : List.of(PARENT, ROOT, fence)) {
+        for (Bytes path : List.of(Paths.SYNOD, ROOT, fence)) {
             if (!tree.find(path, found)) {
                 Bytes data = path.equals(fence) ? lock : Bytes.EMPTY;
                 parts.add(new Request.Create(path, data, Acl.READ_ONLY, CreateMode.PERSISTENT, false));

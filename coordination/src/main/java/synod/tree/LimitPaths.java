@@ -36,13 +36,7 @@ public final class LimitPaths {
 
     /** Returns true if a znode is the parent of all limits, or below it. */
     public static boolean contains(Bytes path) {
-        int length = ROOT.length();
-        // Most paths differ in the second or third byte.
-        return path.length() >= length
-                && path.at(1) == 's'
-                && path.at(2) == 'y'
-                && path.slice(0, length).equals(ROOT)
-                && (path.length() == length || path.at(length) == '/');
+        return Paths.isWithin(path, ROOT);
     }
 
     /** Returns true if a transaction has changed a limit. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
 
 /**
  * The tree with all transactions that are prepared and not applied yet. The leader of a protocol that orders
@@ -15,23 +16,28 @@ import synod.kernel.Bytes;
 public final class OutstandingChanges {
     private final Tree tree;
     private final @Nullable OutstandingChanges base;
+
+    /** The parts of the multi that is prepared on this fork; empty if this is no fork. */
+    final List<Request> multi;
+
     private final TreeMap<Bytes, Node> nodes = new TreeMap<>(BytesComparator.BY_BYTES);
     /** The changes in order, so that confirming one costs no more than adding it. */
     private final ArrayDeque<Put> puts = new ArrayDeque<>();
 
     /** Creates an empty list of changes for {@code tree}. */
     public OutstandingChanges(Tree tree) {
-        this(tree, null);
+        this(tree, null, List.of());
     }
 
-    private OutstandingChanges(Tree tree, @Nullable OutstandingChanges base) {
+    private OutstandingChanges(Tree tree, @Nullable OutstandingChanges base, List<Request> multi) {
+        this.multi = multi;
         this.tree = tree;
         this.base = base;
     }
 
     /** Returns a layer above this one. Changes in the layer do not affect this one. */
-    OutstandingChanges fork() {
-        return new OutstandingChanges(tree, this);
+    OutstandingChanges fork(List<Request> parts) {
+        return new OutstandingChanges(tree, this, parts);
     }
 
     /** Returns true if there are no outstanding changes. */
@@ -138,7 +144,14 @@ public final class OutstandingChanges {
 
     private Node required(Bytes path) {
         Node node = node(path);
-        return node != null ? node : tree.nodeForPending(path);
+        if (node == null) {
+            node = RequestValidator.nodeOf(tree, tree.walk, path);
+        }
+        if (node == null) {
+            throw new InvariantViolationException(
+                    "an outstanding change refers to a missing znode: " + Znode.text(path));
+        }
+        return node;
     }
 
     private void put(long zxid, Bytes path, Node node) {

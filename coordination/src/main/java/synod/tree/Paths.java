@@ -1,6 +1,7 @@
 package synod.tree;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import synod.kernel.Bytes;
 
 /** Rules for paths, checked on their UTF-8 bytes, and the hash of a name. */
@@ -13,6 +14,9 @@ public final class Paths {
     public static final Bytes QUOTA = of("/zookeeper/quota");
     /** The znode that contains the members of the ensemble as text. */
     public static final Bytes CONFIG = of("/zookeeper/config");
+
+    /** The parent of the znodes that only Synod gives a meaning. */
+    public static final Bytes SYNOD = of("/synod");
 
     private static final int HASH_SEED = 0x811c_9dc5;
     private static final int HASH_PRIME = 0x0100_0193;
@@ -144,6 +148,19 @@ public final class Paths {
     public static Bytes parent(Bytes path) {
         int slash = lastSlash(path);
         return slash <= 0 ? ROOT : path.slice(0, slash);
+    }
+
+    /** Returns true if a path is {@code subtree} or below it. The subtree is not the root. Allocates nothing. */
+    static boolean isWithin(Bytes path, Bytes subtree) {
+        int length = subtree.length();
+        return (path.length() == length || (path.length() > length && path.at(length) == '/'))
+                && Arrays.equals(
+                        path.array(),
+                        path.offset(),
+                        path.offset() + length,
+                        subtree.array(),
+                        subtree.offset(),
+                        subtree.offset() + length);
     }
 
     /** Returns true for the four znodes that cannot be deleted. */

@@ -66,14 +66,9 @@ final class RequestValidator {
         if (!Paths.isValid(full)) {
             return ErrorCode.BAD_ARGUMENTS;
         }
-        if (FencePaths.isForbidden(full, caller)) {
-            return ErrorCode.NO_AUTH;
-        }
-        if (LimitPaths.contains(full)) {
-            ErrorCode code = checkLimit(full, request, caller);
-            if (code != ErrorCode.OK) {
-                return code;
-            }
+        ErrorCode refusal = checkNew(full, request, caller, pending);
+        if (refusal != ErrorCode.OK) {
+            return refusal;
         }
         if (full.length() == 1 || isThere(full, pending)) {
             return ErrorCode.NODE_EXISTS;
@@ -90,6 +85,17 @@ final class RequestValidator {
         return ErrorCode.OK;
     }
 
+    /** Checks a new znode against the rules for fences, limits and guards. */
+    private ErrorCode checkNew(Bytes full, Request.Create request, Caller caller, OutstandingChanges pending) {
+        if (FencePaths.isForbidden(full, caller)) {
+            return ErrorCode.NO_AUTH;
+        }
+        if (LimitPaths.contains(full)) {
+            return checkLimit(full, request, caller);
+        }
+        return Guards.contains(full) ? Guards.checkNew(full, request, caller) : tree.guards.check(full, pending.multi);
+    }
+
     /** Checks a new limit. It must stay until the super user deletes it. */
     private static ErrorCode checkLimit(Bytes full, Request.Create request, Caller caller) {
         return request.mode() == CreateMode.PERSISTENT
@@ -97,9 +103,13 @@ final class RequestValidator {
                 : ErrorCode.BAD_ARGUMENTS;
     }
 
-    private static boolean isForbidden(Bytes wanted, Caller caller) {
-        return FencePaths.isForbidden(wanted, caller)
-                || (LimitPaths.contains(wanted) && !AccessControl.isSuper(caller.identities()));
+    /** Checks a change of a znode against the rules for fences, limits and guards. */
+    private ErrorCode checkChange(Bytes wanted, Caller caller, OutstandingChanges pending) {
+        boolean needsSuper = LimitPaths.contains(wanted) || Guards.contains(wanted);
+        if (FencePaths.isForbidden(wanted, caller) || (needsSuper && !AccessControl.isSuper(caller.identities()))) {
+            return ErrorCode.NO_AUTH;
+        }
+        return tree.guards.check(wanted, pending.multi);
     }
 
     /**
@@ -114,8 +124,12 @@ final class RequestValidator {
         if (!lookAtParent(wanted, pending)) {
             return ErrorCode.NO_NODE;
         }
-        if (!AccessControl.allows(acl, Acl.DELETE, caller.identities()) || isForbidden(wanted, caller)) {
+        if (!AccessControl.allows(acl, Acl.DELETE, caller.identities())) {
             return ErrorCode.NO_AUTH;
+        }
+        ErrorCode refusal = checkChange(wanted, caller, pending);
+        if (refusal != ErrorCode.OK) {
+            return refusal;
         }
         if (!lookAtChild(wanted, pending)) {
             return ErrorCode.NO_NODE;
@@ -132,11 +146,15 @@ final class RequestValidator {
      */
     ErrorCode setData(Request.SetData request, Caller caller, OutstandingChanges pending) {
         ErrorCode code = reach(request.path(), Acl.WRITE, caller, pending);
+        if (code == ErrorCode.OK) {
+            code = checkChange(request.path(), caller, pending);
+        }
         if (code != ErrorCode.OK) {
             return code;
         }
-        if (FencePaths.isForbidden(request.path(), caller)) {
-            return ErrorCode.NO_AUTH;
+        if (Guards.contains(request.path())) {
+            // A multi with a delete and a create replaces a guard.
+            return ErrorCode.BAD_ARGUMENTS;
         }
         if (LimitPaths.contains(request.path())) {
             ErrorCode refusal = LimitPaths.check(request.path(), request.data(), caller.identities());
@@ -164,11 +182,11 @@ final class RequestValidator {
             return ErrorCode.INVALID_ACL;
         }
         ErrorCode code = reach(request.path(), Acl.ADMIN, caller, pending);
+        if (code == ErrorCode.OK) {
+            code = checkChange(request.path(), caller, pending);
+        }
         if (code != ErrorCode.OK) {
             return code;
-        }
-        if (isForbidden(request.path(), caller)) {
-            return ErrorCode.NO_AUTH;
         }
         fixedAcl = fixed;
         newVersion = aversion + 1;

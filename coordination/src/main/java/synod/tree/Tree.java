@@ -23,7 +23,8 @@ public final class Tree {
     private final Ephemerals ephemerals = new Ephemerals();
     private final ExpiringZnodes lapsing = new ExpiringZnodes();
     private final Quotas quotas;
-    private final PathCursor walk;
+    final Guards guards;
+    final PathCursor walk;
     private final RequestValidator rules;
     private final OutstandingChanges nothingPending = new OutstandingChanges(this);
     private final ZnodeRecord.Figures figures = new ZnodeRecord.Figures();
@@ -51,6 +52,7 @@ public final class Tree {
         root = new Directory(rootRecord);
         walk = new PathCursor(root);
         quotas = new Quotas(this, root);
+        guards = new Guards(root);
         rules = new RequestValidator(this, walk, quotas);
     }
 
@@ -136,7 +138,7 @@ public final class Tree {
 
     private Txn prepareMulti(
             OutstandingChanges pending, Request.Multi multi, Caller caller, long zxid, long nowMillis) {
-        OutstandingChanges fork = pending.fork();
+        OutstandingChanges fork = pending.fork(multi.parts());
         List<Txn> parts = new ArrayList<>(multi.parts().size());
         for (Request part : multi.parts()) {
             Txn txn = preparePart(fork, part, caller, zxid, nowMillis);
@@ -334,6 +336,7 @@ public final class Tree {
         digest = Hash64.fold(Hash64.fold(Hash64.fold(digest, aclId), lifetime), parentCreates);
         changes.add(EventType.CREATED, path, zxid, acls.list(aclId), acl(parent.record));
         Stat stat = withStat ? ZnodeRecord.stat(record, 0) : null;
+        guards.added(path, record);
         quotas.created(path, ZnodeRecord.dataLength(record));
         return new Reply.Created(path, stat);
     }
@@ -370,6 +373,7 @@ public final class Tree {
         if (parent.count() == 0) {
             walk.becomeLeaf();
         }
+        guards.deleted(path);
         quotas.deleted(path, ZnodeRecord.dataLength(record));
         return Reply.Deleted.INSTANCE;
     }
@@ -569,16 +573,6 @@ public final class Tree {
         return acls.list(ZnodeRecord.acl(record));
     }
 
-    /** Returns a znode that must exist, for {@link OutstandingChanges}. */
-    OutstandingChanges.Node nodeForPending(Bytes path) {
-        OutstandingChanges.Node node = RequestValidator.nodeOf(this, walk, path);
-        if (node == null) {
-            throw new InvariantViolationException(
-                    "an outstanding change refers to a missing znode: " + Znode.text(path));
-        }
-        return node;
-    }
-
     /** Sets the zxid and the running digest of a snapshot, for a loader. */
     void restore(long zxid, long runningDigest) {
         lastZxid = zxid;
@@ -595,5 +589,6 @@ public final class Tree {
         dataSize += ZnodeRecord.dataLength(record);
         index(ZnodeRecord.owner(record), path);
         quotas.loaded(path);
+        guards.added(path, record);
     }
 }

@@ -16,9 +16,9 @@ final class FenceVersions implements LockFences {
     private final Set<Object> used = new HashSet<>();
 
     @Override
-    public void onChange(Bytes lock, int changes, boolean isWanted, long timeMillis) {
+    public void onChange(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
         if (versions.containsKey(lock)) {
-            versions.merge(lock, changes, Integer::sum);
+            versions.merge(lock, isHeld && version(lock) % 2 == 1 ? 2 : 1, Integer::sum);
         } else if (isWanted) {
             versions.put(lock, 1);
         }

@@ -165,7 +165,8 @@ class LockModelTest {
                 LockCommand.SetContent set = (LockCommand.SetContent) command;
                 yield model.write(set.session(), set.instance(), text(set.content()), set.expected());
             }
-            case SET_ACL -> throw new IllegalArgumentException("the model has no access lists");
+            case SET_ACL, ADD_KEY, SET_STRETCH, FENCED ->
+                throw new IllegalArgumentException("the model has no " + command.kind());
             case ACQUIRE -> model.acquire((LockCommand.Acquire) command);
             case RELEASE -> {
                 LockCommand.Release release = (LockCommand.Release) command;

@@ -243,4 +243,58 @@ class LockTableTest {
             }
         }
     }
+
+    @Test
+    void directoryIsListedBeforeShorterNames() {
+        LockCell own = new LockCell();
+        long session = own.open();
+        for (String path : List.of("/a-long-name", "/b", "/b/c")) {
+            own.apply(new LockCommand.Create(session, Paths.of(path), true, false, Bytes.EMPTY, null));
+        }
+        assertThat(own.table.children(own.node("/a-long-name"))).isEmpty();
+        assertThat(own.table.children(own.node("/b"))).containsExactly(own.node("/b/c"));
+    }
+
+    @Test
+    void keysAndStretchSurviveSnapshot() throws MalformedBytesException {
+        LockCell own = new LockCell();
+        SigningKey first = new SigningKey(Paths.of("a"), Paths.of("secret"));
+        SigningKey second = new SigningKey(Paths.of("b"), Paths.of("other"));
+        long digest = own.table.digest();
+        assertThat(own.apply(new LockCommand.AddKey(0, first))).isEqualTo(LockStatus.OK);
+        assertThat(own.table.digest()).isNotEqualTo(digest);
+        assertThat(own.apply(new LockCommand.AddKey(0, second))).isEqualTo(LockStatus.NO_PERMISSION);
+        assertThat(own.apply(new LockCommand.AddKey(own.open(), second))).isEqualTo(LockStatus.NO_PERMISSION);
+        own.apply(new LockCommand.AddKey(own.openSuper(), second));
+        own.apply(new LockCommand.SetStretch(3));
+
+        LockTable loaded = LockCell.load(LockCell.blocks(own.table.snapshot(), 10));
+
+        assertThat(loaded.cell()).isEqualTo(new CellState(3, List.of(first, second)));
+        assertThat(loaded.usedBytes()).isEqualTo(own.table.usedBytes());
+        assertThat(loaded.cell().toString()).doesNotContain(first.privateKey().toString());
+    }
+
+    @Test
+    void quotasLimitSubtreesAndCell() {
+        LockCell own = new LockCell();
+        long session = own.open();
+        String largest = "x".repeat(LockNode.MAX_CONTENT_BYTES);
+        long small = own.create(session, "/small", "");
+        List<Integer> files = new ArrayList<>();
+        for (String top : List.of("/a", "/b", "/c", "/d", "/e")) {
+            own.apply(new LockCommand.Create(session, Paths.of(top), true, false, Bytes.EMPTY, null));
+            for (int i = 0; i < 130; i++) {
+                own.create(session, top + "/" + i, largest);
+            }
+            assertThat(own.status).isEqualTo(LockStatus.OVER_QUOTA);
+            files.add(own.node(top).children());
+        }
+        assertThat(files).containsExactly(127, 127, 127, 127, 3);
+
+        LockCommand grow = new LockCommand.SetContent(session, small, Paths.of(largest), LockCommand.ANY_GENERATION);
+        assertThat(own.apply(grow)).isEqualTo(LockStatus.OVER_QUOTA);
+        own.apply(new LockCommand.Delete(session, own.node("/a/0").instance()));
+        assertThat(own.apply(grow)).isEqualTo(LockStatus.OK);
+    }
 }

@@ -17,8 +17,8 @@ class FencePathsTest {
     private final Changes changes = new Changes();
     private long zxid;
 
-    private void write(int steps) {
-        FencePaths.write(tree, FencePaths.of(LOCK), LOCK, steps, ++zxid, 0, changes);
+    private void write(boolean isHeld) {
+        FencePaths.write(tree, FencePaths.of(LOCK), LOCK, isHeld, ++zxid, 0, changes);
     }
 
     private @Nullable ErrorCode send(Request request) {
@@ -36,20 +36,20 @@ class FencePathsTest {
     @Test
     void checkFailsAfterLockHasPassedOn() {
         send(new Request.Create(DATA, Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT, false));
-        write(1);
+        write(true);
         assertThat(FencePaths.of(LOCK)).isEqualTo(FENCE);
         assertThat(writeWithCheck(1)).isTrue();
-        write(2);
+        write(true);
         assertThat(writeWithCheck(1)).isFalse();
         assertThat(writeWithCheck(3)).isTrue();
-        write(1);
+        write(false);
         assertThat(writeWithCheck(3)).isFalse();
     }
 
     /** A new znode would begin with version 0 and accept old checks again. */
     @Test
     void noClientMayWriteFences() {
-        write(1);
+        write(true);
         Bytes other = Paths.of("/synod/fences/other");
         assertThat(send(new Request.Delete(FENCE, -1))).isEqualTo(ErrorCode.NO_AUTH);
         assertThat(send(new Request.SetData(FENCE, Bytes.EMPTY, -1))).isEqualTo(ErrorCode.NO_AUTH);
@@ -57,5 +57,11 @@ class FencePathsTest {
         assertThat(send(new Request.Create(other, Bytes.EMPTY, Acl.OPEN, CreateMode.PERSISTENT, false)))
                 .isEqualTo(ErrorCode.NO_AUTH);
         assertThat(send(new Request.Delete(Paths.of("/synod"), -1))).isEqualTo(ErrorCode.NOT_EMPTY);
+    }
+
+    @Test
+    void versionNeverMeansAny() {
+        assertThat(FencePaths.next(-2, true)).isEqualTo(1);
+        assertThat(FencePaths.next(-3, true)).isEqualTo(1);
     }
 }

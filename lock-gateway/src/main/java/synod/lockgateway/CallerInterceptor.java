@@ -14,6 +14,7 @@ import java.util.List;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import synod.gateway.SecurePort;
+import synod.locks.v1.LocksGrpc;
 import synod.security.Tls;
 import synod.tree.Identity;
 
@@ -30,6 +31,10 @@ final class CallerInterceptor implements ServerInterceptor {
     @Override
     public <A, B> ServerCall.Listener<A> interceptCall(
             ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
+        if (!call.getMethodDescriptor().equals(LocksGrpc.getOpenSessionMethod())) {
+            // All other calls have the identities of their session.
+            return next.startCall(call, headers);
+        }
         List<Identity> identities = new ArrayList<>();
         SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         if (remote instanceof InetSocketAddress address) {

@@ -33,11 +33,12 @@ public final class GrpcGateway implements ServiceGateway {
     }
 
     @Override
-    public int open(HostPort address, @Nullable SecurePort tls, NodeHost node, Sockets.Kind transport)
-            throws IOException {
-        Sockets opened = Sockets.open(transport, "synod-locks");
+    public int open(Settings settings, NodeHost node) throws IOException {
+        HostPort address = settings.address();
+        SecurePort tls = settings.tls();
+        Sockets opened = Sockets.open(settings.transport(), "synod-locks");
         sockets = opened;
-        calls.connect(node, opened.loop());
+        calls.connect(node, opened.loop(), settings.leader());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(Sockets.resolve(address))
                 .bossEventLoopGroup(opened.loop())
                 .workerEventLoopGroup(opened.loop())
@@ -46,7 +47,8 @@ public final class GrpcGateway implements ServiceGateway {
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .permitKeepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .addService(ServerInterceptors.intercept(new LocksEndpoint(calls), new CallerInterceptor(tls)));
+                .addService(
+                        ServerInterceptors.intercept(new LocksEndpoint(calls, settings), new CallerInterceptor(tls)));
         if (tls != null) {
             builder.sslContext(tls.tls().http2());
         }
@@ -100,6 +102,7 @@ public final class GrpcGateway implements ServiceGateway {
                 Thread.currentThread().interrupt();
             }
         }
+        calls.close();
         if (sockets != null) {
             sockets.close();
         }

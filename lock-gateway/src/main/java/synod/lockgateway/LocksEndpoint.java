@@ -1,13 +1,24 @@
 package synod.lockgateway;
 
+import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.fencing.InvalidSequencerException;
+import synod.fencing.SequencerVerifier;
+import synod.gateway.ServiceGateway;
 import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
 import synod.lock.LockCommand;
 import synod.lock.LockHold;
 import synod.lock.LockSession;
+import synod.lock.LockStatus;
 import synod.lock.Sequencer;
+import synod.lock.SigningKey;
 import synod.locks.v1.AcquireReply;
 import synod.locks.v1.AcquireRequest;
 import synod.locks.v1.CheckSequencerReply;
@@ -21,8 +32,12 @@ import synod.locks.v1.CreateRequest;
 import synod.locks.v1.DeleteReply;
 import synod.locks.v1.DeleteRequest;
 import synod.locks.v1.Fence;
+import synod.locks.v1.GetSequencerReply;
+import synod.locks.v1.GetSequencerRequest;
 import synod.locks.v1.KeepAliveReply;
 import synod.locks.v1.KeepAliveRequest;
+import synod.locks.v1.ListKeysReply;
+import synod.locks.v1.ListKeysRequest;
 import synod.locks.v1.ListLocksReply;
 import synod.locks.v1.ListLocksRequest;
 import synod.locks.v1.ListReply;
@@ -34,22 +49,34 @@ import synod.locks.v1.ReadReply;
 import synod.locks.v1.ReadRequest;
 import synod.locks.v1.ReleaseReply;
 import synod.locks.v1.ReleaseRequest;
+import synod.locks.v1.RotateKeyReply;
+import synod.locks.v1.RotateKeyRequest;
 import synod.locks.v1.Session;
 import synod.locks.v1.SetAccessReply;
 import synod.locks.v1.SetAccessRequest;
 import synod.locks.v1.SetContentReply;
 import synod.locks.v1.SetContentRequest;
 import synod.replica.lock.LockOperation;
+import synod.replica.lock.LockReply;
 import synod.replica.lock.LockRequest;
+import synod.replica.zookeeper.SessionlessCaller;
 import synod.tree.FencePaths;
+import synod.tree.Identity;
 
 /** Translates the calls of {@code locks.proto}. */
 final class LocksEndpoint extends LocksGrpc.LocksImplBase {
     private static final long MILLISECOND = 1_000_000L;
 
-    private final PendingCalls calls;
+    private static final int VERSION = 1;
 
-    LocksEndpoint(PendingCalls calls) {
+    private final PendingCalls calls;
+    private final ServiceGateway.Settings settings;
+
+    /** The key of the cell if its first session begins at this server. */
+    private final SigningKey firstKey = Signatures.newKey();
+
+    LocksEndpoint(PendingCalls calls, ServiceGateway.Settings settings) {
+        this.settings = settings;
         this.calls = calls;
     }
 
@@ -70,18 +97,65 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
         send(LockOperation.COMMAND, session, LockRequest.command(command), observer, translation);
     }
 
+    /** Submits a change that may depend on a held lock. */
+    private <R> void change(
+            Session session,
+            ByteString sequencer,
+            LockCommand command,
+            StreamObserver<R> observer,
+            PendingCalls.Translation<R> translation) {
+        if (sequencer.isEmpty()) {
+            submit(session, command, observer, translation);
+        } else {
+            withSequencer(
+                    sequencer,
+                    observer,
+                    held -> submit(session, new LockCommand.Fenced(held, command), observer, translation));
+        }
+    }
+
+    private static void withSequencer(ByteString signed, StreamObserver<?> observer, Consumer<Sequencer> action) {
+        try {
+            action.accept(Signatures.unverified(signed));
+        } catch (InvalidSequencerException e) {
+            observer.onError(Refusals.of(LockStatus.BAD_SEQUENCER, String.valueOf(e.getMessage())));
+        }
+    }
+
     @Override
     public void openSession(OpenSessionRequest request, StreamObserver<OpenSessionReply> observer) {
+        String cell = settings.cell();
+        if (request.getVersion() != 0 && request.getVersion() != VERSION) {
+            observer.onError(Refusals.of(
+                    LockStatus.OTHER_VERSION, "this server has version " + VERSION + ", not " + request.getVersion()));
+        } else if (!cell.isEmpty() && !request.getCell().isEmpty() && !cell.equalsIgnoreCase(request.getCell())) {
+            observer.onError(Refusals.of(LockStatus.UNKNOWN_CELL, cell));
+        } else {
+            List<Identity> identities = new ArrayList<>(CallerInterceptor.IDENTITIES.get());
+            identities.addAll(SessionlessCaller.of(
+                            settings.rules(),
+                            Bytes.EMPTY,
+                            Messages.bytes("digest"),
+                            Messages.bytes(request.getDigestCredentials()))
+                    .identities());
+            Context.current()
+                    .withValue(CallerInterceptor.IDENTITIES, identities)
+                    .run(() -> open(request, observer));
+        }
+    }
+
+    private void open(OpenSessionRequest request, StreamObserver<OpenSessionReply> observer) {
         int lease = request.getLeaseMillis() == 0 ? LockSession.DEFAULT_LEASE_MILLIS : request.getLeaseMillis();
         Session asked = Session.newBuilder().setKey(request.getKey()).build();
         send(
                 LockOperation.OPEN_SESSION,
                 asked,
-                LockRequest.openSession(lease, Messages.bytes(request.getLabel())),
+                LockRequest.openSession(lease, Messages.bytes(request.getLabel()), firstKey),
                 observer,
                 reply -> OpenSessionReply.newBuilder()
                         .setSession(asked.toBuilder().setId(reply.value()).setEpoch(reply.epoch()))
                         .setLeaseMillis(lease)
+                        .setCell(settings.cell())
                         .build());
     }
 
@@ -127,11 +201,9 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
         send(LockOperation.ACQUIRE, request.getSession(), LockRequest.acquire(acquire, limit), observer, reply -> {
             Bytes path = reply.readPath();
             int version = reply.readFence();
-            Sequencer sequencer = new Sequencer(path, request.getNode(), reply.value(), mode);
-            AcquireReply.Builder acquired = AcquireReply.newBuilder()
-                    .setGeneration(reply.value())
-                    .setSequencer(Messages.string(sequencer.encode()));
-            if (version >= 0 && mode == LockHold.Mode.EXCLUSIVE) {
+
+            AcquireReply.Builder acquired = AcquireReply.newBuilder().setGeneration(reply.value());
+            if (version != -1 && mode == LockHold.Mode.EXCLUSIVE) {
                 acquired.setFence(Fence.newBuilder()
                         .setPath(Messages.text(FencePaths.of(path)))
                         .setVersion(version));
@@ -151,12 +223,58 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     @Override
     public void checkSequencer(CheckSequencerRequest request, StreamObserver<CheckSequencerReply> observer) {
-        send(
-                LockOperation.CHECK,
-                request.getSession(),
-                LockRequest.check(Messages.bytes(request.getSequencer())),
+        withSequencer(
+                request.getSequencer(),
                 observer,
-                reply -> CheckSequencerReply.getDefaultInstance());
+                held -> send(
+                        LockOperation.CHECK,
+                        request.getSession(),
+                        LockRequest.check(held.encode()),
+                        observer,
+                        reply -> checked(request, reply)));
+    }
+
+    private static CheckSequencerReply checked(CheckSequencerRequest request, LockReply reply)
+            throws MalformedBytesException, InvalidSequencerException {
+        new SequencerVerifier(Signatures.publicKeys(reply.readKeys()))
+                .verify(request.getSequencer().toByteArray());
+        if (reply.value() == 0) {
+            throw Refusals.of(LockStatus.NOT_HELD, reply.epoch());
+        }
+        return CheckSequencerReply.getDefaultInstance();
+    }
+
+    @Override
+    public void getSequencer(GetSequencerRequest request, StreamObserver<GetSequencerReply> observer) {
+        send(
+                LockOperation.SEQUENCER,
+                request.getSession(),
+                LockRequest.sequencer(new LockRequest.Handle(request.getNode(), request.getHandle())),
+                observer,
+                reply -> GetSequencerReply.newBuilder()
+                        .setSequencer(Signatures.sign(reply.readKeys(), reply.readSequencer(), reply.epoch()))
+                        .build());
+    }
+
+    @Override
+    public void listKeys(ListKeysRequest request, StreamObserver<ListKeysReply> observer) {
+        send(
+                LockOperation.KEYS,
+                request.getSession(),
+                Bytes.EMPTY,
+                observer,
+                reply -> ListKeysReply.newBuilder()
+                        .addAllPublicKeys(Signatures.publicKeys(reply.readKeys()))
+                        .build());
+    }
+
+    @Override
+    public void rotateKey(RotateKeyRequest request, StreamObserver<RotateKeyReply> observer) {
+        submit(
+                request.getSession(),
+                new LockCommand.AddKey(request.getSession().getId(), Signatures.newKey()),
+                observer,
+                reply -> RotateKeyReply.getDefaultInstance());
     }
 
     @Override
@@ -179,7 +297,9 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
         send(
                 LockOperation.READ,
                 request.getSession(),
-                LockRequest.read(Messages.bytes(request.getPath()), wishes(request.getCache(), request.getObserve())),
+                LockRequest.read(
+                        Messages.bytes(request.getPath()),
+                        wishes(request.getCache(), request.getObserve()) + (request.getUse() ? LockRequest.USE : 0)),
                 observer,
                 reply -> Messages.read(reply.readNode()));
     }
@@ -200,8 +320,9 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     @Override
     public void setContent(SetContentRequest request, StreamObserver<SetContentReply> observer) {
-        submit(
+        change(
                 request.getSession(),
+                request.getSequencer(),
                 new LockCommand.SetContent(
                         request.getSession().getId(),
                         request.getNode(),
@@ -215,8 +336,9 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     @Override
     public void setAccess(SetAccessRequest request, StreamObserver<SetAccessReply> observer) {
-        submit(
+        change(
                 request.getSession(),
+                request.getSequencer(),
                 new LockCommand.SetAcl(
                         request.getSession().getId(),
                         request.getNode(),
@@ -233,8 +355,9 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<DeleteReply> observer) {
-        submit(
+        change(
                 request.getSession(),
+                request.getSequencer(),
                 new LockCommand.Delete(request.getSession().getId(), request.getNode()),
                 observer,
                 reply -> DeleteReply.getDefaultInstance());

@@ -119,8 +119,9 @@ final class Messages {
             reply.addClients(ClientState.newBuilder()
                     .setSession(session.id())
                     .setLabel(text(session.label()))
-                    .addAllPrincipals(
-                            session.principals().stream().map(Messages::text).toList())
+                    .addAllPrincipals(session.principals().stream()
+                            .map(Messages::principal)
+                            .toList())
                     .setLeaseMillis(Math.max(0, session.leaseNanos() / MILLISECOND)));
         }
         return reply.build();
@@ -137,5 +138,11 @@ final class Messages {
                         .setSinceMillis(hold.sinceMillis())
                         .build())
                 .toList();
+    }
+
+    /** Returns an identity for other clients, without the hash of a password. */
+    private static String principal(Bytes identity) {
+        String text = text(identity);
+        return text.startsWith("digest:") ? text.substring(0, text.lastIndexOf(':')) : text;
     }
 }

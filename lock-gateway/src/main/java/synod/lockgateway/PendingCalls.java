@@ -1,20 +1,28 @@
 package synod.lockgateway;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.fencing.InvalidSequencerException;
 import synod.kernel.Bytes;
+import synod.kernel.HostPort;
 import synod.kernel.MalformedBytesException;
+import synod.lock.LockSession;
 import synod.lock.LockStatus;
+import synod.replica.lock.LockOperation;
 import synod.replica.lock.LockReply;
 import synod.replica.lock.LockRequest;
 import synod.replica.lock.LockService;
+import synod.runtime.Background;
 import synod.runtime.NodeHost;
 import synod.tree.Identity;
 
@@ -23,36 +31,28 @@ import synod.tree.Identity;
  * translated on the thread of gRPC.
  */
 final class PendingCalls {
-    /** With 50,000 clients, each one has a waiting KeepAlive. */
+    /** The limit for all calls except KeepAlives. Each session has one of those, and it must not fail because of the others. */
     private static final int MAX_CALLS = 200_000;
 
     /** Translates a successful reply. */
     interface Translation<R> {
-        R of(LockReply reply) throws MalformedBytesException;
+        R of(LockReply reply) throws MalformedBytesException, InvalidSequencerException, GeneralSecurityException;
     }
 
-    private record Call<R>(StreamObserver<R> observer, Translation<R> translation) {
-        void complete(LockReply reply) {
-            try {
-                if (reply.status() == LockStatus.OK) {
-                    observer.onNext(translation.of(reply));
-                    observer.onCompleted();
-                } else {
-                    observer.onError(Refusals.of(reply.status(), reply.epoch()));
-                }
-            } catch (MalformedBytesException e) {
-                observer.onError(Status.INTERNAL.withDescription(e.getMessage()).asRuntimeException());
-            }
-        }
-    }
+    private record Call<R>(LockOperation operation, StreamObserver<R> observer, Translation<R> translation) {}
+
+    /** A signature takes about a millisecond, and must not delay KeepAlives. */
+    private final Background signatures = new Background("synod-signatures");
 
     private final Map<Long, Call<?>> calls = new ConcurrentHashMap<>();
     private final AtomicLong last = new AtomicLong();
     private @Nullable NodeHost node;
     private @Nullable Executor executor;
+    private Supplier<@Nullable HostPort> master = () -> null;
 
     /** Connects the node, and the thread that sends replies. Call it before all other methods. */
-    void connect(NodeHost toNode, Executor ofReplies) {
+    void connect(NodeHost toNode, Executor ofReplies, Supplier<@Nullable HostPort> leader) {
+        master = leader;
         node = toNode;
         executor = ofReplies;
     }
@@ -60,17 +60,16 @@ final class PendingCalls {
     /** Passes a request to the lock service. The observer gets its reply, or the reason of a refusal. */
     <R> void send(LockRequest request, StreamObserver<R> observer, Translation<R> translation) {
         NodeHost to = node;
-        if (to == null || calls.size() >= MAX_CALLS) {
-            observer.onError(Status.RESOURCE_EXHAUSTED
-                    .withDescription("this server has " + MAX_CALLS + " waiting calls: try again later")
-                    .asRuntimeException());
+        int limit = request.operation() == LockOperation.KEEP_ALIVE ? MAX_CALLS + LockSession.MAX_SESSIONS : MAX_CALLS;
+        if (to == null || calls.size() >= limit) {
+            observer.onError(Refusals.of(LockStatus.BUSY, 0));
             return;
         }
         long number = last.incrementAndGet();
         if (observer instanceof ServerCallStreamObserver<R> call) {
             call.setOnCancelHandler(() -> calls.remove(number));
         }
-        calls.put(number, new Call<>(observer, translation));
+        calls.put(number, new Call<>(request.operation(), observer, translation));
         List<Identity> identities = CallerInterceptor.IDENTITIES.get();
         Bytes bytes = request.encode(number);
         to.toService(
@@ -86,15 +85,39 @@ final class PendingCalls {
     /** A reply has arrived, on the event loop of the server. */
     void onReply(long number, Bytes frame) {
         Call<?> call = calls.remove(number);
-        if (call != null) {
-            execute(() -> {
-                try {
-                    call.complete(LockReply.decode(frame));
-                } catch (MalformedBytesException e) {
-                    call.observer().onError(Status.INTERNAL.withCause(e).asRuntimeException());
-                }
-            });
+        if (call == null) {
+            return;
         }
+        if (call.operation() != LockOperation.SEQUENCER && call.operation() != LockOperation.CHECK) {
+            execute(() -> answer(call, frame));
+        } else if (!signatures.offer(() -> answer(call, frame))) {
+            execute(() -> call.observer().onError(Refusals.of(LockStatus.BUSY, 0)));
+        }
+    }
+
+    private <R> void answer(Call<R> call, Bytes frame) {
+        StreamObserver<R> observer = call.observer();
+        try {
+            LockReply reply = LockReply.decode(frame);
+            switch (reply.status()) {
+                case OK -> {
+                    observer.onNext(call.translation().of(reply));
+                    observer.onCompleted();
+                }
+                case NOT_MASTER -> observer.onError(Refusals.notMaster(master.get()));
+                default -> observer.onError(Refusals.of(reply.status(), reply.epoch()));
+            }
+        } catch (StatusRuntimeException refusal) {
+            observer.onError(refusal);
+        } catch (InvalidSequencerException e) {
+            observer.onError(Refusals.of(LockStatus.BAD_SEQUENCER, String.valueOf(e.getMessage())));
+        } catch (MalformedBytesException | GeneralSecurityException e) {
+            observer.onError(Status.INTERNAL.withDescription(e.getMessage()).asRuntimeException());
+        }
+    }
+
+    void close() {
+        signatures.close();
     }
 
     /** The lock service cannot read a request. */
@@ -109,9 +132,12 @@ final class PendingCalls {
         }
     }
 
-    /** The replica stops. Clients must find another master. */
+    /** The replica stops. The log may have the commands of the waiting calls, so their clients must not simply send them again. */
     void failAll() {
-        calls.keySet().forEach(number -> complete(number, Refusals.of(LockStatus.NOT_MASTER, 0)));
+        StatusRuntimeException unknown = Status.UNAVAILABLE
+                .withDescription("the server stops: the call may have had an effect")
+                .asRuntimeException();
+        calls.keySet().forEach(number -> complete(number, unknown));
     }
 
     private void execute(Runnable task) {

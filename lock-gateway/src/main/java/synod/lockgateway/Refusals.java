@@ -3,6 +3,8 @@ package synod.lockgateway;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.HostPort;
 import synod.lock.LockStatus;
 
 /** Translates the result of a refused request to a gRPC status. The schema {@code locks.proto} lists the codes. */
@@ -11,30 +13,51 @@ final class Refusals {
             Metadata.Key.of("synod-status", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> EPOCH = Metadata.Key.of("synod-epoch", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> MASTER =
+            Metadata.Key.of("synod-master", Metadata.ASCII_STRING_MARSHALLER);
+
     private Refusals() {}
 
     /** @param epoch the epoch of the master; 0 if this server is not the master */
     static StatusRuntimeException of(LockStatus status, long epoch) {
+        return of(status, epoch, text(status), new Metadata());
+    }
+
+    /** Returns a refusal with more details than its status has. */
+    static StatusRuntimeException of(LockStatus status, String details) {
+        return of(status, 0, text(status) + ": " + details, new Metadata());
+    }
+
+    /** Returns the refusal of a server that is not the master. */
+    static StatusRuntimeException notMaster(@Nullable HostPort master) {
         Metadata trailers = new Metadata();
+        if (master != null) {
+            trailers.put(MASTER, master.toString());
+        }
+        return of(LockStatus.NOT_MASTER, 0, text(LockStatus.NOT_MASTER), trailers);
+    }
+
+    private static StatusRuntimeException of(LockStatus status, long epoch, String text, Metadata trailers) {
         trailers.put(STATUS, status.name());
         if (epoch != 0) {
             trailers.put(EPOCH, Long.toString(epoch));
         }
-        return code(status).withDescription(text(status)).asRuntimeException(trailers);
+        return code(status).withDescription(text).asRuntimeException(trailers);
     }
 
     private static Status code(LockStatus status) {
         return switch (status) {
             case OK -> throw new IllegalArgumentException("a success is no refusal");
-            case NOT_MASTER, TAKING_OVER -> Status.UNAVAILABLE;
+            case NOT_MASTER, TAKING_OVER, BUSY -> Status.UNAVAILABLE;
             case WAITING, OTHER_LEADERSHIP, CHANGED -> Status.ABORTED;
             case NO_SESSION -> Status.UNAUTHENTICATED;
-            case NO_NODE, NO_DIRECTORY -> Status.NOT_FOUND;
+            case NO_NODE, NO_DIRECTORY, UNKNOWN_CELL -> Status.NOT_FOUND;
             case EXISTS -> Status.ALREADY_EXISTS;
             case LOCKED, NOT_HELD, NOT_EMPTY -> Status.FAILED_PRECONDITION;
             case NO_PERMISSION -> Status.PERMISSION_DENIED;
-            case BAD_NAME, TOO_LONG, BAD_ARGUMENT -> Status.INVALID_ARGUMENT;
-            case TOO_MANY -> Status.RESOURCE_EXHAUSTED;
+            case BAD_NAME, TOO_LONG, BAD_ARGUMENT, BAD_SEQUENCER -> Status.INVALID_ARGUMENT;
+            case OTHER_VERSION -> Status.UNIMPLEMENTED;
+            case TOO_MANY, OVER_QUOTA -> Status.RESOURCE_EXHAUSTED;
         };
     }
 
@@ -51,13 +74,20 @@ final class Refusals {
             case NO_DIRECTORY -> "the parent does not exist, or it is a file: create the directory first";
             case EXISTS -> "a node with this path exists";
             case LOCKED -> "another client holds the lock, or its lock delay is not over";
-            case NOT_HELD -> "the handle does not hold the lock";
+            case NOT_HELD -> "the lock was released or lost";
             case NOT_EMPTY -> "the directory contains nodes: delete them first";
-            case NO_PERMISSION -> "the access lists of the node do not permit this";
-            case BAD_NAME -> "the path is not valid: it must begin with / and have at most 1024 bytes";
+            case NO_PERMISSION -> "the access lists do not permit this, or it needs the super user";
+            case BAD_NAME ->
+                "the name is not valid: a path has at most 1024 bytes, begins with / and has no part that is empty,"
+                        + " . or ..; the name of an access list has at most 64 bytes";
             case TOO_LONG -> "a file has at most 262144 bytes";
             case BAD_ARGUMENT -> "the arguments are out of range, or they do not suit the kind of the node";
-            case TOO_MANY -> "the client observes 10000 nodes already";
+            case TOO_MANY -> "a limit is reached: 10000 observed nodes per client, 100000 sessions or 1000 keys";
+            case OVER_QUOTA -> "nodes may need 32 MiB below a top-level name and 128 MiB in all: delete unused ones";
+            case BAD_SEQUENCER -> "the sequencer is not valid";
+            case UNKNOWN_CELL -> "this server belongs to another cell";
+            case OTHER_VERSION -> "the client needs another version of the protocol";
+            case BUSY -> "too many calls wait at this server: try again later";
         };
     }
 }

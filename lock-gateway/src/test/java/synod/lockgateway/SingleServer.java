@@ -2,10 +2,12 @@ package synod.lockgateway;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.gateway.SecurePort;
+import synod.gateway.ServiceGateway;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
@@ -14,6 +16,7 @@ import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.lock.LockService;
 import synod.replica.log.CloseReason;
+import synod.replica.zookeeper.ClientRules;
 import synod.runtime.Clients;
 import synod.runtime.HostEnvironment;
 import synod.runtime.NodeHost;
@@ -24,6 +27,10 @@ import synod.runtime.Sockets;
 final class SingleServer implements AutoCloseable {
     private static final int TICK_MILLIS = 2_000;
     private static final long SECOND = 1_000_000_000L;
+
+    /** The super user has the credentials {@code super:test}. */
+    private static final ClientRules RULES = new ClientRules(
+            Messages.bytes("super:D/InIHSb7yEEbrWz8b9l71RjZJU="), "SHA-1", true, false, false, false, List.of());
 
     /** No client uses ZooKeeper's protocol. */
     private static final Clients NONE = new Clients() {
@@ -68,7 +75,10 @@ final class SingleServer implements AutoCloseable {
             throw new AssertionError(line, cause);
         });
         node.connect(LockService.ID, gateway);
-        this.port = gateway.open(new HostPort("127.0.0.1", port), tls, node, Sockets.Kind.AUTO);
+        this.port = gateway.open(
+                new ServiceGateway.Settings(
+                        new HostPort("127.0.0.1", port), tls, Sockets.Kind.AUTO, RULES, "test", () -> null),
+                node);
         node.start(NONE);
     }
 

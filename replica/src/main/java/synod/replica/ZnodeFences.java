@@ -15,8 +15,8 @@ final class ZnodeFences implements LockFences {
     }
 
     @Override
-    public void onChange(Bytes lock, int changes, boolean isWanted, long timeMillis) {
-        zookeeper.get().writeFence(lock, changes, isWanted, timeMillis);
+    public void onChange(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
+        zookeeper.get().writeFence(lock, isHeld, isWanted, timeMillis);
     }
 
     @Override

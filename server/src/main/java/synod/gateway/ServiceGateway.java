@@ -1,8 +1,10 @@
 package synod.gateway;
 
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
+import synod.replica.zookeeper.ClientRules;
 import synod.runtime.Clients;
 import synod.runtime.NodeHost;
 import synod.runtime.Sockets;
@@ -12,17 +14,32 @@ import synod.runtime.Sockets;
  * java.util.ServiceLoader}, so that its libraries are optional.
  */
 public interface ServiceGateway extends Clients, AutoCloseable {
+    /**
+     * The settings of a port.
+     *
+     * @param tls the settings for clients with TLS; null if they do not use TLS
+     * @param rules the rules for the identities of clients
+     * @param cell the name by which clients know the ensemble; empty for none
+     * @param leader returns the same port of the leader, or null; for any thread
+     */
+    record Settings(
+            HostPort address,
+            @Nullable SecurePort tls,
+            Sockets.Kind transport,
+            ClientRules rules,
+            String cell,
+            Supplier<@Nullable HostPort> leader) {}
+
     /** Returns the id of the service in the log. */
     int service();
 
     /**
      * Opens the port. Until the node has started, calls fail with a retryable error.
      *
-     * @param tls the settings for clients with TLS; null if they do not use TLS
      * @return the number of the port
      * @throws IOException if the address cannot be used
      */
-    int open(HostPort address, @Nullable SecurePort tls, NodeHost node, Sockets.Kind transport) throws IOException;
+    int open(Settings settings, NodeHost node) throws IOException;
 
     /** Closes the port and all connections. Not for the event loop. */
     @Override

@@ -80,7 +80,7 @@ final class KnownKeys {
                         + " synod.keptChanges synod.upgrade.autoFinishHours synod.admin.tokens synod.admin.open synod.audit.file"
                         + " synod.audit.format synod.audit.onFull synod.backup.dir synod.backup.everyMinutes"
                         + " synod.backup.keep synod.backup.keepDays synod.import synod.flow synod.locks.port"
-                        + " synod.locks.address");
+                        + " synod.locks.address synod.locks.cell synod.locks.dnsPort synod.locks.serverPorts");
         for (String family : List.of("server.", "group.", "weight.")) {
             families.put(family, new Key(family + "N", Scope.FILE, null, ""));
         }

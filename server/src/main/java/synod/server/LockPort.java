@@ -2,20 +2,26 @@ package synod.server;
 
 import java.io.IOException;
 import java.util.ServiceLoader;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import synod.dns.DnsResponder;
 import synod.gateway.ServiceGateway;
-import synod.kernel.HostPort;
 import synod.replica.lock.LockService;
+import synod.runtime.Background;
 import synod.runtime.NodeHost;
+import synod.runtime.Sockets;
 
 /** The port of the lock service. Its gateway is in a library of its own, which a server without this port does not load. */
 final class LockPort implements AutoCloseable {
-    private final ServiceGateway gateway;
-    private final int number;
+    private static final long REFRESH_MILLIS = 100;
 
-    private LockPort(ServiceGateway gateway, int number) {
+    private final ServiceGateway gateway;
+    private final Background lookups = new Background("synod-dns-lookups");
+    private @Nullable DnsResponder dns;
+    private int number;
+
+    private LockPort(ServiceGateway gateway) {
         this.gateway = gateway;
-        this.number = number;
     }
 
     /**
@@ -24,28 +30,60 @@ final class LockPort implements AutoCloseable {
      * @throws IOException if the address is in use
      * @throws ConfigurationException if the library with the gateway is missing
      */
-    static @Nullable LockPort open(ServerConfiguration configuration, TlsContexts tls, NodeHost node)
+    static @Nullable LockPort open(ServerConfiguration configuration, TlsContexts tls, NodeHost node, Sockets sockets)
             throws IOException {
-        HostPort address = configuration.locks();
-        if (address == null) {
+        LockSettings settings = configuration.locks();
+        if (settings == null) {
             return null;
         }
         for (ServiceGateway gateway : ServiceLoader.load(ServiceGateway.class)) {
             if (gateway.service() == LockService.ID) {
                 node.connect(LockService.ID, gateway);
-                return new LockPort(gateway, gateway.open(address, tls.clients(), node, configuration.transport()));
+                LockPort port = new LockPort(gateway);
+                try {
+                    port.start(configuration, settings, tls, node, sockets);
+                } catch (IOException e) {
+                    port.close();
+                    throw e;
+                }
+                return port;
             }
         }
         throw new ConfigurationException(
                 "synod.locks.port needs the library lock-gateway on the class path: add its jar, or remove the line");
     }
 
-    int number() {
-        return number;
+    @SuppressWarnings("FutureReturnValueIgnored") // The task ends with the event loop.
+    private void start(
+            ServerConfiguration configuration, LockSettings settings, TlsContexts tls, NodeHost node, Sockets sockets)
+            throws IOException {
+        CellView view = new CellView(settings, node, lookups);
+        number = gateway.open(
+                new ServiceGateway.Settings(
+                        settings.address(),
+                        tls.clients(),
+                        configuration.transport(),
+                        configuration.rules(),
+                        settings.cell(),
+                        view::master),
+                node);
+        sockets.loop().scheduleWithFixedDelay(() -> view.refresh(number), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        if (settings.dns() != null) {
+            dns = new DnsResponder(settings.dns(), settings.cell(), view::servers);
+        }
+    }
+
+    /** Returns the ports, for a log line. */
+    String describe() {
+        return "locks on port " + number + (dns == null ? "" : " and DNS on port " + dns.port());
     }
 
     @Override
     public void close() {
+        if (dns != null) {
+            dns.close();
+        }
+        lookups.close();
         gateway.close();
     }
 }

@@ -97,7 +97,7 @@ public final class Server implements AutoCloseable {
             if (http != null) {
                 http.start();
             }
-            locks = LockPort.open(configuration, tls, node);
+            locks = LockPort.open(configuration, tls, node, sockets);
             node.start(gateway);
             this.ports = gateway.start();
             tls.watch(sockets, background);
@@ -184,11 +184,6 @@ public final class Server implements AutoCloseable {
         return ports.plain() == OpenPorts.NONE ? ports.secure() : ports.plain();
     }
 
-    /** Returns the port of the lock service; 0 if the configuration has none. */
-    int lockPort() {
-        return locks == null ? 0 : locks.number();
-    }
-
     /** Returns the HTTP ports; null if the configuration has none. */
     @Nullable
     HttpPorts http() {
@@ -209,7 +204,7 @@ public final class Server implements AutoCloseable {
             places.add(new HostPort(secure.host(), ports.secure()) + " (TLS)");
         }
         if (locks != null) {
-            places.add("locks on port " + locks.number());
+            places.add(locks.describe());
         }
         return String.join(" and ", places);
     }

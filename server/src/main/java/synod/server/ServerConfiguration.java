@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import synod.admin.AdminSettings;
 import synod.audit.AuditSettings;
 import synod.gateway.GatewaySettings;
-import synod.kernel.HostPort;
 import synod.replica.log.UpgradeSettings;
 import synod.replica.members.MemberSettings;
 import synod.replica.zookeeper.ClientRules;
@@ -48,7 +47,7 @@ import synod.wire.quorum.ServerProtocol;
  * @param flow switches the admission of requests on or off
  * @param reconfig the rules for clients that change the members
  * @param members the settings of changes of the members
- * @param locks the address of the lock service; null for none
+ * @param locks the settings of the lock service; null for none
  * @param initLimit maximum duration of a synchronization, in ticks; only for ZAB
  * @param syncLimit time without a message after which a connection between servers ends, in ticks; only for ZAB
  * @param protocol the protocol between the servers
@@ -84,7 +83,7 @@ record ServerConfiguration(
         FlowMode flow,
         ReconfigRules reconfig,
         MemberSettings members,
-        @Nullable HostPort locks,
+        @Nullable LockSettings locks,
         int initLimit,
         int syncLimit,
         ServerProtocol protocol,

@@ -179,7 +179,7 @@ final class ZooConfig {
         if (protocol == ServerProtocol.ZAB) {
             ZabConfiguration.check(values, ensemble, reads);
         }
-        HostPort locks = locks(protocol, sasl);
+        LockSettings locks = LockSettings.read(values, protocol, sasl);
         MemberSettings members = new MemberKeys(values).settings();
         boolean importsData = new AdminKeys(values).importsData();
         values.refuseProblems(source);
@@ -218,26 +218,6 @@ final class ZooConfig {
                 values.warnings(),
                 values.effective(),
                 values.changed());
-    }
-
-    /** Returns the address of the lock service; null for none. */
-    private @Nullable HostPort locks(ServerProtocol protocol, SaslKeys sasl) {
-        Entry port = values.find("synod.locks.port");
-        String host = values.text("synod.locks.address", "0.0.0.0");
-        if (port == null) {
-            if (values.find("synod.locks.address") != null) {
-                values.warn("synod.locks.address has no effect without synod.locks.port");
-            }
-            return null;
-        }
-        if (protocol == ServerProtocol.ZAB) {
-            values.problem(port, "needs synod.protocol=paxos: ZAB has no lock service");
-        }
-        if (!sasl.required().isEmpty()) {
-            values.problem(port, "cannot be used while clients must log in: the lock service has no logins yet");
-        }
-        int number = values.exactNumber("synod.locks.port", 0, 0, 0xffff);
-        return new HostPort("0.0.0.0".equals(host) ? "" : host, number);
     }
 
     private UpgradeSettings upgrade() {

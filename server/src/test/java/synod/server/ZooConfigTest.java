@@ -450,10 +450,15 @@ final class ZooConfigTest {
     @Test
     void lockPortIsOptional() {
         assertThat(parse(ALONE).locks()).isNull();
-        assertThat(parse(ALONE + "synod.locks.port=2281\n").locks()).hasToString("0.0.0.0:2281");
+        assertThat(parse(ALONE + "synod.locks.port=2281\n").locks())
+                .isEqualTo(new LockSettings(new HostPort("", 2281), "", null, Map.of()));
         assertThat(parse(ALONE + "synod.locks.port=2281\nsynod.locks.address=10.0.0.1\n")
                         .locks())
+                .extracting(LockSettings::address)
                 .hasToString("10.0.0.1:2281");
+        assertThatThrownBy(() ->
+                        parse(ALONE + "synod.locks.port=1\nsynod.locks.dnsPort=53\nsynod.locks.serverPorts=1:99999\n"))
+                .hasMessageContainingAll("synod.locks.cell must be a DNS name", "must look like 1:2281");
         assertThat(parse(ALONE + "synod.locks.address=10.0.0.1\n").warnings())
                 .containsExactly("synod.locks.address has no effect without synod.locks.port");
         assertThatThrownBy(() -> parse(

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.cli.shell.TlsOptions;
+import synod.client.Auth;
 import synod.client.Servers;
 import synod.client.lock.LockClientSettings;
 
@@ -20,6 +21,9 @@ final class LockServers {
     /** The distance from the client port to the lock port, unless an option says otherwise. */
     private static final int DISTANCE = 100;
 
+    /** The part of the command that fits into the label of a session. */
+    private static final int LABEL_CHARS = 56;
+
     private static final String DEFAULT_SERVERS = "127.0.0.1:" + LockClientSettings.DEFAULT_PORT;
 
     /** This reference keeps the level, because Java's loggers can be collected. */
@@ -27,9 +31,10 @@ final class LockServers {
 
     @Option(
             names = "--locks",
-            paramLabel = "HOST:PORT[,...]",
-            description = "Lock ports of all servers. Default: SYNOD_LOCKS, or the servers in SYNOD_SERVER with ports"
-                    + " higher by " + DISTANCE + ", or " + DEFAULT_SERVERS + ".")
+            paramLabel = "SERVERS",
+            description = "Lock ports as HOST:PORT[,...], or dns:CELL, or dns://DNS_SERVER/CELL."
+                    + " Default: SYNOD_LOCKS, or the servers in SYNOD_SERVER with ports" + " higher by " + DISTANCE
+                    + ", or " + DEFAULT_SERVERS + ".")
     private @Nullable String locks;
 
     @Option(
@@ -39,21 +44,31 @@ final class LockServers {
             description = "Maximum time to find the master of the lock service (${DEFAULT-VALUE}).")
     private double connectSeconds = 15;
 
+    @Option(
+            names = "--auth",
+            paramLabel = "digest:USER:PASSWORD",
+            description =
+                    "Your identity. Default: SYNOD_LOCKS_AUTH, which is safer, because other users can see command lines.")
+    private @Nullable String auth;
+
     @Mixin
     private TlsOptions tls = new TlsOptions();
 
     /**
      * Returns the settings of a client.
      *
+     * @param cell the cell in the name of the lock; null if it has none
      * @throws IllegalArgumentException if an address is invalid; the message is for the user
      */
-    LockClientSettings settings(String command) {
+    LockClientSettings settings(String command, @Nullable String cell) {
         silence();
-        Servers servers = servers(locks, System.getenv("SYNOD_LOCKS"), System.getenv("SYNOD_SERVER"));
-        return LockClientSettings.of(servers.toString())
-                .withLabel(host() + " pid " + ProcessHandle.current().pid() + " " + command)
+        LockClientSettings settings = LockClientSettings.of(servers(cell))
+                .withLabel(host() + " pid " + ProcessHandle.current().pid() + " "
+                        + command.substring(0, Math.min(LABEL_CHARS, command.length())))
                 .withConnectTimeout(Duration.ofMillis((long) (connectSeconds * 1_000)))
                 .withTls(tls.forLocks());
+        String credentials = auth == null ? System.getenv("SYNOD_LOCKS_AUTH") : auth;
+        return credentials == null ? settings : settings.withAuth(Auth.parse(credentials));
     }
 
     /** Netty and gRPC log their details by default. The commands report errors themselves. */
@@ -62,17 +77,23 @@ final class LockServers {
         LOGGERS.setLevel(Level.OFF);
     }
 
-    static Servers servers(@Nullable String option, @Nullable String locks, @Nullable String zookeeper) {
-        if (option != null || (locks != null && !locks.isBlank())) {
-            return Servers.parse(option == null ? String.valueOf(locks) : option, LockClientSettings.DEFAULT_PORT);
+    private String servers(@Nullable String cell) {
+        String named = locks == null ? System.getenv("SYNOD_LOCKS") : locks;
+        if (named != null && !named.isBlank()) {
+            return named;
         }
+        return cell == null ? beside(System.getenv("SYNOD_SERVER")) : "dns:" + cell;
+    }
+
+    /** Returns the usual lock ports of servers with these client ports. */
+    static String beside(@Nullable String zookeeper) {
         if (zookeeper == null || zookeeper.isBlank()) {
-            return Servers.parse(DEFAULT_SERVERS);
+            return DEFAULT_SERVERS;
         }
         List<Servers.Address> all = Servers.parse(zookeeper).all().stream()
                 .map(server -> new Servers.Address(server.host(), server.port() + DISTANCE))
                 .toList();
-        return new Servers(all);
+        return new Servers(all).toString();
     }
 
     private static String host() {

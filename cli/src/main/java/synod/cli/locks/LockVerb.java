@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,8 +33,8 @@ import synod.client.tls.TlsConfigurationException;
             "",
             "The command gets these variables:",
             "  SYNOD_LOCK             path of the lock",
-            "  SYNOD_LOCK_GENERATION  number that grows with each holder",
-            "  SYNOD_SEQUENCER        description of the held lock. Send it with each",
+            "  SYNOD_LOCK_TOKEN       text that sorts after those of all former holders",
+            "  SYNOD_SEQUENCER        signed proof of the lock. Send it with each",
             "                         request to a resource that can refuse old holders",
             "  SYNOD_FENCE_PATH       znode for a check in each multi of a ZooKeeper client,",
             "  SYNOD_FENCE_VERSION    and its version. Late writes then have no effect",
@@ -88,7 +90,10 @@ public final class LockVerb implements Callable<Integer> {
     @Option(names = "--keep-running", description = "Does not stop the command if the lock is lost.")
     private boolean keepsRunning;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock, for example jobs/report.")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Name of the lock: jobs/report, or /ls/CELL/jobs/report to find the cell in DNS.")
     private String name = "";
 
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND", description = "Command with its arguments.")
@@ -116,7 +121,8 @@ public final class LockVerb implements Callable<Integer> {
             options = (isShared ? LockOptions.SHARED : LockOptions.EXCLUSIVE)
                     .withLockDelay(Duration.ofSeconds(lockDelaySeconds))
                     .withFence();
-            settings = servers.settings("lock " + name).withLease(Duration.ofSeconds(leaseSeconds));
+            settings = servers.settings("lock " + name, LockClient.cellOf(name).orElse(null))
+                    .withLease(Duration.ofSeconds(leaseSeconds));
         } catch (IllegalArgumentException | TlsConfigurationException | UsageException e) {
             return fail(USAGE, String.valueOf(e.getMessage()));
         }
@@ -130,7 +136,9 @@ public final class LockVerb implements Callable<Integer> {
         try (LockClient client = LockClient.connect(settings)) {
             Optional<HeldLock> lock = client.acquire(name, options, limit);
             return lock.isEmpty()
-                    ? fail(NOT_FREE, "the lock " + name + " is not free" + LockText.holders(client.locks(), name))
+                    ? fail(
+                            NOT_FREE,
+                            "the lock " + name + " is not free" + LockText.holders(client.locks(), client.path(name)))
                     : run(client, lock.get());
         } catch (LockServiceException e) {
             return fail(
@@ -142,7 +150,7 @@ public final class LockVerb implements Callable<Integer> {
     private int run(LockClient client, HeldLock lock) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("SYNOD_LOCK", lock.path());
-        builder.environment().put("SYNOD_LOCK_GENERATION", Long.toString(lock.generation()));
+        builder.environment().put("SYNOD_LOCK_TOKEN", lock.token().toString());
         builder.environment().put("SYNOD_SEQUENCER", lock.sequencer());
         lock.fence().ifPresent(fence -> {
             builder.environment().put("SYNOD_FENCE_PATH", fence.path());
@@ -155,15 +163,23 @@ public final class LockVerb implements Callable<Integer> {
             return fail(NOT_STARTED, "cannot start " + command.get(0) + ": " + e.getMessage());
         }
         // After Ctrl-C or SIGTERM, the lock must stay held until the command has ended.
-        Thread stop = new Thread(() -> stop(process), "synod-lock-stop");
+        Thread stop = new Thread(
+                () -> {
+                    stop(process);
+                    client.close();
+                },
+                "synod-lock-stop");
         Runtime.getRuntime().addShutdownHook(stop);
         client.listen(state -> onState(state, process));
         if (client.state() != LockClient.State.SAFE) {
             onState(client.state(), process);
         }
         int code = process.waitFor();
-        removeHook(stop);
-        return isLost && !keepsRunning ? LOST : code;
+        synchronized (this) {
+            // This waits until the other processes of a stopped command have ended too.
+            removeHook(stop);
+            return isLost && !keepsRunning ? LOST : code;
+        }
     }
 
     private static void removeHook(Thread stop) {
@@ -187,15 +203,14 @@ public final class LockVerb implements Callable<Integer> {
         }
     }
 
-    private static void stop(Process process) {
-        process.destroy();
-        try {
-            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+    private synchronized void stop(Process process) {
+        // A shell does not pass the signal on to the programs that it has started.
+        List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList();
+        all.forEach(ProcessHandle::destroy);
+        CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, STOP_SECONDS, TimeUnit.SECONDS)
+                .join();
+        all.forEach(ProcessHandle::destroyForcibly);
     }
 }

@@ -18,6 +18,7 @@ import synod.client.tls.TlsConfigurationException;
         name = "locks",
         description = "Shows the locks in use, with their holders and queues.",
         mixinStandardHelpOptions = true,
+        subcommands = KeysVerb.class,
         footer = {
             "",
             "If clients wait for each other in a circle, the command names them.",
@@ -51,7 +52,7 @@ public final class LocksVerb implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        try (LockClient client = LockClient.connect(servers.settings("locks"))) {
+        try (LockClient client = LockClient.connect(servers.settings("locks", null))) {
             LockList list = client.locks();
             if (isGraph) {
                 out.print(WaitForGraph.of(list).dot());

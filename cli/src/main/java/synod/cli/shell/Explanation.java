@@ -46,7 +46,7 @@ final class Explanation {
             case NODE_EXISTS -> path + " exists already; to replace its data: synod set " + path + " DATA";
             case BAD_VERSION -> badVersion(refused.path());
             case NOT_EMPTY -> notEmpty(refused.path());
-            case NO_AUTH -> noAuth(refused.path());
+            case NO_AUTH -> noAuth(refused.path()) + guard(refused.path());
             case NO_CHILDREN_FOR_EPHEMERALS ->
                 ShellPaths.parent(refused.path()) + " is ephemeral, and ephemeral znodes cannot have children";
             case INVALID_ACL ->
@@ -126,6 +126,24 @@ final class Explanation {
         }
         return text.append("; add an identity with --auth, or addauth in the shell")
                 .toString();
+    }
+
+    /** Returns a remark about the nearest guard of a written znode; empty if there is none. */
+    private String guard(String path) throws InterruptedException {
+        if (!List.of("set", "create", "delete", "acl", "multi").contains(verb)) {
+            return "";
+        }
+        try {
+            return GuardVerb.all(client).entrySet().stream()
+                    .filter(guard -> (path + "/").startsWith(guard.getKey() + "/"))
+                    .reduce((outer, inner) -> inner)
+                    .map(guard -> ". Also, " + guard.getKey() + " is guarded: hold the lock " + guard.getValue()
+                            + " and check its fence in a multi; see synod guard --help")
+                    .orElse("");
+        } catch (ServerErrorException | NotConnectedException e) {
+            // The user may not see the guards.
+            return "";
+        }
     }
 
     private String identities() throws InterruptedException {

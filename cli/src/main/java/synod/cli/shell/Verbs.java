@@ -37,6 +37,7 @@ public final class Verbs implements AutoCloseable {
         all.put("stat", StatVerb::new);
         all.put("count", CountVerb::new);
         all.put("acl", AclVerb::new);
+        all.put("guard", GuardVerb::new);
         all.put("watch", WatchVerb::new);
         all.put("multi", MultiVerb::new);
         all.put("restore", RestoreVerb::new);

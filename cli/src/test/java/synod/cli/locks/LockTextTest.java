@@ -74,9 +74,8 @@ class LockTextTest {
 
     @Test
     void lockPortsFollowClientPorts() {
-        assertThat(LockServers.servers(null, null, "a:2181,b:2182")).hasToString("a:2281,b:2282");
-        assertThat(LockServers.servers(null, "c", "a:2181")).hasToString("c:2281");
-        assertThat(LockServers.servers("d:5", "c", "a:2181")).hasToString("d:5");
-        assertThat(LockServers.servers(null, null, null)).hasToString("127.0.0.1:2281");
+        assertThat(LockServers.beside("a:2181,b:2182")).hasToString("a:2281,b:2282");
+
+        assertThat(LockServers.beside(null)).hasToString("127.0.0.1:2281");
     }
 }

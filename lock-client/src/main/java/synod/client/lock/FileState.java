@@ -4,26 +4,27 @@ import java.nio.charset.StandardCharsets;
 
 /** A file or directory of the lock service, as it was when the client read it. */
 public final class FileState {
-    private final String path;
-    private final long instance;
+    private final NodeMetadata metadata;
     private final byte[] content;
-    private final long generation;
 
-    FileState(String path, long instance, byte[] content, long generation) {
-        this.path = path;
-        this.instance = instance;
-        this.content = content.clone();
-        this.generation = generation;
+    FileState(NodeMetadata metadata, byte[] content) {
+        this.metadata = metadata;
+        this.content = content;
+    }
+
+    /** Returns everything except the content. */
+    public NodeMetadata metadata() {
+        return metadata;
     }
 
     /** Returns the absolute path. */
     public String path() {
-        return path;
+        return metadata.path();
     }
 
     /** Returns a number that no earlier node had. */
     public long instance() {
-        return instance;
+        return metadata.instance();
     }
 
     /** Returns a copy of the content; empty for a directory. */
@@ -38,11 +39,21 @@ public final class FileState {
 
     /** Returns the number of changes of the content. */
     public long generation() {
-        return generation;
+        return metadata.generation();
     }
 
     @Override
     public String toString() {
-        return path + ", generation " + generation + ", " + content.length + " bytes";
+        return path() + ", generation " + generation() + ", " + content.length + " bytes";
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof FileState state && metadata.equals(state.metadata);
+    }
+
+    @Override
+    public int hashCode() {
+        return metadata.hashCode();
     }
 }

@@ -1,8 +1,9 @@
 package synod.client.lock;
 
-import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import synod.fencing.FencingToken;
+import synod.locks.v1.AcquireReply;
 import synod.locks.v1.Handles;
 
 /**
@@ -12,27 +13,23 @@ import synod.locks.v1.Handles;
  * each request to the protected resource, which refuses older ones.
  */
 public final class HeldLock implements AutoCloseable {
-    private final LockClient client;
+    private final Acquisitions client;
     private final String path;
     private final Handles.Handle handle;
     private final long generation;
-    private final byte[] sequencer;
+
     private final @Nullable LockFence fence;
+    private volatile @Nullable String sequencer;
     private boolean isReleased;
 
-    HeldLock(
-            LockClient client,
-            String path,
-            Handles.Handle handle,
-            long generation,
-            byte[] sequencer,
-            @Nullable LockFence fence) {
+    HeldLock(Acquisitions client, String path, Handles.Handle handle, AcquireReply reply) {
         this.client = client;
         this.path = path;
         this.handle = handle;
-        this.generation = generation;
-        this.sequencer = sequencer;
-        this.fence = fence;
+        this.generation = reply.getGeneration();
+        this.fence = reply.hasFence()
+                ? new LockFence(reply.getFence().getPath(), reply.getFence().getVersion())
+                : null;
     }
 
     /** Returns the path of the lock. */
@@ -40,14 +37,28 @@ public final class HeldLock implements AutoCloseable {
         return path;
     }
 
-    /** Returns a number that grows with each holder. */
+    /** Returns a number that grows with each holder of this node. It begins again if the node is deleted. */
     public long generation() {
         return generation;
     }
 
-    /** Returns the description of the held lock for protected resources, in Base64. */
-    public String sequencer() {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(sequencer);
+    /** Returns a value that grows with each holder. It is enough for a resource that trusts its clients. */
+    public FencingToken token() {
+        return new FencingToken(handle.getNode(), generation);
+    }
+
+    /**
+     * Returns the signed description of the held lock for protected resources, in Base64. The first call asks the master.
+     *
+     * @throws LockServiceException if the lock was released or lost before the first call
+     */
+    public String sequencer() throws InterruptedException {
+        String signed = sequencer;
+        if (signed == null) {
+            signed = client.sequencer(handle);
+            sequencer = signed;
+        }
+        return signed;
     }
 
     /** Returns the fence for ZooKeeper clients; empty unless {@link LockOptions#withFence} asked for it. */
@@ -57,7 +68,7 @@ public final class HeldLock implements AutoCloseable {
 
     /** Returns true if this client can rely on the lock now. */
     public synchronized boolean isHeld() {
-        return !isReleased && client.state() == LockClient.State.SAFE;
+        return !isReleased && client.isSafe();
     }
 
     /** Releases the lock. Does nothing if the session has ended, because the lock is then free already. */

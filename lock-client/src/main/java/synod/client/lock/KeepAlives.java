@@ -3,9 +3,11 @@ package synod.client.lock;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.StatusRuntimeException;
 import java.security.SecureRandom;
+import java.util.Collection;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockClient.State;
 import synod.client.lock.LockServiceException.Reason;
 import synod.locks.v1.Event;
@@ -21,6 +23,7 @@ import synod.locks.v1.Session;
 final class KeepAlives implements Runnable {
     private static final long MILLISECOND = 1_000_000L;
     private static final long PAUSE_MILLIS = 50;
+    private static final int VERSION = 1;
 
     /** The master answers before this part of the lease is over, unless it has failed. */
     private static final double LATEST_ANSWER = 0.8;
@@ -33,6 +36,9 @@ final class KeepAlives implements Runnable {
         /** Returns all handles that hold locks or wait for them. */
         Handles handles();
 
+        /** Returns the ephemeral nodes that the client uses. */
+        Collection<Long> usedNodes();
+
         void onEvent(Event event);
 
         void onState(State state);
@@ -42,11 +48,12 @@ final class KeepAlives implements Runnable {
     private final LockClientSettings settings;
     private final Owner owner;
     private final Lease lease;
+    private final String cell;
     private volatile Session session;
     private long lastEvent;
 
     /** True until a server has answered as the master. */
-    private boolean isSearching;
+    private volatile boolean isSearching;
 
     private State reported = State.SAFE;
 
@@ -64,9 +71,17 @@ final class KeepAlives implements Runnable {
                 .setLeaseMillis(
                         (int) Math.min(Integer.MAX_VALUE, settings.lease().toMillis()))
                 .setLabel(settings.label())
+                .setCell(settings.servers().cell())
+                .setVersion(VERSION)
+                .setDigestCredentials(
+                        settings.auth() == null ? "" : settings.auth().secret())
                 .build();
         Opened opened = open(request);
         session = opened.reply().getSession();
+        cell = opened.reply().getCell().isEmpty()
+                ? request.getCell()
+                : opened.reply().getCell();
+        channels.onFound();
         lease = new Lease(
                 opened.sentNanos(),
                 opened.reply().getLeaseMillis(),
@@ -81,7 +96,7 @@ final class KeepAlives implements Runnable {
         while (true) {
             long sent = System.nanoTime();
             try {
-                OpenSessionReply reply = LocksGrpc.newBlockingStub(channels.forCalls())
+                OpenSessionReply reply = LocksGrpc.newBlockingStub(channels.forKeepAlives())
                         .withDeadlineAfter(
                                 Math.max(1, Math.min(2_000, (until - sent) / MILLISECOND)), TimeUnit.MILLISECONDS)
                         .openSession(request);
@@ -94,7 +109,7 @@ final class KeepAlives implements Runnable {
 
     private void retryLater(StatusRuntimeException failure, long until) throws InterruptedException {
         Reason reason = LockServiceException.reason(failure);
-        if (reason == Reason.OTHER || reason == Reason.BAD_ARGUMENT) {
+        if (!reason.isTemporary() && reason != Reason.UNKNOWN_OUTCOME) {
             throw new LockServiceException(failure);
         }
         if (System.nanoTime() - until >= 0) {
@@ -103,10 +118,22 @@ final class KeepAlives implements Runnable {
                     "no master of the lock service answers at " + settings.servers() + " (" + failure.getMessage()
                             + "). Check the addresses, and synod.locks.port in the configuration of the servers");
         }
-        if (reason != Reason.TAKING_OVER) {
-            channels.next();
+        if (reason == Reason.TAKING_OVER || channels.isRoundOver()) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        if (reason != Reason.TAKING_OVER) {
+            channels.next(LockServiceException.master(failure));
+        }
+    }
+
+    /** Returns the name of the cell; empty if it is unknown. */
+    String cell() {
+        return cell;
+    }
+
+    /** Returns true while the client does not know the master. */
+    boolean isSearching() {
+        return isSearching;
     }
 
     /** Returns the session with the epoch of the present master. */
@@ -140,13 +167,8 @@ final class KeepAlives implements Runnable {
     @Override
     public void run() {
         try {
-            int failures = 0;
             while (isOpen()) {
-                failures = extend() ? 0 : failures + 1;
-                // Try all servers once before the first pause.
-                if (failures > 0 && failures % channels.size() == 0) {
-                    TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-                }
+                extend();
             }
         } catch (InterruptedException e) {
             // The client closes the session.
@@ -160,16 +182,18 @@ final class KeepAlives implements Runnable {
         return state == State.SAFE || state == State.JEOPARDY;
     }
 
-    /** Sends one KeepAlive and waits for the answer. Returns false if the next server should be tried. */
-    private boolean extend() throws InterruptedException {
+    /** Sends one KeepAlive and waits for the answer. */
+    private void extend() throws InterruptedException {
+        boolean isUrgent = isSearching || state() != State.SAFE;
         KeepAliveRequest request = KeepAliveRequest.newBuilder()
                 .setSession(session)
                 .setLastEvent(lastEvent)
                 .setHandles(owner.handles())
-                .setNow(isSearching)
+                .addAllUsedNodes(owner.usedNodes())
+                .setNow(isUrgent)
                 .build();
         long sent = System.nanoTime();
-        long latest = isSearching ? SEARCH_NANOS : (long) (settings.lease().toNanos() * LATEST_ANSWER);
+        long latest = isUrgent ? SEARCH_NANOS : (long) (lease.untilChange(sent) * LATEST_ANSWER);
         ListenableFuture<KeepAliveReply> future =
                 LocksGrpc.newFutureStub(channels.forKeepAlives()).keepAlive(request);
         try {
@@ -181,15 +205,20 @@ final class KeepAlives implements Runnable {
                     owner.onEvent(event);
                 }
             }
-            isSearching = false;
+            if (isSearching) {
+                channels.onFound();
+                isSearching = false;
+            }
             lease.extend(sent, reply.getLeaseMillis(), System.nanoTime());
             report();
-            return true;
         } catch (TimeoutException e) {
-            searchNext();
-            return false;
+            searchNext(null);
         } catch (ExecutionException e) {
-            return e.getCause() instanceof StatusRuntimeException failure && isSameServer(failure);
+            if (e.getCause() instanceof StatusRuntimeException failure) {
+                onRefused(failure);
+            } else {
+                searchNext(null);
+            }
         } finally {
             future.cancel(true);
         }
@@ -212,32 +241,27 @@ final class KeepAlives implements Runnable {
         }
     }
 
-    private boolean isSameServer(StatusRuntimeException failure) {
-        switch (LockServiceException.reason(failure)) {
-            case OTHER_LEADERSHIP -> {
-                session = session.toBuilder()
-                        .setEpoch(LockServiceException.epoch(failure))
-                        .build();
-                // The new master numbers its events from 1.
-                lastEvent = 0;
-                return true;
-            }
-            case NO_SESSION -> {
-                expire();
-                return true;
-            }
-            case WAITING -> {
-                return true;
-            }
-            default -> {
-                searchNext();
-                return false;
-            }
+    private void onRefused(StatusRuntimeException failure) throws InterruptedException {
+        Reason reason = LockServiceException.reason(failure);
+        long epoch = LockServiceException.epoch(failure);
+        if (reason == Reason.OTHER_LEADERSHIP && epoch > session.getEpoch()) {
+            isSearching = true;
+            session = session.toBuilder().setEpoch(epoch).build();
+            // This is the first event of every new master. Handling it now saves a round trip.
+            owner.onEvent(Event.newBuilder().setKind(Event.Kind.FAILED_OVER).build());
+            lastEvent = 1;
+        } else if (reason == Reason.NO_SESSION) {
+            expire();
+        } else if (reason != Reason.WAITING) {
+            searchNext(LockServiceException.master(failure));
         }
     }
 
-    private void searchNext() {
+    private void searchNext(@Nullable String hint) throws InterruptedException {
         isSearching = true;
-        channels.next();
+        if (channels.isRoundOver()) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        }
+        channels.next(hint);
     }
 }

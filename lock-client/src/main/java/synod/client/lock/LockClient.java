@@ -3,50 +3,44 @@ package synod.client.lock;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockServiceException.Reason;
-import synod.locks.v1.AcquireReply;
-import synod.locks.v1.AcquireRequest;
 import synod.locks.v1.CloseSessionRequest;
-import synod.locks.v1.CreateRequest;
-import synod.locks.v1.DeleteRequest;
 import synod.locks.v1.Event;
 import synod.locks.v1.Handles;
+import synod.locks.v1.ListKeysRequest;
 import synod.locks.v1.ListLocksReply;
 import synod.locks.v1.ListLocksRequest;
 import synod.locks.v1.LocksGrpc;
-import synod.locks.v1.Mode;
-import synod.locks.v1.ReadReply;
-import synod.locks.v1.ReadRequest;
-import synod.locks.v1.ReleaseRequest;
+import synod.locks.v1.RotateKeyRequest;
 import synod.locks.v1.Session;
-import synod.locks.v1.SetContentReply;
-import synod.locks.v1.SetContentRequest;
 
 /**
  * Client of the lock service. Thread-safe.
  *
  * <p>A client has one session. If the lease of the session ends, the state is {@link State#JEOPARDY}: another client may already
  * have the locks. Calls then wait until the client has found a master again, or until the session has expired.
+ *
+ * <p>A name is a path such as {@code jobs/report}, or {@code /ls/CELL/jobs/report} with the name of the cell or {@code local}.
  */
 public final class LockClient implements AutoCloseable {
     private static final long CLOSE_MILLIS = 1_000;
 
     private static final long LONGEST_LEASE_MILLIS = 60_000;
 
-    /** A waiting request is sent again after this time, so that it survives a master that fails without notice. */
-    private static final long ASK_AGAIN_MILLIS = 5_000;
+    private static final Pattern CELL_NAME = Pattern.compile("/ls/([^/]+)(/.*)?");
 
     /** State of the session. */
     public enum State {
@@ -64,15 +58,17 @@ public final class LockClient implements AutoCloseable {
     private final KeepAlives session;
     private final MasterCalls calls;
     private final Thread thread;
-    private final NodeCache cache = new NodeCache();
-    private final AtomicLong lastHandle = new AtomicLong();
-    private final Set<Handles.Handle> handles = ConcurrentHashMap.newKeySet();
-    private final Observations observations = new Observations(path -> fetch(path, true));
+    private final NodeCalls nodes;
+    private final Acquisitions locks;
+    private final Set<Observation<?>> observations = ConcurrentHashMap.newKeySet();
     private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
-    private final ExecutorService notifications;
+    private final ClientTasks background = new ClientTasks("synod-lock-events");
+
+    /** Reports changes of the state. Other tasks can wait for a master, and must not delay the report of jeopardy. */
+    private final ClientTasks notifications = new ClientTasks("synod-lock-state");
 
     private LockClient(LockClientSettings settings) throws InterruptedException {
-        this.notifications = Executors.newSingleThreadExecutor(task -> daemon(task, "synod-lock-events"));
+
         this.channels = new MasterChannels(settings);
         boolean isOpen = false;
         try {
@@ -81,19 +77,14 @@ public final class LockClient implements AutoCloseable {
         } finally {
             if (!isOpen) {
                 channels.close();
-                notifications.shutdown();
             }
         }
         // A change can wait until the caches of all clients have dropped the old state, at most for a lease.
         this.calls = new MasterCalls(channels, session, LONGEST_LEASE_MILLIS);
-        this.thread = daemon(session, "synod-lock-session");
+        this.nodes = new NodeCalls(calls);
+        this.locks = new Acquisitions(calls, background);
+        this.thread = ClientTasks.daemon(session, "synod-lock-session");
         thread.start();
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /**
@@ -149,153 +140,81 @@ public final class LockClient implements AutoCloseable {
     public Optional<HeldLock> acquire(String name, LockOptions options, @Nullable Duration limit)
             throws InterruptedException {
         String path = path(name);
-        long until = System.nanoTime() + (limit == null ? 0 : limit.toNanos());
+        Long until = Acquisitions.until(limit);
         while (true) {
-            Handles.Handle handle = Handles.Handle.newBuilder()
-                    .setNode(resolve(path))
-                    .setHandle(lastHandle.incrementAndGet())
-                    .build();
-            handles.add(handle);
-            boolean isAnswered = false;
             try {
-                AcquireReply reply = await(handle, options, limit == null ? null : until);
-                isAnswered = true;
-                return Optional.of(new HeldLock(
-                        this,
-                        path,
-                        handle,
-                        reply.getGeneration(),
-                        reply.getSequencer().toByteArray(),
-                        reply.hasFence()
-                                ? new LockFence(
-                                        reply.getFence().getPath(),
-                                        reply.getFence().getVersion())
-                                : null));
+                return locks.acquire(nodes.resolve(path, OpenMode.FILE), options, until);
             } catch (LockServiceException e) {
-                isAnswered = true;
-                handles.remove(handle);
-                if (e.reason() == Reason.LOCKED) {
-                    return Optional.empty();
-                }
                 if (e.reason() != Reason.NO_NODE) {
                     throw e;
                 }
                 // The node was deleted meanwhile. A new one has another instance.
-                cache.drop(path);
-            } finally {
-                if (!isAnswered) {
-                    // The caller was interrupted. The request may still wait for the lock, or hold it.
-                    release(handle);
-                }
+                nodes.cache.drop(path);
             }
         }
     }
 
-    /** Sends a request until it has an answer. It keeps its place in the queue, because it keeps its handle. */
-    private AcquireReply await(Handles.Handle handle, LockOptions options, @Nullable Long until)
-            throws InterruptedException {
-        AcquireRequest.Builder request = AcquireRequest.newBuilder()
-                .setNode(handle.getNode())
-                .setHandle(handle.getHandle())
-                .setMode(options.isShared() ? Mode.SHARED : Mode.EXCLUSIVE)
-                .setLockDelayMillis((int) options.lockDelay().toMillis())
-                .setFence(options.hasFence());
-        while (true) {
-            long left = until == null
-                    ? Long.MAX_VALUE
-                    : Math.max(0, TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime()));
-            if (until != null) {
-                request.setWaitMillis(left);
-            }
-            try {
-                return calls.once(
-                        ASK_AGAIN_MILLIS,
-                        (stub, current) ->
-                                stub.acquire(request.setSession(current).build()));
-            } catch (LockServiceException e) {
-                if (e.reason() != Reason.UNKNOWN_OUTCOME && e.reason() != Reason.WAITING) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    /** Releases a lock, or withdraws the request for it, on a thread of this client if the caller would have to wait. */
-    void release(Handles.Handle handle) {
-        if (state() == State.SAFE && !Thread.currentThread().isInterrupted()) {
-            releaseNow(handle);
-        } else {
-            inBackground(() -> releaseNow(handle));
-        }
-    }
-
-    private void releaseNow(Handles.Handle handle) {
+    /**
+     * Asks the master if a lock is still held as a sequencer describes.
+     *
+     * @throws LockServiceException with {@link Reason#BAD_SEQUENCER} if this cell has not signed the sequencer
+     */
+    public boolean isHeld(String sequencer) throws InterruptedException {
         try {
-            calls.repeat((stub, current) -> stub.release(ReleaseRequest.newBuilder()
-                    .setSession(current)
-                    .setNode(handle.getNode())
-                    .setHandle(handle.getHandle())
-                    .build()));
-            handles.remove(handle);
+            locks.check(Acquisitions.decode(sequencer));
+            return true;
         } catch (LockServiceException e) {
-            // The lock is free already: the session has ended, or the node was deleted.
-            handles.remove(handle);
-        } catch (InterruptedException e) {
-            inBackground(() -> releaseNow(handle));
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void inBackground(Runnable task) {
-        try {
-            notifications.execute(task);
-        } catch (RejectedExecutionException e) {
-            // The client is closed, and so is the session with its locks.
-        }
-    }
-
-    private static String path(String name) {
-        return name.startsWith("/") ? name : "/" + name;
-    }
-
-    /** Returns the instance of a node. Creates the node if it is missing. */
-    private long resolve(String path) throws InterruptedException {
-        while (true) {
-            Optional<FileState> found = read(path);
-            if (found.isPresent()) {
-                return found.get().instance();
-            }
-            int slash = path.lastIndexOf('/');
-            if (slash > 0) {
-                createDirectories(path.substring(0, slash));
-            }
-            create(path, new byte[0], false);
-        }
-    }
-
-    private void createDirectories(String path) throws InterruptedException {
-        if (read(path).isPresent()) {
-            return;
-        }
-        int slash = path.lastIndexOf('/');
-        if (slash > 0) {
-            createDirectories(path.substring(0, slash));
-        }
-        create(path, new byte[0], true);
-    }
-
-    /** Creates a node. Does nothing if it exists. */
-    private void create(String path, byte[] content, boolean isDirectory) throws InterruptedException {
-        try {
-            calls.repeat((stub, current) -> stub.create(CreateRequest.newBuilder()
-                    .setSession(current)
-                    .setPath(path)
-                    .setIsDirectory(isDirectory)
-                    .setContent(ByteString.copyFrom(content))
-                    .build()));
-        } catch (LockServiceException e) {
-            if (e.reason() != Reason.EXISTS) {
+            if (e.reason() != Reason.NOT_HELD) {
                 throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Returns the keys for a {@link synod.fencing.SequencerVerifier}, oldest first. */
+    public List<String> publicKeys() throws InterruptedException {
+        return calls.repeat((stub, current) -> stub.listKeys(
+                        ListKeysRequest.newBuilder().setSession(current).build()))
+                .getPublicKeysList();
+    }
+
+    /** Adds a key, which signs all later sequencers. Only the super user may do this. */
+    public void rotateKey() throws InterruptedException {
+        calls.once((stub, current) ->
+                stub.rotateKey(RotateKeyRequest.newBuilder().setSession(current).build()));
+    }
+
+    /** Returns the cell in a name of the form {@code /ls/CELL/PATH}. Empty for other names, and for the cell {@code local}. */
+    public static Optional<String> cellOf(String name) {
+        Matcher parts = CELL_NAME.matcher(name);
+        return parts.matches() && !parts.group(1).equals("local") ? Optional.of(parts.group(1)) : Optional.empty();
+    }
+
+    /**
+     * Returns the absolute path of a name within the cell.
+     *
+     * @throws LockServiceException with {@link Reason#UNKNOWN_CELL} if the name belongs to another cell
+     */
+    public String path(String name) {
+        if (!cellOf(name).orElse(session.cell()).equalsIgnoreCase(session.cell())) {
+            throw new LockServiceException(
+                    Reason.UNKNOWN_CELL,
+                    name + " is not in the cell of this client, "
+                            + (session.cell().isEmpty() ? "which has no name" : session.cell()));
+        }
+        Matcher parts = CELL_NAME.matcher(name);
+        if (parts.matches()) {
+            return Objects.requireNonNullElse(parts.group(2), "/");
+        }
+        return name.startsWith("/") || name.isEmpty() ? name : "/" + name;
+    }
+
+    /** Opens a node. This needs no call to the master if the node is in the cache and not ephemeral. */
+    public NodeHandle open(String name, OpenMode mode) throws InterruptedException {
+        while (true) {
+            NodeMetadata node = nodes.resolve(path(name), mode);
+            if (!node.isEphemeral() || nodes.use(node)) {
+                return new NodeHandle(node, nodes, locks, background);
             }
         }
     }
@@ -306,30 +225,7 @@ public final class LockClient implements AutoCloseable {
      * @return empty if there is no such node
      */
     public Optional<FileState> read(String name) throws InterruptedException {
-        String path = path(name);
-        NodeCache.Result cached = state() == State.SAFE ? cache.find(path) : null;
-        return cached == null ? fetch(path, false) : Optional.ofNullable(cached.state());
-    }
-
-    private Optional<FileState> fetch(String path, boolean observes) throws InterruptedException {
-        long before = cache.events();
-        ReadReply reply = calls.repeat((stub, current) -> stub.read(ReadRequest.newBuilder()
-                .setSession(current)
-                .setPath(path)
-                .setCache(true)
-                .setObserve(observes)
-                .build()));
-        Optional<FileState> state = reply.hasNode()
-                ? Optional.of(new FileState(
-                        path,
-                        reply.getNode().getInstance(),
-                        reply.getContent().toByteArray(),
-                        reply.getNode().getContentGeneration()))
-                : Optional.empty();
-        if (reply.getMayCache()) {
-            cache.add(path, new NodeCache.Result(state.orElse(null)), before);
-        }
-        return state;
+        return nodes.read(path(name));
     }
 
     /**
@@ -339,7 +235,8 @@ public final class LockClient implements AutoCloseable {
      * @throws LockServiceException with {@link Reason#UNKNOWN_OUTCOME} if the master fails before its reply
      */
     public long write(String name, byte[] content) throws InterruptedException {
-        return write(resolve(path(name)), content, null);
+        ByteString checked = NodeCalls.content(content);
+        return nodes.write(nodes.resolve(path(name), OpenMode.FILE).instance(), checked, null, ByteString.EMPTY);
     }
 
     /**
@@ -350,29 +247,12 @@ public final class LockClient implements AutoCloseable {
      * @throws LockServiceException with {@link Reason#CHANGED} if the file has changed
      */
     public long write(FileState before, byte[] content) throws InterruptedException {
-        return write(before.instance(), content, before.generation());
-    }
-
-    private long write(long instance, byte[] content, @Nullable Long expected) throws InterruptedException {
-        SetContentRequest.Builder request =
-                SetContentRequest.newBuilder().setNode(instance).setContent(ByteString.copyFrom(content));
-        if (expected != null) {
-            request.setExpectedGeneration(expected);
-        }
-        SetContentReply reply = calls.once(
-                LONGEST_LEASE_MILLIS,
-                (stub, current) -> stub.setContent(request.setSession(current).build()));
-        return reply.getGeneration();
+        return nodes.write(before.instance(), NodeCalls.content(content), before.generation(), ByteString.EMPTY);
     }
 
     /** Deletes a file or an empty directory. */
     public void delete(FileState node) throws InterruptedException {
-        calls.once(
-                LONGEST_LEASE_MILLIS,
-                (stub, current) -> stub.delete(DeleteRequest.newBuilder()
-                        .setSession(current)
-                        .setNode(node.instance())
-                        .build()));
+        nodes.delete(node.instance(), ByteString.EMPTY);
     }
 
     /**
@@ -383,18 +263,27 @@ public final class LockClient implements AutoCloseable {
      */
     public AutoCloseable observe(String name, Consumer<Optional<FileState>> listener) {
         String path = path(name);
-        observations.add(path, listener);
-        inBackground(() -> refresh(path));
-        return () -> observations.remove(path, listener);
+        return start(new Observation<>(path, () -> nodes.observe(path), listener));
     }
 
-    private void refresh(String path) {
-        try {
-            observations.refresh(path);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (LockServiceException e) {
-            // The session has ended, and the listeners of the state know it.
+    /** Observes the nodes in a directory, as {@link #observe} does for a file. This does not keep ephemeral nodes. */
+    public AutoCloseable observeChildren(String name, Consumer<List<NodeMetadata>> listener) {
+        String path = path(name);
+        return start(new Observation<List<NodeMetadata>>(
+                path, () -> nodes.observe(path).isPresent() ? nodes.list(path) : List.of(), listener));
+    }
+
+    private AutoCloseable start(Observation<?> observation) {
+        observations.add(observation);
+        background.add(observation::refresh);
+        return () -> observations.remove(observation);
+    }
+
+    private void refresh(Predicate<String> paths) {
+        for (Observation<?> observation : observations) {
+            if (paths.test(observation.path)) {
+                background.add(observation::refresh);
+            }
         }
     }
 
@@ -433,7 +322,8 @@ public final class LockClient implements AutoCloseable {
             }
         }
         // The listeners still learn the last state.
-        notifications.shutdown();
+        notifications.close();
+        background.close();
         channels.close();
     }
 
@@ -441,28 +331,33 @@ public final class LockClient implements AutoCloseable {
     private final class SessionOwner implements KeepAlives.Owner {
         @Override
         public Handles handles() {
-            return Handles.newBuilder().addAllHandles(handles).build();
+            return locks.handles();
+        }
+
+        @Override
+        public Collection<Long> usedNodes() {
+            return nodes.used();
         }
 
         @Override
         public void onEvent(Event event) {
             switch (event.getKind()) {
-                case INVALIDATED -> cache.drop(event.getPath());
-                case CHANGED -> inBackground(() -> refresh(event.getPath()));
+                case INVALIDATED -> nodes.cache.drop(event.getPath());
+                case CHANGED -> refresh(event.getPath()::equals);
                 case FAILED_OVER -> {
-                    cache.clear();
-                    observations.paths().forEach(path -> inBackground(() -> refresh(path)));
+                    nodes.cache.clear();
+                    refresh(path -> true);
                 }
-                case KIND_UNSPECIFIED, UNRECOGNIZED -> cache.clear();
+                case KIND_UNSPECIFIED, UNRECOGNIZED -> nodes.cache.clear();
             }
         }
 
         @Override
         public void onState(State state) {
             if (state != State.SAFE) {
-                cache.clear();
+                nodes.cache.clear();
             }
-            listeners.forEach(listener -> inBackground(() -> listener.accept(state)));
+            listeners.forEach(listener -> notifications.add(() -> listener.accept(state)));
         }
     }
 }

@@ -2,26 +2,28 @@ package synod.client.lock;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import synod.client.Servers;
+import synod.client.Auth;
 import synod.client.tls.StoreFile;
 
 /**
  * Settings of a {@link LockClient}. {@link #of} has the usual values.
  *
- * @param servers the addresses of the lock ports of all servers
+ * @param servers finds the lock ports
  * @param lease the lease of the session, 1 to 60 seconds. Others get the locks of a failed client after this time
  * @param grace the time for which the client looks for a master after its lease has ended
  * @param connectTimeout the maximum time to open the session
  * @param label shown to operators, for example the host and the process
  * @param tls the settings for TLS; null to connect without TLS
+ * @param auth credentials of the scheme digest; null for none
  */
 public record LockClientSettings(
-        Servers servers,
+        Locator servers,
         Duration lease,
         Duration grace,
         Duration connectTimeout,
         String label,
-        @Nullable Tls tls) {
+        @Nullable Tls tls,
+        @Nullable Auth auth) {
     /** The port of the lock service that {@code synod ensemble} uses for its first server. */
     public static final int DEFAULT_PORT = 2281;
 
@@ -41,37 +43,50 @@ public record LockClientSettings(
     /**
      * Returns the usual settings: a lease of 12 seconds and a grace period of 45 seconds, as in Chubby.
      *
-     * @param servers {@code host:port,host:port}; the default port is {@link #DEFAULT_PORT}
+     * @param servers {@code host:port,host:port} or {@code dns:CELL}, see {@link Locator}; the default port is {@link #DEFAULT_PORT}
      * @throws IllegalArgumentException if an address is invalid
      */
     public static LockClientSettings of(String servers) {
         String process = System.getProperty("user.name", "") + " pid "
                 + ProcessHandle.current().pid();
-        return new LockClientSettings(Servers.parse(servers, DEFAULT_PORT), LEASE, GRACE, CONNECT, process, null);
+        return new LockClientSettings(new Locator(servers), LEASE, GRACE, CONNECT, process, null, null);
     }
 
     /** Returns the same settings with another lease. */
     public LockClientSettings withLease(Duration newLease) {
-        return new LockClientSettings(servers, newLease, grace, connectTimeout, label, tls);
+        return new LockClientSettings(servers, newLease, grace, connectTimeout, label, tls, auth);
     }
 
     /** Returns the same settings with another grace period. */
     public LockClientSettings withGrace(Duration newGrace) {
-        return new LockClientSettings(servers, lease, newGrace, connectTimeout, label, tls);
+        return new LockClientSettings(servers, lease, newGrace, connectTimeout, label, tls, auth);
     }
 
     /** Returns the same settings with another time limit for the start. */
     public LockClientSettings withConnectTimeout(Duration newTimeout) {
-        return new LockClientSettings(servers, lease, grace, newTimeout, label, tls);
+        return new LockClientSettings(servers, lease, grace, newTimeout, label, tls, auth);
     }
 
     /** Returns the same settings with another label. */
     public LockClientSettings withLabel(String newLabel) {
-        return new LockClientSettings(servers, lease, grace, connectTimeout, newLabel, tls);
+        return new LockClientSettings(servers, lease, grace, connectTimeout, newLabel, tls, auth);
     }
 
     /** Returns the same settings with TLS. */
     public LockClientSettings withTls(@Nullable Tls newTls) {
-        return new LockClientSettings(servers, lease, grace, connectTimeout, label, newTls);
+        return new LockClientSettings(servers, lease, grace, connectTimeout, label, newTls, auth);
+    }
+
+    /**
+     * Returns the same settings with credentials.
+     *
+     * @throws IllegalArgumentException if their scheme is not digest
+     */
+    public LockClientSettings withAuth(Auth newAuth) {
+        if (!newAuth.scheme().equals("digest")) {
+            throw new IllegalArgumentException(
+                    "the lock service accepts digest:USER:PASSWORD, not the scheme " + newAuth.scheme());
+        }
+        return new LockClientSettings(servers, lease, grace, connectTimeout, label, tls, newAuth);
     }
 }

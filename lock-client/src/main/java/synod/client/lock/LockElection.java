@@ -22,6 +22,13 @@ public final class LockElection implements AutoCloseable {
 
         /** This client must stop to act as the leader. It may become the leader again. */
         void onLost();
+
+        /** This client has left the election before it was elected. By default, all reasons except the end of the session are thrown. */
+        default void onFailed(LockServiceException failure) {
+            if (!(failure instanceof SessionExpiredException)) {
+                throw failure;
+            }
+        }
     }
 
     private final LockClient client;
@@ -63,17 +70,36 @@ public final class LockElection implements AutoCloseable {
     private void run() {
         try (HeldLock held =
                 client.acquire(name, LockOptions.EXCLUSIVE.withFence(), null).orElseThrow()) {
-            client.write(name, address.getBytes(StandardCharsets.UTF_8));
-            set(held);
-            closed.await();
+            publish(held);
+            try {
+                set(held);
+                closed.await();
+            } finally {
+                // The application must stop before the next leader can begin.
+                set(null);
+            }
         } catch (InterruptedException e) {
             // The application does not take part any longer.
             Thread.currentThread().interrupt();
         } catch (LockServiceException e) {
-            // The session has ended. The listener of the session's state has reported it.
+            listener.onFailed(e);
         } finally {
-            set(null);
             client.ignore(observer);
+        }
+    }
+
+    private void publish(HeldLock held) throws InterruptedException {
+        while (true) {
+            try (NodeHandle file = client.open(name, OpenMode.EXISTING)) {
+                // A late copy of this write must not replace the address of the next leader.
+                file.setSequencer(held.sequencer());
+                file.write(address.getBytes(StandardCharsets.UTF_8));
+                return;
+            } catch (LockServiceException e) {
+                if (e.reason() != LockServiceException.Reason.UNKNOWN_OUTCOME) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package synod.client.lock;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
 
 /** The lock service has refused a call, or the call has no known result. */
 public class LockServiceException extends RuntimeException {
@@ -10,6 +11,9 @@ public class LockServiceException extends RuntimeException {
     private static final Metadata.Key<String> STATUS =
             Metadata.Key.of("synod-status", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> EPOCH = Metadata.Key.of("synod-epoch", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Metadata.Key<String> MASTER =
+            Metadata.Key.of("synod-master", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The reason of a refusal. The schema {@code locks.proto} explains the names. */
     public enum Reason {
@@ -45,12 +49,29 @@ public class LockServiceException extends RuntimeException {
         TOO_LONG,
         /** An argument is wrong. */
         BAD_ARGUMENT,
-        /** The client observes too many nodes. */
+        /** The client observes too many nodes, or the cell has too many sessions or keys. */
         TOO_MANY,
+        /** The subtree or the cell would exceed its quota. */
+        OVER_QUOTA,
+        /** The sequencer is malformed or forged. */
+        BAD_SEQUENCER,
+        /** DNS does not know the cell, or the servers belong to another one. */
+        UNKNOWN_CELL,
+        /** The servers have another version of the protocol. */
+        OTHER_VERSION,
+        /** Too many calls wait at the server. */
+        BUSY,
+        /** The handle is closed or poisoned. */
+        BAD_HANDLE,
         /** The connection broke before the reply. The call may have had an effect. */
         UNKNOWN_OUTCOME,
         /** Another error; the message has the details. */
-        OTHER
+        OTHER;
+
+        /** Returns true if the call had no effect and can succeed later. */
+        boolean isTemporary() {
+            return this == NOT_MASTER || this == TAKING_OVER || this == OTHER_LEADERSHIP || this == BUSY;
+        }
     }
 
     private final Reason reason;
@@ -89,6 +110,7 @@ public class LockServiceException extends RuntimeException {
         }
         return switch (failure.getStatus().getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> Reason.UNKNOWN_OUTCOME;
+            case UNIMPLEMENTED -> Reason.OTHER_VERSION;
             default -> Reason.OTHER;
         };
     }
@@ -98,5 +120,11 @@ public class LockServiceException extends RuntimeException {
         Metadata trailers = failure.getTrailers();
         String epoch = trailers == null ? null : trailers.get(EPOCH);
         return epoch == null ? 0 : Long.parseLong(epoch);
+    }
+
+    /** Returns the master in the trailers of a failed call, as {@code host:port}; null if there is none. */
+    static @Nullable String master(StatusRuntimeException failure) {
+        Metadata trailers = failure.getTrailers();
+        return trailers == null ? null : trailers.get(MASTER);
     }
 }

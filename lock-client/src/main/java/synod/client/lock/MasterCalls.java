@@ -1,6 +1,8 @@
 package synod.client.lock;
 
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import synod.client.lock.LockClient.State;
 import synod.client.lock.LockServiceException.Reason;
@@ -9,6 +11,9 @@ import synod.locks.v1.Session;
 
 /** Sends calls to the master. While the lease is not valid, calls wait for a master. */
 final class MasterCalls {
+    /** The context of the handle that makes the present call. Its cancellation ends the call. */
+    static final Context.Key<Context> HANDLE = Context.key("synod-handle");
+
     private static final long RETRY_MILLIS = 50;
 
     /** Sends a call. */
@@ -50,6 +55,17 @@ final class MasterCalls {
      * @throws LockServiceException if the master refuses it, or with {@link Reason#UNKNOWN_OUTCOME} if there is no reply
      */
     <R> R once(long millis, Sender<R> sender) throws InterruptedException {
+        // The caller may serve a gRPC call of its own. The end of that call must not cancel the release of a lock.
+        Context own = Objects.requireNonNullElse(HANDLE.get(), Context.ROOT);
+        Context before = own.attach();
+        try {
+            return send(millis, sender);
+        } finally {
+            own.detach(before);
+        }
+    }
+
+    private <R> R send(long millis, Sender<R> sender) throws InterruptedException {
         while (true) {
             awaitSafe();
             try {
@@ -63,7 +79,7 @@ final class MasterCalls {
                 }
                 Reason reason = LockServiceException.reason(e);
                 switch (reason) {
-                    case NOT_MASTER, TAKING_OVER, OTHER_LEADERSHIP -> TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+                    case NOT_MASTER, TAKING_OVER, OTHER_LEADERSHIP, BUSY -> TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
                     case NO_SESSION -> session.expire();
                     case UNKNOWN_OUTCOME -> {
                         // The session finds the new master meanwhile.
@@ -76,13 +92,26 @@ final class MasterCalls {
         }
     }
 
+    /** Sends a change, which must not be applied twice. */
+    <R> R once(Sender<R> sender) throws InterruptedException {
+        return once(deadlineMillis, sender);
+    }
+
+    /** Returns true if the client can rely on its session. */
+    boolean isSafe() {
+        return session.state() == State.SAFE;
+    }
+
     private void awaitSafe() throws InterruptedException {
         while (true) {
+            if (Context.current().isCancelled()) {
+                throw new LockServiceException(Reason.BAD_HANDLE, "the handle is closed or poisoned");
+            }
             State state = session.state();
-            if (state == State.SAFE) {
+            if (state == State.SAFE && !session.isSearching()) {
                 return;
             }
-            if (state != State.JEOPARDY) {
+            if (state == State.CLOSED || state == State.EXPIRED) {
                 throw new SessionExpiredException(
                         state == State.CLOSED ? "the client is closed" : "the session has expired, with all its locks");
             }

@@ -22,7 +22,7 @@ final class CacheInvalidation {
     static final int MAX_NODES = 10_000;
 
     /** A change that waits, or that the log contains already. */
-    static final class HeldChange {
+    final class HeldChange {
         private final Bytes path;
         private final Runnable submit;
 
@@ -35,6 +35,14 @@ final class CacheInvalidation {
         private HeldChange(Bytes path, Runnable submit) {
             this.path = path;
             this.submit = submit;
+        }
+
+        /** Reports that the change was applied or has failed. This concerns only the master that began it. */
+        void end() {
+            endChange(path);
+            if (path.length() > 1) {
+                endChange(Paths.parent(path));
+            }
         }
     }
 
@@ -81,7 +89,7 @@ final class CacheInvalidation {
      * Begins a change of a node, which also changes its directory.
      *
      * @param submit writes the change to the log, now or later
-     * @return an object for {@link #end}
+     * @return the change, which the caller must end
      */
     HeldChange begin(Bytes path, Runnable submit) {
         HeldChange change = new HeldChange(path, submit);
@@ -135,15 +143,7 @@ final class CacheInvalidation {
         }
     }
 
-    /** A change was applied, or it has failed. */
-    void end(HeldChange change) {
-        end(change.path);
-        if (change.path.length() > 1) {
-            end(Paths.parent(change.path));
-        }
-    }
-
-    private void end(Bytes path) {
+    private void endChange(Bytes path) {
         changing.computeIfPresent(path, (key, count) -> count == 1 ? null : count - 1);
     }
 

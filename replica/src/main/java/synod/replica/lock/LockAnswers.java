@@ -3,6 +3,7 @@ package synod.replica.lock;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.lock.LockHold;
@@ -113,7 +114,7 @@ final class LockAnswers {
      * @param after the instance after which the list begins
      * @param leases return the remaining nanoseconds of each session's lease
      */
-    static void writeLocks(ByteWriter out, LockTable table, LockSession reader, long after, Map<Long, Long> leases) {
+    static void writeLocks(ByteWriter out, LockTable table, LockSession reader, long after, LongUnaryOperator leases) {
         int nextAt = out.length();
         out.writeLong(0);
         int countAt = out.reserveInt();
@@ -139,7 +140,7 @@ final class LockAnswers {
         out.writeInt(sessions.size());
         for (LockSession session : sessions.values()) {
             out.writeLong(session.id());
-            out.writeLong(leases.getOrDefault(session.id(), 0L));
+            out.writeLong(leases.applyAsLong(session.id()));
             out.writeSized(session.label());
             out.writeInt(session.principals().size());
             session.principals().forEach(out::writeSized);

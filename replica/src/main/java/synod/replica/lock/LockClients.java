@@ -18,6 +18,7 @@ import synod.lock.LockObserver;
 import synod.lock.LockSession;
 import synod.lock.LockStatus;
 import synod.lock.LockTable;
+import synod.lock.SigningKey;
 import synod.replica.log.ClientPort;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CloseReason;
@@ -64,6 +65,10 @@ final class LockClients implements ClientSide, LockObserver {
         this.answers = new LockAnswers(port);
         this.reads = new LockReads(table, answers);
         table.observe(this);
+    }
+
+    LockTable table() {
+        return table;
     }
 
     @Override
@@ -149,6 +154,9 @@ final class LockClients implements ClientSide, LockObserver {
         if (operation == LockOperation.OPEN_SESSION) {
             int lease = in.readInt();
             Bytes label = in.readSized().compact();
+            if (in.remaining() > 0 && table.cell().keys().isEmpty()) {
+                submit(new LockCall(0, 0, null), new LockCommand.AddKey(0, SigningKey.read(in)));
+            }
             submit(
                     new LockCall(connection, call, null),
                     new LockCommand.OpenSession(key, client.isSuper(), client.principals(), label, lease));
@@ -156,7 +164,10 @@ final class LockClients implements ClientSide, LockObserver {
         }
         LockSession session = table.session(id);
         SessionLease lease = current.lease(id);
-        if (session == null || session.key() != key || lease == null) {
+        if (epoch > current.epoch()) {
+            // The client knows a successor, which may have sessions that this server does not know.
+            answers.send(connection, call, LockStatus.NOT_MASTER, 0);
+        } else if (session == null || session.key() != key || lease == null) {
             answers.send(connection, call, LockStatus.NO_SESSION, 0);
         } else if (epoch != current.epoch()) {
             answers.send(connection, call, LockStatus.OTHER_LEADERSHIP, 0);
@@ -177,7 +188,7 @@ final class LockClients implements ClientSide, LockObserver {
             }
             case COMMAND -> {
                 LockCommand command = LockCommandCodec.read(in);
-                if (isAllowed(command, lease.session)) {
+                if (CommandProperties.isAllowed(command, lease.session)) {
                     if (command instanceof LockCommand.Release release) {
                         lease.closeHandle(release.handle());
                     }
@@ -197,7 +208,7 @@ final class LockClients implements ClientSide, LockObserver {
                     submit(LockCall.of(caller).waiting(limitMillis, now), acquire.withWaiting(limitMillis != 0));
                 }
             }
-            case READ, LIST, CHECK, LOCKS -> {
+            case READ, LIST, CHECK, LOCKS, SEQUENCER, KEYS -> {
                 LockReads.Answer answer = reads.answer(operation, in);
                 await(LockCall.of(caller).reading(() -> answerRead(caller, answer)));
             }
@@ -214,7 +225,11 @@ final class LockClients implements ClientSide, LockObserver {
         long acknowledged = in.readLong();
         int nodes = in.readCount(Long.BYTES);
         for (int i = 0; i < nodes; i++) {
-            lease.used.add(in.readLong());
+            long instance = in.readLong();
+            // Later KeepAlives do not count: one that was sent before the client closed a node would open it again.
+            if (!lease.knowsMaster && table.node(instance) != null) {
+                lease.used.add(instance);
+            }
         }
         boolean hasHandles = in.readBoolean();
         int count = in.readCount(2 * Long.BYTES);
@@ -244,25 +259,9 @@ final class LockClients implements ClientSide, LockObserver {
         }
     }
 
-    /** Returns true if a client may submit a command: one of its own session, and none of the master. */
-    private static boolean isAllowed(LockCommand command, long session) {
-        return switch (command.kind()) {
-            case OPEN_SESSION, DELETE_UNUSED, END_DELAY, ACQUIRE -> false;
-            case END_SESSION -> {
-                LockCommand.EndSession end = (LockCommand.EndSession) command;
-                yield end.session() == session && !end.hasExpired();
-            }
-            case CREATE -> ((LockCommand.Create) command).session() == session;
-            case DELETE -> ((LockCommand.Delete) command).session() == session;
-            case SET_CONTENT -> ((LockCommand.SetContent) command).session() == session;
-            case SET_ACL -> ((LockCommand.SetAcl) command).session() == session;
-            case RELEASE -> ((LockCommand.Release) command).session() == session;
-        };
-    }
-
     /** Submits a command as soon as no cache contains the state that it changes. */
     private void change(LockMaster current, LockCall call, LockCommand command) {
-        Bytes path = changedPath(command);
+        Bytes path = CommandProperties.changedPath(table, command);
         if (path == null) {
             submit(call, command);
         } else {
@@ -271,23 +270,6 @@ final class LockClients implements ClientSide, LockObserver {
                 current.held().add(call);
             }
         }
-    }
-
-    /** Returns the node whose cached state a command changes, or null. */
-    private @Nullable Bytes changedPath(LockCommand command) {
-        return switch (command.kind()) {
-            case CREATE -> ((LockCommand.Create) command).path();
-            case DELETE -> path(((LockCommand.Delete) command).instance());
-            case DELETE_UNUSED -> path(((LockCommand.DeleteUnused) command).instance());
-            case SET_CONTENT -> path(((LockCommand.SetContent) command).instance());
-            case SET_ACL -> path(((LockCommand.SetAcl) command).instance());
-            case OPEN_SESSION, END_SESSION, ACQUIRE, RELEASE, END_DELAY -> null;
-        };
-    }
-
-    private @Nullable Bytes path(long instance) {
-        LockNode node = table.node(instance);
-        return node == null ? null : node.path();
     }
 
     private long remember(LockCall call) {
@@ -392,8 +374,8 @@ final class LockClients implements ClientSide, LockObserver {
         if (call == null) {
             return;
         }
-        if (call.change != null && current != null) {
-            current.caches().end(call.change);
+        if (call.change != null) {
+            call.change.end();
         }
         if (call.isGivingUp) {
             boolean hasGivenUp = status != LockStatus.OTHER_LEADERSHIP;
@@ -429,10 +411,13 @@ final class LockClients implements ClientSide, LockObserver {
                 if (waiting != null) {
                     answers.send(waiting.connection(), waiting.call(), LockStatus.NOT_HELD, 0);
                 }
-                current.onUnused();
+                LockNode node = table.node(release.instance());
+                if (node != null && node.isEphemeral()) {
+                    current.onUnused();
+                }
             }
             case END_DELAY -> current.onUnused();
-            case END_SESSION, DELETE, DELETE_UNUSED, SET_CONTENT, SET_ACL, ACQUIRE -> {}
+            case END_SESSION, DELETE, DELETE_UNUSED, SET_CONTENT, SET_ACL, ACQUIRE, ADD_KEY, SET_STRETCH, FENCED -> {}
         }
     }
 
@@ -452,7 +437,7 @@ final class LockClients implements ClientSide, LockObserver {
                 lease.closeHandle(acquire.handle());
             }
             answers.send(call.connection, call.number, status, value);
-        } else if (lease == null) {
+        } else if (current == null || lease == null) {
             answers.send(call.connection, call.number, LockStatus.NOT_MASTER, 0);
         } else {
             SessionLease.WaitingRequest earlier = lease.takeWaiting(acquire.handle(), acquire.instance());
@@ -460,6 +445,7 @@ final class LockClients implements ClientSide, LockObserver {
                 answers.send(earlier.connection(), earlier.call(), LockStatus.WAITING, 0);
             }
             lease.waiting.add(new SessionLease.WaitingRequest(acquire, call.connection, call.number, call.untilNanos));
+            current.schedule(lease, now);
         }
     }
 
@@ -488,6 +474,7 @@ final class LockClients implements ClientSide, LockObserver {
         }
         current.caches().onChanged(node.path());
         if (change == Change.DELETED) {
+            current.onUnused();
             for (LockHold hold : node.lock().waiters()) {
                 SessionLease lease = current.lease(hold.session());
                 SessionLease.WaitingRequest request =
@@ -551,8 +538,7 @@ final class LockClients implements ClientSide, LockObserver {
             await(new LockCall(connection, call, () -> {
                 if (current != null && current == master && lease.call == call && lease.connection == connection) {
                     answers.sendLease(lease, current.grant(lease, asked));
-                    lease.connection = 0;
-                    lease.isConfirming = false;
+                    lease.onAnswered();
                 }
             }));
         }

@@ -3,6 +3,7 @@ package synod.replica.lock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,9 +26,6 @@ final class LockMaster {
     private static final long MILLISECOND = 1_000_000L;
     private static final long SCAN_NANOS = 100 * MILLISECOND;
 
-    /** A KeepAlive is answered when this part of the lease is left. */
-    private static final int REMAINING_PART = 3;
-
     /** Clocks may differ in speed by this part. */
     private static final int DRIFT_PART = 100;
 
@@ -49,6 +47,7 @@ final class LockMaster {
     private final LockTable table;
     private final long epoch;
     private final Actions actions;
+    private final LeaseStretch stretch;
     private final CacheInvalidation caches = new CacheInvalidation(this::add);
     private final TreeMap<Long, SessionLease> leases = new TreeMap<>();
     private final List<Delay> delays = new ArrayList<>();
@@ -56,11 +55,19 @@ final class LockMaster {
     /** The calls whose changes wait for the caches of clients, and some that do not wait any more. */
     private final ArrayDeque<LockCall> held = new ArrayDeque<>();
 
+    /** The leases by the time of their next check. So the work of a tick does not grow with the number of sessions. */
+    private final TreeSet<SessionLease> checks =
+            new TreeSet<>(Comparator.<SessionLease>comparingLong(lease -> lease.checkNanos)
+                    .thenComparingLong(lease -> lease.session));
+
     /** The sessions with new events. */
     private final List<SessionLease> informed = new ArrayList<>();
 
     private long scanAt;
-    private boolean isOpen;
+
+    /** The number of sessions that have not acknowledged this master. */
+    private int uninformed;
+
     private boolean isStalled;
     private boolean isSweepDue = true;
 
@@ -74,12 +81,16 @@ final class LockMaster {
         this.epoch = epoch;
         this.actions = actions;
         this.scanAt = now;
+        this.stretch = new LeaseStretch(table, now);
         for (LockSession session : table.sessions()) {
             SessionLease lease = new SessionLease(session, now);
+            lease.extend(now, table.cell().stretch());
             lease.add(LockEventKind.FAILED_OVER, Bytes.EMPTY, null);
             leases.put(session.id(), lease);
+            stretch.count(lease, 1);
+            schedule(lease, now);
         }
-        this.isOpen = leases.isEmpty();
+        this.uninformed = leases.size();
         for (LockNode node : table.nodes()) {
             for (LockHold hold : node.lock().holds()) {
                 if (hold.isDelayed()) {
@@ -96,7 +107,7 @@ final class LockMaster {
 
     /** Returns true if every session knows this master, so that it serves all requests. */
     boolean isOpen() {
-        return isOpen;
+        return uninformed == 0;
     }
 
     @Nullable
@@ -127,11 +138,19 @@ final class LockMaster {
         SessionLease lease = new SessionLease(session, now);
         lease.knowsMaster = true;
         leases.put(session.id(), lease);
+        stretch.count(lease, 1);
+        schedule(lease, now);
     }
 
     /** A session has ended. */
     void onEnded(SessionLease lease) {
         leases.remove(lease.session);
+        stretch.count(lease, -1);
+        checks.remove(lease);
+        lease.isEnding = true;
+        if (!lease.knowsMaster) {
+            uninformed--;
+        }
         caches.forget(lease);
         isSweepDue = true;
     }
@@ -156,7 +175,11 @@ final class LockMaster {
 
     /** A KeepAlive has arrived. It replaces an earlier one, because the client has a new connection. */
     void onKeepAlive(SessionLease lease, long connection, long call, long acknowledged, long now) {
+        boolean knewMaster = lease.knowsMaster;
         lease.acknowledge(acknowledged, caches::release);
+        if (lease.knowsMaster && !knewMaster) {
+            uninformed--;
+        }
         lease.connection = connection;
         lease.call = call;
         lease.arrivedNanos = now;
@@ -165,8 +188,7 @@ final class LockMaster {
     }
 
     private void answerIfDue(SessionLease lease, long now) {
-        boolean isDue =
-                lease.isUrgent || !lease.events.isEmpty() || lease.untilNanos - now <= lease.nanos / REMAINING_PART;
+        boolean isDue = lease.isUrgent || !lease.events.isEmpty() || now >= lease.answerNanos();
         if (isDue && lease.connection != 0 && !lease.isConfirming && !lease.isEnding) {
             lease.isConfirming = true;
             actions.confirm(lease);
@@ -174,14 +196,17 @@ final class LockMaster {
     }
 
     /**
-     * Extends a lease.
+     * Extends a lease, unless the client ignores its events. Such a client would otherwise delay changes forever.
      *
      * @param askedNanos a time at which this server was the master
      * @return the duration of the lease, counted from the time at which the client sent the KeepAlive
      */
     long grant(SessionLease lease, long askedNanos) {
-        lease.untilNanos = Math.max(lease.untilNanos, askedNanos + lease.nanos);
-        return askedNanos + lease.nanos - lease.arrivedNanos;
+        if (!lease.isBehind() && !lease.isEnding) {
+            lease.extend(askedNanos, stretch.use(askedNanos));
+            schedule(lease, askedNanos);
+        }
+        return Math.max(0, lease.untilNanos - lease.arrivedNanos);
     }
 
     long deadline() {
@@ -200,26 +225,19 @@ final class LockMaster {
             isStalled = true;
             return;
         }
-        boolean wasStalled = isStalled;
-        isStalled = false;
-        boolean isKnown = true;
-        for (SessionLease lease : leases.values()) {
-            if (wasStalled) {
-                lease.untilNanos = Math.max(lease.untilNanos, now + lease.nanos);
+        stretch.onTick(now, actions::submit);
+        if (isStalled) {
+            isStalled = false;
+            for (SessionLease lease : leases.values()) {
+                // The client does not know of this extension, and still expects its answer at the earlier time.
+                lease.isUrgent = true;
+                lease.extend(now, stretch.use(now));
             }
-            for (SessionLease.WaitingRequest request : List.copyOf(lease.waiting)) {
-                if (now >= request.untilNanos()) {
-                    lease.waiting.remove(request);
-                    actions.giveUp(lease, request);
-                }
-            }
-            answerIfDue(lease, now);
-            if (now >= lease.untilNanos && !lease.isEnding && !lease.isConfirming) {
-                expire(lease, now);
-            }
-            isKnown &= lease.knowsMaster;
         }
-        isOpen |= isKnown;
+        while (!checks.isEmpty() && checks.first().checkNanos <= now) {
+            check(checks.first(), now);
+        }
+
         delays.removeIf(delay -> {
             boolean isOver = now >= delay.dueNanos();
             if (isOver) {
@@ -228,10 +246,34 @@ final class LockMaster {
             }
             return isOver;
         });
-        if (isOpen && isSweepDue) {
+        if (isOpen() && isSweepDue) {
             isSweepDue = false;
             sweep();
         }
+    }
+
+    private void check(SessionLease lease, long now) {
+        for (int i = lease.waiting.size() - 1; i >= 0; i--) {
+            if (now >= lease.waiting.get(i).untilNanos()) {
+                actions.giveUp(lease, lease.waiting.remove(i));
+            }
+        }
+        answerIfDue(lease, now);
+        if (now >= lease.untilNanos && !lease.isEnding && (!lease.isConfirming || lease.isBehind())) {
+            expire(lease, now);
+        }
+        schedule(lease, now);
+    }
+
+    /** Plans the next check of a lease: for the answer to its KeepAlive, for its end, or for the time limit of a request. */
+    void schedule(SessionLease lease, long now) {
+        long due = now < lease.answerNanos() ? lease.answerNanos() : lease.untilNanos;
+        for (SessionLease.WaitingRequest request : lease.waiting) {
+            due = Math.min(due, request.untilNanos());
+        }
+        checks.remove(lease);
+        lease.checkNanos = Math.max(due, now + 1);
+        checks.add(lease);
     }
 
     /** Ends a silent session. */
@@ -246,12 +288,15 @@ final class LockMaster {
 
     /** Deletes the ephemeral nodes that no client uses. All clients have reported theirs. */
     private void sweep() {
-        TreeSet<Long> used = new TreeSet<>();
-        leases.values().forEach(lease -> used.addAll(lease.used));
+        TreeSet<Long> unused = new TreeSet<>();
         for (LockNode node : table.nodes()) {
-            if (node.isEphemeral() && !used.contains(node.instance())) {
-                actions.submit(new LockCommand.DeleteUnused(node.instance()));
+            if (node.isEphemeral() && node.children() == 0 && node.lock().isIdle()) {
+                unused.add(node.instance());
             }
         }
+        if (!unused.isEmpty()) {
+            leases.values().forEach(lease -> unused.removeAll(lease.used));
+        }
+        unused.forEach(instance -> actions.submit(new LockCommand.DeleteUnused(instance)));
     }
 }

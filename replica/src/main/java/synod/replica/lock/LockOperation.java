@@ -21,7 +21,11 @@ public enum LockOperation {
     /** Checks that a lock is still held as a sequencer describes. */
     CHECK(8),
     /** Lists the locks in use. */
-    LOCKS(9);
+    LOCKS(9),
+    /** Describes the lock that a handle holds. */
+    SEQUENCER(10),
+    /** Reads the keys for sequencers. */
+    KEYS(11);
 
     private final int code;
 

@@ -1,15 +1,15 @@
 package synod.replica.lock;
 
-import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.lock.LockHold;
 import synod.lock.LockNode;
 import synod.lock.LockSession;
 import synod.lock.LockStatus;
 import synod.lock.LockTable;
 import synod.lock.Sequencer;
-import synod.tree.Paths;
 
 /** The requests that only read. The master answers them when its state contains everything that was chosen before. */
 final class LockReads {
@@ -32,7 +32,7 @@ final class LockReads {
             case READ, LIST -> {
                 int wishes = in.readByte();
                 Bytes path = in.readSized().compact();
-                if (path.length() > LockTable.MAX_PATH_BYTES || !Paths.isValid(path)) {
+                if (!LockTable.isName(path)) {
                     return (session, caller) -> answers.send(caller, LockStatus.BAD_NAME, 0);
                 }
                 return operation == LockOperation.READ
@@ -42,7 +42,15 @@ final class LockReads {
             case CHECK -> {
                 Sequencer sequencer = Sequencer.decode(in.readSized());
                 return (session, caller) ->
-                        answers.send(caller, table.isValid(sequencer) ? LockStatus.OK : LockStatus.NOT_HELD, 0);
+                        answers.send(caller, LockStatus.OK, table.isValid(sequencer) ? 1 : 0, table.cell()::write);
+            }
+            case KEYS -> {
+                return (session, caller) -> answers.send(caller, LockStatus.OK, 0, table.cell()::write);
+            }
+            case SEQUENCER -> {
+                long instance = in.readLong();
+                long handle = in.readLong();
+                return (session, caller) -> answerSequencer(session, caller, instance, handle);
             }
             case LOCKS -> {
                 long after = in.readLong();
@@ -52,12 +60,28 @@ final class LockReads {
         }
     }
 
+    private void answerSequencer(LockSession session, LockCaller caller, long instance, long handle) {
+        LockNode node = table.node(instance);
+        LockHold hold = node == null ? null : node.lock().holder(session.id(), handle);
+        if (node == null || hold == null) {
+            answers.send(caller, LockStatus.NOT_HELD, 0);
+            return;
+        }
+        answers.send(caller, LockStatus.OK, 0, out -> {
+            table.cell().write(out);
+            out.writeSized(new Sequencer(node.path(), instance, node.lock().generation(), hold.mode()).encode());
+        });
+    }
+
     private void answerRead(LockSession session, LockCaller caller, Bytes path, int wishes) {
         LockNode node = table.node(path);
         if (node != null && !table.mayRead(session, node)) {
             answers.send(caller, LockStatus.NO_PERMISSION, 0);
         } else if (observes(caller, path, wishes)) {
             boolean mayCache = mayCache(caller, path, wishes);
+            if (node != null && node.isEphemeral() && (wishes & LockRequest.USE) != 0) {
+                caller.lease().used.add(node.instance());
+            }
             answers.send(
                     caller,
                     LockStatus.OK,
@@ -98,8 +122,10 @@ final class LockReads {
     }
 
     private void answerLocks(LockSession session, LockCaller caller, long after) {
-        TreeMap<Long, Long> leases = new TreeMap<>();
-        caller.master().leases().forEach(lease -> leases.put(lease.session, lease.untilNanos - caller.sentNanos()));
+        LongUnaryOperator leases = id -> {
+            SessionLease lease = caller.master().lease(id);
+            return lease == null ? 0 : lease.untilNanos - caller.sentNanos();
+        };
         answers.send(caller, LockStatus.OK, 0, out -> LockAnswers.writeLocks(out, table, session, after, leases));
     }
 }

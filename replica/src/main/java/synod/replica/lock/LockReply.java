@@ -6,12 +6,15 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.lock.CellState;
 import synod.lock.LockNode;
 import synod.lock.LockStateCodec;
 import synod.lock.LockStatus;
+import synod.lock.Sequencer;
+import synod.lock.SigningKey;
 
 /**
- * A reply of the lock service.
+ * A reply of the lock service to its gateway. The cell state contains private keys, which the gateway must not pass on.
  *
  * <pre>
  * reply        = length:4  call:8  status:1  epoch:8  value:8  fields
@@ -20,6 +23,9 @@ import synod.lock.LockStatus;
  * read         = may cache:1  exists:1  (node  length:4  content)
  * list         = may cache:1  count:4  (content length:4  node)*
  * locks        = continue after:8  count:4  node*  count:4  (session:8  lease:8  label  count:4  principal*)*
+ * keys         = cell state
+ * check        = cell state; the value is 1 if the lock is held, otherwise 0
+ * sequencer    = cell state length:4 sequencer
  * </pre>
  *
  * @param call the number in the request
@@ -96,6 +102,16 @@ public record LockReply(long call, LockStatus status, long epoch, long value, By
     /** Reads the version of the fence, which follows the path; -1 if there is no fence. */
     public int readFence() throws MalformedBytesException {
         return fields.readInt();
+    }
+
+    /** Reads the keys of the cell, oldest first. */
+    public List<SigningKey> readKeys() throws MalformedBytesException {
+        return CellState.read(fields).keys();
+    }
+
+    /** Reads the sequencer, which follows the keys. */
+    public Sequencer readSequencer() throws MalformedBytesException {
+        return Sequencer.decode(fields.readSized());
     }
 
     /** Reads the fields of a read. */

@@ -6,13 +6,14 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.lock.LockCommand;
 import synod.lock.LockCommandCodec;
+import synod.lock.SigningKey;
 
 /**
  * A request to the lock service.
  *
  * <pre>
  * request      = operation:1  call:8  session:8  key:8  epoch:8  fields
- * open session = lease in milliseconds:4  length:4  label; the client chooses the key
+ * open session = lease in milliseconds:4  length:4 label (signing key); the client chooses the session key
  * keep alive   = number of the last event:8  count:4  used ephemeral node:8*
  *                has handles:1  count:4  (node:8  handle:8)*  answer now:1
  * command      = kind:1  fields, see {@link LockCommandCodec}
@@ -20,6 +21,8 @@ import synod.lock.LockCommandCodec;
  * read, list   = wishes:1  length:4  path
  * close node   = instance:8
  * check        = length:4  sequencer
+ * sequencer    = instance:8 handle:8
+ * keys         = nothing
  * locks        = instance after which the list begins:8
  * </pre>
  *
@@ -37,6 +40,9 @@ public record LockRequest(LockOperation operation, long session, long key, long 
 
     /** A wish: the client wants to know the next change. */
     public static final int OBSERVE = 2;
+
+    /** A wish of a read: an ephemeral node must stay until the client closes it. */
+    public static final int USE = 4;
 
     private static final int HEADER_BYTES = 33;
 
@@ -57,6 +63,14 @@ public record LockRequest(LockOperation operation, long session, long key, long 
         ByteWriter out = new ByteWriter(2 * Integer.BYTES + label.length());
         out.writeInt(leaseMillis);
         out.writeSized(label);
+        return out.toBytes();
+    }
+
+    /** Returns the fields that open a session, with a key that the master adds if the cell has none. */
+    public static Bytes openSession(int leaseMillis, Bytes label, SigningKey firstKey) {
+        ByteWriter out = new ByteWriter(256);
+        out.write(openSession(leaseMillis, label));
+        firstKey.write(out);
         return out.toBytes();
     }
 
@@ -120,7 +134,7 @@ public record LockRequest(LockOperation operation, long session, long key, long 
     /**
      * Returns the fields that read a node or list a directory.
      *
-     * @param wishes the sum of {@link #CACHE} and {@link #OBSERVE}, or 0
+     * @param wishes the sum of {@link #CACHE}, {@link #OBSERVE} and {@link #USE}, or 0
      */
     public static Bytes read(Bytes path, int wishes) {
         ByteWriter out = new ByteWriter(1 + Integer.BYTES + path.length());
@@ -140,6 +154,14 @@ public record LockRequest(LockOperation operation, long session, long key, long 
     public static Bytes number(long instance) {
         ByteWriter out = new ByteWriter(Long.BYTES);
         out.writeLong(instance);
+        return out.toBytes();
+    }
+
+    /** Returns the fields that ask for the sequencer of a handle. */
+    public static Bytes sequencer(Handle handle) {
+        ByteWriter out = new ByteWriter(2 * Long.BYTES);
+        out.writeLong(handle.instance());
+        out.writeLong(handle.number());
         return out.toBytes();
     }
 }

@@ -36,4 +36,9 @@ public final class LockService implements Service<LockTable> {
     public ClientSide clientSide(LockTable state, CommandLog log, ClientPort port, ServerStart start) {
         return new LockClients(state, log, port);
     }
+
+    /** Returns the state of a server's lock service, given its client side. Only the thread of the replica may read it. */
+    public static LockTable table(ClientSide side) {
+        return ((LockClients) side).table();
+    }
 }

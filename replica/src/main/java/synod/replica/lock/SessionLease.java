@@ -38,11 +38,17 @@ final class SessionLease {
 
     final long session;
 
-    /** The duration for which the master extends the lease. */
-    final long nanos;
+    /** The lease that the client has asked for. */
+    final int wantedMillis;
+
+    /** The length of the lease after its last extension. */
+    private long nanos;
 
     /** The session does not end before this time. */
     long untilNanos;
+
+    /** The time at which the master looks at this lease again. */
+    long checkNanos = Long.MAX_VALUE;
 
     /** True after the client has acknowledged that this server is the master. */
     boolean knowsMaster;
@@ -80,11 +86,39 @@ final class SessionLease {
 
     private long lastEvent;
 
+    /** The last event that an answer has contained. */
+    private long sentEvent;
+
     /** Creates a lease that begins now. */
     SessionLease(LockSession session, long now) {
         this.session = session.id();
-        this.nanos = session.leaseMillis() * MILLISECOND;
-        this.untilNanos = now + nanos;
+        this.wantedMillis = session.leaseMillis();
+        this.untilNanos = now;
+        extend(now, 1);
+    }
+
+    /** Extends the lease. It never becomes shorter. */
+    void extend(long from, int stretch) {
+        untilNanos = Math.max(
+                untilNanos, from + Math.min(LockSession.MAX_LEASE_MILLIS, wantedMillis * stretch) * MILLISECOND);
+        nanos = untilNanos - from;
+    }
+
+    /** Returns the time to answer a KeepAlive: when a third of the lease is left. */
+    long answerNanos() {
+        return untilNanos - nanos / 3;
+    }
+
+    /** Returns true if the client has not acknowledged an event of an earlier answer. */
+    boolean isBehind() {
+        return !events.isEmpty() && events.getFirst().number() <= sentEvent;
+    }
+
+    /** An answer with all events leaves. */
+    void onAnswered() {
+        sentEvent = lastEvent;
+        connection = 0;
+        isConfirming = false;
     }
 
     void add(LockEventKind kind, Bytes path, CacheInvalidation.@Nullable HeldChange change) {

@@ -150,16 +150,15 @@ public final class ZooKeeperCommands implements StateMachine {
     /**
      * Writes the fence of a lock, see {@link FencePaths}. The lock service calls this while it applies a command.
      *
-     * @param steps the number by which the version grows
+     * @param isHeld true if the lock has a new exclusive holder, false if it has none
      * @param isWanted true to create a missing fence; its version then is 1
      */
-    public void writeFence(Bytes lock, int steps, boolean isWanted, long timeMillis) {
+    public void writeFence(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
         Bytes fence = FencePaths.of(lock);
-        boolean exists = tree.find(fence, found);
-        if (exists || isWanted) {
+        if (isWanted || FencePaths.isUsed(tree, fence)) {
             long before = state.zxid();
             changes.clear();
-            FencePaths.write(tree, fence, lock, exists ? steps : 1, state.nextZxid(), timeMillis, changes);
+            FencePaths.write(tree, fence, lock, isHeld, state.nextZxid(), timeMillis, changes);
             results.onFence(changes);
             state.history().onApplied(before, state);
         }

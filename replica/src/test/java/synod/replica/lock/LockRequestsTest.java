@@ -3,6 +3,7 @@ package synod.replica.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.replica.lock.LockServer.SECOND;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -227,5 +228,58 @@ class LockRequestsTest {
         assertThat(server.call(LockOperation.READ, reader, 7, LockRequest.read(name, LockRequest.CACHE))
                         .status())
                 .isEqualTo(LockStatus.BAD_NAME);
+    }
+
+    @Test
+    void clientThatIgnoresEventsLosesItsSession() {
+        server.read(reader, "/file", LockRequest.CACHE);
+        write();
+        for (int second = 0; second < 14; second++) {
+            server.keepAlive(reader, 0);
+            server.keepAlive(writer, 0);
+            server.tick(SECOND);
+        }
+        assertThat(server.table.session(reader)).isNull();
+        assertThat(generation()).isEqualTo(1);
+    }
+
+    @Test
+    void ephemeralDirectoryGoesAfterItsLastChild() {
+        long directory = server.command(
+                        writer, new LockCommand.Create(writer, Paths.of("/d"), true, true, Bytes.EMPTY, null))
+                .value();
+        long child = server.command(writer, create("/d/child")).value();
+        server.call(LockOperation.CLOSE_NODE, writer, 7, LockRequest.number(directory));
+        server.tick(SECOND);
+        assertThat(server.table.node(directory)).isNotNull();
+
+        server.command(writer, new LockCommand.Delete(writer, child));
+        server.tick(SECOND);
+        assertThat(server.table.node(directory)).isNull();
+    }
+
+    /** No path, valid or not, may stop the master. */
+    @Test
+    void everyShortPathGetsAnAnswer() {
+        List<String> paths = new ArrayList<>(List.of(""));
+        for (int i = 0; paths.get(i).length() < 5; i++) {
+            for (String letter : List.of("/", "a", "b", ".")) {
+                paths.add(paths.get(i) + letter);
+            }
+        }
+        for (String path : paths) {
+            assertThat(server.command(
+                                    writer,
+                                    new LockCommand.Create(writer, Paths.of(path), true, false, Bytes.EMPTY, null))
+                            .status())
+                    .as(path)
+                    .isIn(LockStatus.OK, LockStatus.BAD_NAME, LockStatus.EXISTS);
+        }
+        for (String path : paths) {
+            assertThat(server.call(LockOperation.LIST, reader, 7, LockRequest.read(Paths.of(path), 0))
+                            .status())
+                    .as(path)
+                    .isIn(LockStatus.OK, LockStatus.BAD_NAME);
+        }
     }
 }

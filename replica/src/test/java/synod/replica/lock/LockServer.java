@@ -111,6 +111,10 @@ final class LockServer implements CommandLog, Turn, ClientPort {
         return replies.removeFirst();
     }
 
+    long lastCall() {
+        return lastCall;
+    }
+
     boolean hasReply() {
         return !replies.isEmpty();
     }
