@@ -26,6 +26,7 @@ import synod.sim.run.SimMain.Subject;
             "  multipaxos   log and replica",
             "  zab          ZAB, the protocol between ZooKeeper servers",
             "  switch       complete servers that switch between ZAB and Multi-Paxos",
+            "  locks        holders of locks that pause, fenced resources and caches",
             "  commit       two-phase commit, three-phase commit and Paxos Commit, with 60",
             "               small runs per seed and protocol",
             "",
@@ -40,7 +41,7 @@ import synod.sim.run.SimMain.Subject;
 final class SimVerb implements Callable<Integer> {
     @Parameters(
             paramLabel = "SUBJECT",
-            description = "paxos, log, members, replica, multipaxos, zab, switch or commit.")
+            description = "paxos, log, members, replica, multipaxos, zab, switch, locks or commit.")
     private String subject = "";
 
     @Option(
@@ -87,7 +88,8 @@ final class SimVerb implements Callable<Integer> {
                 return each;
             }
         }
-        throw new UserErrorException("\"" + word
-                + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch or commit");
+        throw new UserErrorException(
+                "\"" + word
+                        + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch, locks or commit");
     }
 }

@@ -13,6 +13,7 @@ import synod.sim.multipaxos.LogSimulation;
 import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
+import synod.sim.world.LockWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
@@ -38,6 +39,8 @@ public final class SimMain {
         ZAB,
         /** Complete servers that switch between ZAB and Multi-Paxos. */
         SWITCH,
+        /** Complete servers with clients of the lock service. */
+        LOCKS,
         /** The commit protocols. */
         COMMIT;
 
@@ -141,6 +144,8 @@ public final class SimMain {
                 case LOG, MEMBERS, ZAB -> runCores(options.subject, seed);
                 case SWITCH -> runSwitches(seed);
                 case REPLICA -> runReplica(seed);
+                case LOCKS ->
+                    report(Subject.LOCKS, LockWorld.run(seed, options.nodes, options.trace ? out::println : null));
                 case MULTIPAXOS -> {
                     runCores(Subject.LOG, seed);
                     runReplica(seed);
@@ -210,10 +215,13 @@ public final class SimMain {
 
     private void runReplica(long seed) {
         WorldSettings settings = WorldSettings.usual().withNodes(options.nodes);
-        WorldResult run = WorldRun.run(settings, seed, options.trace ? out::println : null);
+        report(Subject.REPLICA, WorldRun.run(settings, seed, options.trace ? out::println : null));
+    }
+
+    private void report(Subject subject, WorldResult run) {
         run.effects().forEach((kind, count) -> faults.merge(kind, (long) count, Long::sum));
         String work = run.operations() + " operations";
-        report(Subject.REPLICA, seed, work, run.events(), run.simulatedNanos(), run.fingerprint(), run.failure());
+        report(subject, run.seed(), work, run.events(), run.simulatedNanos(), run.fingerprint(), run.failure());
     }
 
     private void report(

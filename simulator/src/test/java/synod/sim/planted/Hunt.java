@@ -44,7 +44,7 @@ public final class Hunt {
 
     /** Simulates clients that share a fenced resource by means of a lock. Returns the first error, or null. */
     public static @Nullable String locks(long seed) {
-        return LockWorld.run(seed, null).failure();
+        return LockWorld.run(seed, 0, null).failure();
     }
 
     /** Simulates the log while its members change. Returns the first error, or null. */

@@ -10,12 +10,89 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 final class LockPlantedBugTest {
     private static final String STATE = "coordination/src/main/java/synod/lock/";
+    private static final String TREE = "coordination/src/main/java/synod/tree/";
     private static final String MASTER = "replica/src/main/java/synod/replica/lock/LockMaster.java";
 
     private static final String CACHES = "replica/src/main/java/synod/replica/lock/CacheInvalidation.java";
     private static final String CLIENTS = "replica/src/main/java/synod/replica/lock/LockClients.java";
 
     static Stream<PlantedBug> bugs() {
+        return Stream.of(ofState(), ofFences(), ofMaster()).flatMap(bugs -> bugs);
+    }
+
+    /** Also removes the assertions, so that the checker of the simulation has to find the bug. */
+    private static PlantedBug unchecked(String name, String file, String right, String wrong) {
+        return PlantedBug.of(name, STATE + file, right, wrong)
+                .and(STATE + "LockTable.java", "LockChecks.check(node, stored, state);", "");
+    }
+
+    private static Stream<PlantedBug> ofState() {
+        return Stream.of(
+                unchecked(
+                        "LK1: a held lock is granted again",
+                        "NodeLock.java",
+                        "return holders.isEmpty()",
+                        "return holders.size() < 2"),
+                unchecked(
+                        "LK3: a new node has the instance of a deleted one",
+                        "LockState.java",
+                        "names.remove(node.path());",
+                        "names.remove(node.path()); lastInstance -= lastInstance == node.instance() ? 1 : 0;"),
+                unchecked(
+                        "LK4: requests of an ended session stay in the queue",
+                        "NodeLock.java",
+                        "filter(waiters, hold -> hold.session() != session)",
+                        "waiters"),
+                unchecked(
+                        "LK5: a failed holder leaves no lock delay",
+                        "NodeLock.java",
+                        "hold.delayMillis() > 0",
+                        "hold.delayMillis() < 0"),
+                PlantedBug.of(
+                        "LK6: a command is applied in a later leadership",
+                        STATE + "LockTable.java",
+                        "leadership == turn.leadership()",
+                        "leadership <= turn.leadership()"),
+                PlantedBug.of(
+                                "LK7: a content differs from its checksum",
+                                STATE + "LockNode.java",
+                                "checksum(next),",
+                                "checksum,")
+                        .and(
+                                STATE + "LockTable.java",
+                                "LockNode.checksum(node.content()) != node.checksum()",
+                                "node.instance() < 0"));
+    }
+
+    private static Stream<PlantedBug> ofFences() {
+        return Stream.of(
+                PlantedBug.of(
+                        "a fence does not grow when its lock ends",
+                        STATE + "LockTable.java",
+                        "if (!isSame) {",
+                        "if (!isSame && after != null) {"),
+                PlantedBug.of(
+                                "a fence is tested on arrival",
+                                TREE + "EarlyAclCheck.java",
+                                "case CHECK, MULTI -> ErrorCode.OK;",
+                                "case CHECK -> ErrorCode.OK; case MULTI -> ((Request.Multi) request).parts().get(0)"
+                                        + " instanceof Request.Check check && tree.find(check.path(), znode)"
+                                        + " && znode.version() != check.version() ? ErrorCode.NO_AUTH : ErrorCode.OK;")
+                        .and(TREE + "Tree.java", "rules.check(check, caller, pending)", "ErrorCode.OK")
+                        .and(TREE + "Guards.java", "return ErrorCode.BAD_VERSION;", "return ErrorCode.OK;"),
+                PlantedBug.of(
+                        "a fence is deleted and created again",
+                        TREE + "FencePaths.java",
+                        "!caller.identities().contains(SERVERS)",
+                        "caller.identities().isEmpty()"),
+                PlantedBug.of(
+                        "a snapshot loses the guards",
+                        TREE + "Tree.java",
+                        "quotas.loaded(path);\n        guards.added(path, record);",
+                        "quotas.loaded(path);"));
+    }
+
+    private static Stream<PlantedBug> ofMaster() {
         return Stream.of(
                 PlantedBug.of(
                         "a resource accepts sequencers of former holders",
@@ -25,13 +102,13 @@ final class LockPlantedBugTest {
                 PlantedBug.of(
                         "a new master gives no new leases",
                         MASTER,
-                        "new SessionLease(session, now);\n            lease.add",
-                        "new SessionLease(session, now - 1_000_000L * session.leaseMillis());\n            lease.add"),
+                        "lease.extend(now, table.cell().stretch());",
+                        "lease.untilNanos = now;"),
                 PlantedBug.of(
-                        "a lease begins when the KeepAlive arrives",
+                        "a client counts the waiting time twice",
                         MASTER,
-                        "Math.max(lease.untilNanos, askedNanos + lease.nanos)",
-                        "Math.max(lease.untilNanos, lease.arrivedNanos + lease.nanos)"),
+                        "lease.untilNanos - lease.arrivedNanos",
+                        "lease.untilNanos + askedNanos - 2 * lease.arrivedNanos"),
                 PlantedBug.of(
                                 "a new holder has the generation of the former one",
                                 STATE + "NodeLock.java",
@@ -51,6 +128,11 @@ final class LockPlantedBugTest {
                         CACHES,
                         "if (earlier != null) {",
                         "if (earlier == change) {"),
+                PlantedBug.of(
+                        "a master answers without a check of its lease",
+                        CLIENTS,
+                        "log.awaitRead(remember(call));",
+                        "onReadable(remember(call));"),
                 PlantedBug.of("clients cache a node that is changing", CACHES, "changing.containsKey(path) || ", ""),
                 PlantedBug.of(
                         "a late copy of a request acquires a lock",

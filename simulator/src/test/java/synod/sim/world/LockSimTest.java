@@ -18,10 +18,10 @@ final class LockSimTest {
         List<String> failures = new ArrayList<>();
         TreeMap<String, Integer> totals = new TreeMap<>();
         for (long seed = 1; seed <= WORLDS; seed++) {
-            WorldResult result = LockWorld.run(seed, null);
+            WorldResult result = LockWorld.run(seed, 0, null);
             result.effects().forEach((effect, count) -> totals.merge(effect, count, Integer::sum));
             if (!result.isGood()) {
-                failures.add("seed " + seed + ": " + result.failure());
+                failures.add("bin/synod sim locks --seed " + seed + ": " + result.failure());
             }
         }
         assertThat(failures).isEmpty();
@@ -31,6 +31,10 @@ final class LockSimTest {
                         "lock not acquired",
                         "fenced write accepted",
                         "fenced write refused",
+                        "guarded write accepted",
+                        "guarded write refused",
+                        "lock client paused",
+                        "lock deleted",
                         "file read from a cache",
                         "lock session lost");
     }

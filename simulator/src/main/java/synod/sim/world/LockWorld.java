@@ -6,9 +6,12 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.lock.Sequencer;
+import synod.replica.ReplicaSettings;
+import synod.replica.zookeeper.ClientRules;
 
 /**
- * Clients that share a {@link FencedResource} by means of the lock service, under faults. Two clients must never believe at the
+ * Clients that share a {@link FencedResource} and a {@link GuardedZnode} by means of the lock service, under faults.
+ * Two clients must never believe at the
  * same time that they hold the lock, and the resource must never accept a write of a former holder. Other clients share a file,
  * and none of them may read an older content than that of a completed write. After the faults, every client must get the lock
  * again.
@@ -20,10 +23,15 @@ public final class LockWorld implements WorldVariant {
     private static final int READERS = 3;
 
     private final SplittableRandom random;
-    private final List<LockClient> clients = new ArrayList<>();
+    private final List<LockHolder> clients = new ArrayList<>();
     private final FencedResource resource = new FencedResource();
     private @Nullable World world;
     private long acquisitions;
+    private @Nullable GuardedZnode znode;
+    private @Nullable Sequencer newest;
+
+    /** All acquisitions up to this one are known to have ended. */
+    private long ended;
 
     /** The generation of the newest content whose writer has the reply. */
     private long completedWrite;
@@ -32,27 +40,43 @@ public final class LockWorld implements WorldVariant {
         random = new SplittableRandom(seed ^ 0x10c4L);
     }
 
-    /** Runs the world of a seed. */
-    public static WorldResult run(long seed, @Nullable Consumer<String> trace) {
-        WorldSettings settings = new WorldSettings(0, 1, 40 * SECOND, 60 * SECOND, 5, true, true);
+    /** Runs the world of a seed. With 0 nodes the seed decides their number. */
+    public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
+        WorldSettings settings = new WorldSettings(nodes, 1, 40 * SECOND, 60 * SECOND, 5, true, true);
         return new World(settings, seed, trace, new LockWorld(seed)).run();
     }
 
-    long nextAcquisition() {
+    /** The early check lets a planted bug test a fence on arrival. */
+    @Override
+    public ReplicaSettings settings(SimNode node, ReplicaSettings usual) {
+        ClientRules rules = usual.zookeeper().rules();
+        return usual.withZooKeeper(usual.zookeeper().withRules(rules.with(rules.sasl(), null, true)));
+    }
+
+    void onReleased(long acquisition) {
+        ended = Math.max(ended, acquisition);
+    }
+
+    /** A client has acquired the lock. Returns the number of this acquisition. */
+    long onHeld(LockHolder holder, Sequencer sequencer) {
+        count("lock acquired");
+        if (newest != null && !newest.isOlderThan(sequencer)) {
+            throw new ViolationException("a new holder has " + sequencer + " after " + newest);
+        }
+        newest = sequencer;
+        for (LockHolder other : clients) {
+            if (other != holder && other.believesToHold()) {
+                throw new ViolationException("a client gets the lock while another holds it, or during the lock delay");
+            }
+        }
+        ended = acquisitions;
         return ++acquisitions;
     }
 
-    /** A client has acquired the lock. */
-    void onHeld(LockClient holder) {
-        count("lock acquired");
-        for (LockClient other : clients) {
-            if (other != holder && other.believesToHold()) {
-                throw new ViolationException("two clients hold the lock");
-            }
+    void write(long holder, Sequencer sequencer, int fence) {
+        if (znode != null) {
+            znode.write(holder, fence, holder <= ended);
         }
-    }
-
-    void write(long holder, Sequencer sequencer) {
         count(resource.write(holder, sequencer) ? "fenced write accepted" : "fenced write refused");
     }
 
@@ -81,8 +105,10 @@ public final class LockWorld implements WorldVariant {
     @Override
     public void onFormed(World formed) {
         world = formed;
+        znode = new GuardedZnode(formed, random.split());
+        znode.run();
         for (int i = 0; i < CLIENTS; i++) {
-            LockClient client = new LockClient(this, formed, random.split());
+            LockHolder client = new LockHolder(this, formed, random.split());
             clients.add(client);
             client.connect();
         }
@@ -93,7 +119,7 @@ public final class LockWorld implements WorldVariant {
 
     @Override
     public void onHealed(World healed) {
-        List<Integer> before = clients.stream().map(LockClient::acquired).toList();
+        List<Integer> before = clients.stream().map(LockHolder::acquired).toList();
         long end = healed.now() + RECOVERY_NANOS;
         for (int i = 0; i < clients.size(); i++) {
             while (clients.get(i).acquired() == before.get(i)) {

@@ -2,11 +2,14 @@ package synod.sim.world;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.lock.LockStatus;
+import synod.replica.Status;
+import synod.replica.lock.LockEventKind;
 import synod.replica.lock.LockOperation;
 import synod.replica.lock.LockReply;
 import synod.replica.lock.LockRequest;
@@ -22,6 +25,7 @@ final class LockConnection implements SimConnection {
 
     private static final long MILLISECOND = 1_000_000L;
     private static final long LEASE_NANOS = LEASE_MILLIS * MILLISECOND;
+    private static final long GRACE_NANOS = 45_000 * MILLISECOND;
     private static final long RETRY_NANOS = 50 * MILLISECOND;
 
     /** A client trusts its lease for 98 percent of the time. */
@@ -61,6 +65,16 @@ final class LockConnection implements SimConnection {
     private long request;
     private Consumer<LockReply> onReply = reply -> {};
     private long lastCall;
+    private boolean hasLongDelays = true;
+
+    /** The process of the client does nothing until this time. */
+    private long pausedUntil;
+
+    /** The calls of the present connection, by their numbers. */
+    private final TreeMap<Long, Sent> sentCalls = new TreeMap<>();
+
+    /** A call, with the highest epoch that any server had begun when it was sent. */
+    private record Sent(LockOperation operation, long epoch, long newestEpoch) {}
 
     LockConnection(World world, SplittableRandom random, Owner owner) {
         this.world = world;
@@ -78,12 +92,32 @@ final class LockConnection implements SimConnection {
         return session != 0 && clock() < leaseEnd;
     }
 
+    /** Returns true if the lease has not ended, or less than this time ago. */
+    boolean wasSafeWithin(long nanos) {
+        return session != 0 && clock() < leaseEnd + (long) (nanos * TRUST);
+    }
+
+    /** Stops the process of the client for some time. */
+    void pause(long nanos) {
+        world.count("lock client paused");
+        pausedUntil = world.now() + nanos;
+    }
+
+    boolean isPaused() {
+        return world.now() < pausedUntil;
+    }
+
     long session() {
         return session;
     }
 
     /** Connects to any node. */
     void connect() {
+        if (session != 0 && !wasSafeWithin(GRACE_NANOS)) {
+            world.count("grace period over");
+            forget();
+        }
+        sentCalls.clear();
         connection = world.nextConnection();
         keepAlive = 0;
         request = 0;
@@ -102,7 +136,9 @@ final class LockConnection implements SimConnection {
     void later(long nanos, Runnable action) {
         long current = connection;
         world.timeline().after(nanos, () -> {
-            if (connection == current) {
+            if (connection == current && isPaused()) {
+                later(pausedUntil - world.now(), action);
+            } else if (connection == current) {
                 action.run();
             }
         });
@@ -170,6 +206,15 @@ final class LockConnection implements SimConnection {
 
     private void send(LockOperation operation, long call, Bytes fields) {
         Bytes bytes = new LockRequest(operation, session, key, epoch, fields).encode(call);
+        sentCalls.put(
+                call,
+                new Sent(
+                        operation,
+                        epoch,
+                        world.nodes().stream()
+                                .mapToLong(LockConnection::epochOf)
+                                .max()
+                                .orElse(0)));
         SimNode to = node;
         long from = connection;
         if (to != null) {
@@ -182,8 +227,13 @@ final class LockConnection implements SimConnection {
         }
     }
 
+    /** Makes all messages fast, so that the client keeps its session while there is a master. */
+    void avoidLongDelays() {
+        hasLongDelays = false;
+    }
+
     long delay() {
-        return random.nextLong(random.nextInt(50) == 0 ? 4_000 * MILLISECOND : 5 * MILLISECOND);
+        return random.nextLong(random.nextInt(50) == 0 && hasLongDelays ? 4_000 * MILLISECOND : 5 * MILLISECOND);
     }
 
     @Override
@@ -194,13 +244,51 @@ final class LockConnection implements SimConnection {
     @Override
     public void receive(Bytes frames, long from) {
         if (from == connection) {
-            later(delay(), () -> {
-                try {
-                    onReply(LockReply.decode(frames));
-                } catch (MalformedBytesException e) {
-                    throw new ViolationException("a reply of the lock service cannot be read: " + e.getMessage());
-                }
-            });
+            try {
+                LockReply reply = LockReply.decode(frames);
+                check(reply);
+                later(delay(), () -> take(reply));
+            } catch (MalformedBytesException e) {
+                throw unreadable(e);
+            }
+        }
+    }
+
+    static ViolationException unreadable(MalformedBytesException cause) {
+        return new ViolationException("a reply of the lock service cannot be read: " + cause.getMessage());
+    }
+
+    private void take(LockReply reply) {
+        try {
+            onReply(reply);
+        } catch (MalformedBytesException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** Returns the number of leaderships that a node has applied, from its zxid. That is independent of the lock service. */
+    private static long epochOf(SimNode server) {
+        Status status = World.status(server);
+        return status == null ? 0 : status.zxid() >>> Integer.SIZE;
+    }
+
+    /** Checks a reply at the moment at which the server sends it. */
+    private void check(LockReply reply) {
+        Sent sent = sentCalls.remove(reply.call());
+        world.mix(reply.status().code(), reply.value());
+        if (sent == null || node == null) {
+            return;
+        }
+        world.trace(
+                node.id,
+                "answers " + sent.operation() + " of lock session " + session + ": " + reply.status() + " "
+                        + reply.value());
+        if (reply.status() != LockStatus.OK || sent.operation() == LockOperation.OPEN_SESSION) {
+            return;
+        }
+        if (sent.epoch() < Math.max(sent.newestEpoch(), epochOf(node))) {
+            throw new ViolationException(
+                    node + " serves " + sent.operation() + " of epoch " + sent.epoch() + " after a later one began");
         }
     }
 
@@ -223,9 +311,15 @@ final class LockConnection implements SimConnection {
                 later(RETRY_NANOS, this::proceed);
             }
             case OTHER_LEADERSHIP -> {
-                epoch = reply.epoch();
-                // The new master numbers its events from 1.
-                acknowledged = 0;
+                if (reply.epoch() > epoch) {
+                    epoch = reply.epoch();
+                    // The new master numbers its events from 1. Some clients handle the first one without waiting for
+                    // it.
+                    acknowledged = random.nextInt(2);
+                    if (acknowledged == 1) {
+                        owner.onEvent(new LockReply.Event(1, LockEventKind.FAILED_OVER, Bytes.EMPTY));
+                    }
+                }
                 later(RETRY_NANOS, this::proceed);
             }
             default -> {

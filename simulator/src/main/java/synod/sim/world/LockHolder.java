@@ -2,8 +2,10 @@ package synod.sim.world;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
 import synod.lock.LockCommand;
 import synod.lock.LockHold.Mode;
 import synod.lock.LockStatus;
@@ -14,7 +16,7 @@ import synod.replica.lock.LockRequest;
 import synod.tree.Paths;
 
 /** A client that acquires one lock again and again, and writes to a {@link FencedResource} while it holds the lock. */
-final class LockClient implements LockConnection.Owner {
+final class LockHolder implements LockConnection.Owner {
     static final Bytes LOCK = Paths.of("/lock");
 
     private static final long MILLISECOND = 1_000_000L;
@@ -38,8 +40,13 @@ final class LockClient implements LockConnection.Owner {
 
     private @Nullable Sequencer sequencer;
     private int acquired;
+    private int fence;
+    private boolean deletes;
 
-    LockClient(LockWorld locks, World world, SplittableRandom random) {
+    /** The number of the last acquisition, also after its end. */
+    private long lastAcquisition;
+
+    LockHolder(LockWorld locks, World world, SplittableRandom random) {
         this.locks = locks;
         this.world = world;
         this.random = random;
@@ -50,9 +57,9 @@ final class LockClient implements LockConnection.Owner {
         connection.connect();
     }
 
-    /** Returns true if the client believes that it holds the lock. */
+    /** Returns true if the client believes that it holds the lock, or that its lock delay is not over. */
     boolean believesToHold() {
-        return acquisition != 0 && connection.isSafe();
+        return acquisition != 0 && connection.wasSafeWithin(DELAY_MILLIS * MILLISECOND);
     }
 
     /** Returns how often the client has acquired the lock. */
@@ -63,11 +70,15 @@ final class LockClient implements LockConnection.Owner {
     @Override
     public void proceed() {
         long session = connection.session();
-        if (released != 0) {
-            submit(new LockCommand.Release(session, released, instance), reply -> {
-                released = 0;
-                connection.later(random.nextLong(200 * MILLISECOND), connection::proceed);
+        if (released != 0 && deletes) {
+            // The deletion also releases the lock. The next node has a new instance, and its generations begin again.
+            submit(new LockCommand.Delete(session, instance), reply -> {
+                instance = 0;
+                world.count("lock deleted");
+                onReleased(reply);
             });
+        } else if (released != 0) {
+            submit(new LockCommand.Release(session, released, instance), this::onReleased);
         } else if (instance == 0) {
             submit(new LockCommand.Create(session, LOCK, false, false, Bytes.EMPTY, null), this::onCreated);
         } else if (acquisition == 0 && connection.isSafe()) {
@@ -75,8 +86,14 @@ final class LockClient implements LockConnection.Owner {
         }
     }
 
-    private void submit(LockCommand command, java.util.function.Consumer<LockReply> onReply) {
+    private void submit(LockCommand command, Consumer<LockReply> onReply) {
         connection.request(LockOperation.COMMAND, LockRequest.command(command), 0, onReply);
+    }
+
+    private void onReleased(LockReply reply) {
+        released = 0;
+        locks.onReleased(lastAcquisition);
+        connection.later(random.nextLong(200 * MILLISECOND), connection::proceed);
     }
 
     private void onCreated(LockReply reply) {
@@ -99,13 +116,14 @@ final class LockClient implements LockConnection.Owner {
                 session, handle, instance, Mode.EXCLUSIVE, true, DELAY_MILLIS, random.nextBoolean());
         connection.request(LockOperation.ACQUIRE, LockRequest.acquire(command, limit), limit, reply -> {
             if (reply.status() == LockStatus.OK && asked == handle) {
-                hold(reply.value());
+                hold(reply);
             } else if (reply.status() == LockStatus.WAITING) {
                 // A late copy of an earlier request waits now, so this client must ask again.
                 connection.proceed();
             } else {
                 // Another attempt needs another handle.
                 handle++;
+                instance = reply.status() == LockStatus.NO_NODE ? 0 : instance;
                 world.count("lock not acquired");
                 connection.later(random.nextLong(300 * MILLISECOND), connection::proceed);
             }
@@ -128,15 +146,24 @@ final class LockClient implements LockConnection.Owner {
         acquisition = 0;
     }
 
-    private void hold(long generation) {
+    private void hold(LockReply reply) {
         if (!connection.isSafe()) {
             release();
             return;
         }
         acquired++;
-        acquisition = locks.nextAcquisition();
-        sequencer = new Sequencer(LOCK, instance, generation, Mode.EXCLUSIVE);
-        locks.onHeld(this);
+        sequencer = new Sequencer(LOCK, instance, reply.value(), Mode.EXCLUSIVE);
+        acquisition = locks.onHeld(this, sequencer);
+        lastAcquisition = acquisition;
+        try {
+            reply.readPath();
+            fence = reply.readFence();
+        } catch (MalformedBytesException e) {
+            throw LockConnection.unreadable(e);
+        }
+        if (random.nextInt(12) == 0) {
+            connection.pause(random.nextLong(8_000 * MILLISECOND));
+        }
         // Half of the holders may keep the lock for longer than a lease, so that the master must extend it.
         write(1 + random.nextInt(random.nextInt(2) == 0 ? LONG_WRITES : SHORT_WRITES));
     }
@@ -145,15 +172,16 @@ final class LockClient implements LockConnection.Owner {
     private void write(int left) {
         long holder = acquisition;
         Sequencer proof = sequencer;
+        int version = fence;
         if (holder == 0 || proof == null) {
             return;
         }
         if (connection.isSafe()) {
             long pause = random.nextInt(5) == 0 ? random.nextLong(15_000 * MILLISECOND) : connection.delay();
-            world.timeline().after(pause, () -> locks.write(holder, proof));
+            world.timeline().after(pause, () -> locks.write(holder, proof, version));
         }
         world.timeline().after(random.nextLong(300 * MILLISECOND), () -> {
-            if (acquisition == holder && left > 0) {
+            if (acquisition == holder && (left > 0 || connection.isPaused())) {
                 write(left - 1);
             } else if (acquisition == holder) {
                 release();
@@ -164,6 +192,7 @@ final class LockClient implements LockConnection.Owner {
     private void release() {
         acquisition = 0;
         released = handle;
+        deletes = random.nextInt(10) == 0;
         // A late answer to an earlier request must not look like one for the next acquisition.
         handle++;
         connection.proceed();

@@ -77,6 +77,9 @@ final class CacheClient implements LockConnection.Owner {
                 create();
                 return;
             }
+            if (LockNode.checksum(file.content()) != file.checksum()) {
+                throw new ViolationException("the content of a file does not match its checksum");
+            }
             instance = file.instance();
             locks.onRead(file.contentGeneration(), completed, "from the master");
             if (state.mayCache() && changes == before) {
@@ -90,7 +93,7 @@ final class CacheClient implements LockConnection.Owner {
         try {
             return reply.readNode();
         } catch (MalformedBytesException e) {
-            throw new ViolationException("a node of the lock service cannot be read: " + e.getMessage());
+            throw LockConnection.unreadable(e);
         }
     }
 
