@@ -23,9 +23,10 @@ final class LibraryTest {
         return Library.names().stream();
     }
 
-    /** Returns the scenarios without those of Multi-Paxos, which depend on equal message delays. */
+    /** Returns the scenarios without those of Multi-Paxos and Chubby, which depend on equal message delays. */
     static Stream<String> directed() {
-        return names().filter(name -> Library.scenario(name).protocol() != PlayableProtocol.MULTI_PAXOS);
+        return names().filter(name -> Library.scenario(name).protocol() != PlayableProtocol.MULTI_PAXOS
+                && Library.scenario(name).protocol() != PlayableProtocol.CHUBBY);
     }
 
     private static Trace play(String name) {

@@ -85,6 +85,11 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
 
     abstract Words words(M message);
 
+    /** Returns the name of a message in pictures and scenarios. */
+    String kind(M message) {
+        return message.getClass().getSimpleName();
+    }
+
     /** Returns the number of the connection of a message. In each direction, a connection keeps the order and has no gaps. */
     long connection(M message) {
         return NO_CONNECTION;
@@ -323,14 +328,7 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
         sent++;
         messages.put(sent, message);
         Words words = words(message);
-        sent(
-                sent,
-                from.node,
-                index(to),
-                message.getClass().getSimpleName(),
-                named(words.detail()),
-                words.tone(),
-                words.isShown());
+        sent(sent, from.node, index(to), kind(message), named(words.detail()), words.tone(), words.isShown());
     }
 
     /** Runs the action {@code propose} of a replicated log. */

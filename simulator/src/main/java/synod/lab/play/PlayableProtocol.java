@@ -27,7 +27,9 @@ public enum PlayableProtocol {
     /** Multi-Paxos, which orders a log of commands. */
     MULTI_PAXOS("multipaxos", "Multi-Paxos"),
     /** ZAB, the protocol of Apache ZooKeeper. */
-    ZAB("zab", "ZAB");
+    ZAB("zab", "ZAB"),
+    /** The lock service, on Multi-Paxos. */
+    CHUBBY("chubby", "Chubby");
 
     private final String word;
     private final String title;
@@ -54,7 +56,7 @@ public enum PlayableProtocol {
 
     /** Returns true for protocols in which a leader orders a log. */
     public boolean isLog() {
-        return this == MULTI_PAXOS || this == ZAB;
+        return this == MULTI_PAXOS || this == ZAB || this == CHUBBY;
     }
 
     /** Returns the names of all protocols, as used on the command line. */

@@ -49,6 +49,7 @@ public final class RandomScenario {
                 + switch (protocol) {
                     case PAXOS -> "nodes    P Q A B C\nproposers P Q\nacceptors A B C\n";
                     case MULTI_PAXOS, ZAB -> "nodes    A B C\n";
+                    case CHUBBY -> "nodes P Q A B C\nclients P Q\n";
                     case PAXOS_COMMIT -> "nodes    lead A B P Q R\nparticipants A B\nacceptors P Q R\n";
                     default -> "nodes    coord A B C\n";
                 };
@@ -62,6 +63,9 @@ public final class RandomScenario {
             }
             case MULTI_PAXOS -> act("run 1s until A leads");
             case ZAB -> act("run 1s until C leads");
+            case CHUBBY ->
+                List.of("hide", "run 2s until A master", "open P", "open Q", "run 1s until Q idle", "show the start")
+                        .forEach(this::act);
             default -> act("begin");
         }
         for (int step = 0; step < STEPS; step++) {
@@ -89,7 +93,11 @@ public final class RandomScenario {
     private void proceed() {
         if (protocol.isLog() && random.nextInt(3) == 0) {
             commands++;
-            act("propose " + anyNode() + " x=" + commands);
+            act(
+                    protocol == PlayableProtocol.CHUBBY
+                            ? (random.nextInt(3) == 0 ? "release " : "acquire ")
+                                    + head.nodes().get(random.nextInt(2))
+                            : "propose " + anyNode() + " x=" + commands);
             return;
         }
         List<Flight> flights = runner.protocolRun().inTransit().stream()

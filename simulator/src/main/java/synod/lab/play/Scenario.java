@@ -26,8 +26,18 @@ public record Scenario(
     /** Maximum number of processes, so that a picture stays readable. */
     public static final int MAX_NODES = 9;
 
-    private static final List<String> HEADER =
-            List.of("title", "protocol", "text", "nodes", "vote", "acceptors", "participants", "proposers", "direct");
+    private static final List<String> HEADER = List.of(
+            "title",
+            "protocol",
+            "text",
+            "nodes",
+            "vote",
+            "acceptors",
+            "participants",
+            "proposers",
+            "direct",
+            "clients",
+            "resource");
 
     /** Copies the lists. */
     public Scenario {

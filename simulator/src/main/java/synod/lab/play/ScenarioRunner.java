@@ -57,6 +57,7 @@ public final class ScenarioRunner {
             case PAXOS -> new PaxosRun(scenario, recorder, seed);
             case MULTI_PAXOS -> new MultiPaxosRun(scenario, recorder, seed);
             case ZAB -> new ZabRun(scenario, recorder, seed);
+            case CHUBBY -> new ChubbyRun(scenario, recorder, seed);
             default -> CommitRun.of(scenario, recorder, seed);
         };
     }
