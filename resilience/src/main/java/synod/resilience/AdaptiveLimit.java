@@ -1,10 +1,11 @@
 package synod.resilience;
 
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the number of concurrent calls that a service can process without a queue. The limit falls when answers take longer
- * than usual, and rises slowly otherwise. This is the algorithm Gradient2 of Netflix' concurrency-limits.
+ * than usual, and rises slowly otherwise. {@link LimitRule#GRADIENT} is Gradient2 of Netflix' concurrency-limits.
  */
 final class AdaptiveLimit {
     static final int MIN = 4;
@@ -18,7 +19,11 @@ final class AdaptiveLimit {
     private static final double SMOOTHING = 0.2;
     private static final double REFUSED_FACTOR = 0.9;
 
+    private static final long CALM_AFTER = TimeUnit.SECONDS.toNanos(10);
+
+    private final @Nullable Vegas vegas;
     private double limit = START;
+    private long calmNanos;
     private double usualNanos;
     private int windows;
 
@@ -28,12 +33,19 @@ final class AdaptiveLimit {
     private int mostRunning;
     private boolean wasRefused;
 
-    AdaptiveLimit(long now) {
+    AdaptiveLimit(LimitRule rule, long now) {
+        vegas = rule == LimitRule.VEGAS ? new Vegas() : null;
+        calmNanos = now;
         windowStart = now;
     }
 
     synchronized double limit() {
-        return limit;
+        return vegas != null && vegas.isProbing() ? Math.max(MIN, limit / 2) : limit;
+    }
+
+    /** Returns true if the limit fell in the last 10 seconds. */
+    synchronized boolean hasFallen(long now) {
+        return now - calmNanos < 0;
     }
 
     /** Records a finished attempt. A timeout counts with its whole duration. */
@@ -45,11 +57,11 @@ final class AdaptiveLimit {
         } else if (outcome == CallOutcome.REFUSED && !wasRefused) {
             // All refusals of a window have the same cause.
             wasRefused = true;
-            limit = Math.max(MIN, limit * REFUSED_FACTOR);
+            change(now, limit * REFUSED_FACTOR);
         }
         if (now - windowStart >= WINDOW && (samples >= MIN_SAMPLES || wasRefused)) {
             if (samples >= MIN_SAMPLES) {
-                adapt(sum / samples);
+                adapt(now, Math.max(1, sum / samples));
             }
             windowStart = now;
             sum = 0;
@@ -59,17 +71,28 @@ final class AdaptiveLimit {
         }
     }
 
-    private void adapt(double nanos) {
+    private void adapt(long now, double nanos) {
+        double next = vegas == null ? nextByGradient(nanos) : vegas.next(limit, nanos);
+        // An idle client learns nothing about the capacity of the service.
+        if (!wasRefused && mostRunning >= limit / 2) {
+            change(now, next);
+        }
+    }
+
+    private void change(long now, double next) {
+        if (next < limit) {
+            calmNanos = now + CALM_AFTER;
+        }
+        limit = Math.max(MIN, Math.min(MAX, next));
+    }
+
+    private double nextByGradient(double nanos) {
         windows++;
         usualNanos += (nanos - usualNanos) / Math.min(windows, LONG_WINDOWS);
         if (usualNanos > 2 * nanos) {
             usualNanos *= 0.95;
         }
-        // An idle client learns nothing about the capacity of the service.
-        if (!wasRefused && mostRunning >= limit / 2) {
-            double gradient = Math.max(0.5, Math.min(1, TOLERANCE * usualNanos / nanos));
-            double next = (1 - SMOOTHING) * limit + SMOOTHING * (limit * gradient + 4);
-            limit = Math.max(MIN, Math.min(MAX, next));
-        }
+        double gradient = Math.max(0.5, Math.min(1, TOLERANCE * usualNanos / nanos));
+        return (1 - SMOOTHING) * limit + SMOOTHING * (limit * gradient + 4);
     }
 }

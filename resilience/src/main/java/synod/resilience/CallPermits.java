@@ -53,4 +53,9 @@ final class CallPermits {
             adaptive.record(now, nanos, outcome, running());
         }
     }
+
+    /** Returns true if an adaptive limit fell in the last 10 seconds. */
+    boolean hasFallen(long now) {
+        return adaptive != null && adaptive.hasFallen(now);
+    }
 }

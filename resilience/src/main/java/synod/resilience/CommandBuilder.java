@@ -3,6 +3,7 @@ package synod.resilience;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,8 @@ public final class CommandBuilder<A, R> {
     private @Nullable AsyncCode<A, R> otherServer;
     private @Nullable UnaryOperator<R> copy;
     private boolean isCached;
-    private boolean isAdaptive;
+    private @Nullable LimitRule limitRule;
+    private @Nullable VersionRule<R> versions;
 
     /** Code that calls the service and waits for its answer. */
     @FunctionalInterface
@@ -92,7 +94,23 @@ public final class CommandBuilder<A, R> {
      * no effect.
      */
     public CommandBuilder<A, R> adaptiveLimit() {
-        isAdaptive = true;
+        return adaptiveLimit(LimitRule.GRADIENT);
+    }
+
+    /** Adapts the number of attempts in progress with another rule than {@link LimitRule#GRADIENT}. */
+    public CommandBuilder<A, R> adaptiveLimit(LimitRule rule) {
+        limitRule = rule;
+        return this;
+    }
+
+    /**
+     * Refuses answers that are older than data that the caller has seen. Hedged reads need this if a server can be behind
+     * another one. An old answer of the second server is ignored. An old answer of the first server is a failed attempt.
+     *
+     * @param versionOf returns the version of the server's whole state when it answered, such as the zxid of a reply
+     */
+    public CommandBuilder<A, R> notOlderThan(SeenVersion seen, ToLongFunction<R> versionOf) {
+        versions = new VersionRule<>(seen, versionOf);
         return this;
     }
 
@@ -109,7 +127,7 @@ public final class CommandBuilder<A, R> {
      * Lets equal reads that are in progress at the same time share one call. The argument needs {@code equals} and must contain
      * the identity of the user if the answer depends on it. Do not use it for reads that must see all earlier writes.
      *
-     * @param copyOf returns a copy of the answer for each further caller, or its argument if answers are immutable
+     * @param copyOf returns a copy of the answer for each caller, or its argument if answers are immutable
      */
     public CommandBuilder<A, R> joinEqualReads(UnaryOperator<R> copyOf) {
         copy = copyOf;
@@ -197,15 +215,22 @@ public final class CommandBuilder<A, R> {
         };
     }
 
-    private CommandParts<A, R> parts(Work<A, R> work, boolean isBlocking) {
+    private void checkOptions() {
         if (isWrite && (fallback != null || !lastGood.isZero())) {
             throw new IllegalStateException(name + ": a write cannot have a fallback, because its outcome matters");
         }
         if (isWrite && (otherServer != null || copy != null || isCached)) {
             throw new IllegalStateException(name + ": only reads can be hedged, joined or cached");
         }
+        if (versions != null && (isWrite || copy != null || isCached)) {
+            throw new IllegalStateException(name + ": notOlderThan needs a read that is neither joined nor cached");
+        }
+    }
+
+    private CommandParts<A, R> parts(Work<A, R> work, boolean isBlocking) {
+        checkOptions();
         Environment environment = commands.environment();
-        int limit = isAdaptive ? AdaptiveLimit.MAX : maxConcurrent;
+        int limit = limitRule != null ? AdaptiveLimit.MAX : maxConcurrent;
         CommandSettings settings = new CommandSettings(
                 name,
                 group,
@@ -227,7 +252,8 @@ public final class CommandBuilder<A, R> {
                 isBlocking,
                 guard,
                 commands.budget(group),
-                new CallPermits(name, limit, isAdaptive ? new AdaptiveLimit(environment.nanoTime()) : null),
+                new CallPermits(
+                        name, limit, limitRule != null ? new AdaptiveLimit(limitRule, environment.nanoTime()) : null),
                 stats,
                 fallback == null && lastGood.isZero()
                         ? null
@@ -240,6 +266,7 @@ public final class CommandBuilder<A, R> {
                                 guard,
                                 argument -> second.start(argument).toCompletableFuture()),
                 copy == null ? null : new SharedCalls<>(stats, copy),
+                versions,
                 isCached);
     }
 

@@ -74,7 +74,10 @@ final class Execution<A, R> {
         long delay = rule == null ? -1 : rule.delayNanos();
         if (rule != null && delay >= 0 && !result.isDone()) {
             Runnable timer = command.environment().schedule(delay, () -> {
-                if (isWaiting() && rule.tryTake() && command.budget().tryTake()) {
+                if (isWaiting()
+                        && !command.permits().hasFallen(now())
+                        && rule.tryTake()
+                        && command.budget().tryTake()) {
                     hedge(rule.otherServer());
                 }
             });
@@ -97,7 +100,7 @@ final class Execution<A, R> {
         }
         if (command.permits().tryTake(1)) {
             command.stats().count(Counter.HEDGES);
-            new Attempt(pass, otherServer).start(timeout);
+            new Attempt(pass, otherServer, true).start(timeout);
         } else if (breaker != null && pass != null) {
             breaker.giveBack(pass);
         }
@@ -126,12 +129,17 @@ final class Execution<A, R> {
                     .count(command.settings().hasThreads() ? Counter.THREAD_POOL_REJECTED : Counter.SEMAPHORE_REJECTED);
             onFailure(new Failure(CallOutcome.REJECTED, null));
         } else {
-            new Attempt(pass, command.work()).start(timeout);
+            new Attempt(pass, command.work(), false).start(timeout);
         }
     }
 
     private long now() {
         return command.environment().nanoTime();
+    }
+
+    private long seenVersion() {
+        VersionRule<R> versions = command.versions();
+        return versions == null ? 0 : versions.seen().newest();
     }
 
     private void onSuccess(R value) {
@@ -150,7 +158,9 @@ final class Execution<A, R> {
         Failure first;
         int made;
         synchronized (this) {
-            firstFailure = firstFailure == null ? failure : firstFailure;
+            // An earlier refusal must not hide that a write may have happened.
+            boolean isUnknown = command.settings().isWrite() && failure.outcome() == CallOutcome.TIMEOUT;
+            firstFailure = firstFailure == null || isUnknown ? failure : firstFailure;
             first = firstFailure;
             made = attempts;
             if (!running.isEmpty()) {
@@ -210,12 +220,15 @@ final class Execution<A, R> {
     private final class Attempt {
         private final Breaker.@Nullable Pass pass;
         private final Work<A, R> work;
+        private final boolean isHedge;
         private final long beginNanos = now();
+        private final long seenAtBegin = seenVersion();
         private @Nullable Runnable timer;
         private @Nullable CompletableFuture<R> answer;
         private boolean hasEnded;
 
-        Attempt(Breaker.@Nullable Pass pass, Work<A, R> work) {
+        Attempt(Breaker.@Nullable Pass pass, Work<A, R> work, boolean isHedge) {
+            this.isHedge = isHedge;
             this.pass = pass;
             this.work = work;
         }
@@ -236,6 +249,9 @@ final class Execution<A, R> {
             CompletableFuture<R> future;
             try {
                 future = Deadline.call(command.environment(), timeoutNanos, mayRetry, () -> work.start(argument));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                future = CompletableFuture.failedFuture(e);
             } catch (Exception e) {
                 future = CompletableFuture.failedFuture(e);
             }
@@ -254,16 +270,44 @@ final class Execution<A, R> {
             }
             var unused = future.whenComplete((value, error) -> {
                 if (error == null) {
-                    succeed(value);
+                    onAnswer(value);
                 } else {
                     fail(outcome(cause(error)), cause(error));
                 }
             });
         }
 
-        private void succeed(R value) {
-            if (end(CallOutcome.SUCCESS)) {
-                onSuccess(value);
+        private void onAnswer(R value) {
+            VersionRule<R> versions = command.versions();
+            boolean isCurrent;
+            try {
+                // Concurrent answers of the first server may overtake each other. That is no failure of the server.
+                isCurrent = versions == null || versions.accept(value, isHedge ? seenVersion() : seenAtBegin);
+            } catch (RuntimeException e) {
+                fail(CallOutcome.FAILURE, e);
+                return;
+            }
+            if (isCurrent) {
+                if (end(CallOutcome.SUCCESS)) {
+                    onSuccess(value);
+                }
+            } else if (isHedge) {
+                ignore();
+            } else {
+                fail(CallOutcome.FAILURE, new IllegalStateException("the answer is older than version " + seenAtBegin));
+            }
+        }
+
+        /** Ends a hedge without a result. If the first request has failed meanwhile, the call continues with its error. */
+        private void ignore() {
+            if (end(CallOutcome.CANCELLED) && !result.isDone()) {
+                Failure earlier;
+                synchronized (Execution.this) {
+                    earlier = firstFailure;
+                }
+                if (earlier != null) {
+                    onFailure(earlier);
+                }
             }
         }
 
@@ -350,7 +394,7 @@ final class Execution<A, R> {
         if (error instanceof RefusedException) {
             return CallOutcome.REFUSED;
         }
-        if (error instanceof CancellationException) {
+        if (error instanceof CancellationException || error instanceof InterruptedException) {
             return CallOutcome.CANCELLED;
         }
         // The second one is the parent of the timeouts of sockets.

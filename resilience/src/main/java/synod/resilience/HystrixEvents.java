@@ -15,6 +15,7 @@ final class HystrixEvents {
     private static final String[] PERCENTILE_NAMES = {"0", "25", "50", "75", "90", "95", "99", "99.5", "100"};
     private static final double[] PERCENTILES = {0, 25, 50, 75, 90, 95, 99, 99.5, 100};
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final int FULL_WIDTH_OFFSET = 0xFEE0;
     private static final int WINDOW_MILLIS = CommandStats.WINDOW_SECONDS * 1_000;
 
     private final Commands commands;
@@ -48,7 +49,7 @@ final class HystrixEvents {
         long requests = errors + stats.total(Counter.SUCCESS);
         HystrixJson json = new HystrixJson()
                 .put("type", "HystrixCommand")
-                .put("name", settings.name())
+                .put("name", shown(settings.name()))
                 .put("group", settings.group())
                 .put("currentTime", wallClockMillis)
                 .put("isCircuitBreakerOpen", state.isOpen())
@@ -81,20 +82,28 @@ final class HystrixEvents {
                 .put("propertyValue_executionIsolationThreadTimeoutInMilliseconds", timeoutMillis)
                 .put("propertyValue_executionTimeoutInMilliseconds", timeoutMillis)
                 .put("propertyValue_executionIsolationThreadInterruptOnTimeout", settings.hasThreads())
-                .put("propertyValue_executionIsolationThreadPoolKeyOverride", settings.name())
+                .put("propertyValue_executionIsolationThreadPoolKeyOverride", shown(settings.name()))
                 .put("propertyValue_executionIsolationSemaphoreMaxConcurrentRequests", settings.maxConcurrent())
                 .put("propertyValue_fallbackIsolationSemaphoreMaxConcurrentRequests", GuardedFallback.MAX_CONCURRENT)
                 .put("propertyValue_requestCacheEnabled", command.isCached())
                 .put("propertyValue_requestLogEnabled", false)
                 .put("propertyValue_metricsRollingStatisticalWindowInMilliseconds", WINDOW_MILLIS)
                 .put("reportingHosts", 1)
-                .put("threadPool", settings.name())
+                .put("threadPool", shown(settings.name()))
                 .put("synod", own(command, breaker, state))
                 .end();
     }
 
+    /** Replaces characters of HTML by their full-width forms. The dashboards put a name into their page without escaping it. */
+    private static String shown(String name) {
+        StringBuilder text = new StringBuilder();
+        name.chars().forEach(c -> text.appendCodePoint("\"<>&\\".indexOf(c) < 0 ? c : c + FULL_WIDTH_OFFSET));
+        return text.toString();
+    }
+
     private static HystrixJson own(CommandParts<?, ?> command, @Nullable Breaker breaker, BreakerState state) {
         return new HystrixJson()
+                .put("name", command.settings().name())
                 .put("state", breaker == null ? "NONE" : state.name())
                 .put(
                         "probeInMillis",
@@ -126,7 +135,7 @@ final class HystrixEvents {
                 + stats.total(Counter.BAD_REQUESTS);
         return new HystrixJson()
                 .put("type", "HystrixThreadPool")
-                .put("name", command.settings().name())
+                .put("name", shown(command.settings().name()))
                 .put("currentTime", wallClockMillis)
                 .put("currentActiveCount", busy)
                 .put("currentCompletedTaskCount", stats.ended())

@@ -32,9 +32,9 @@ public final class MetricsServer implements AutoCloseable {
     private final Environment environment;
     private final AtomicInteger readers = new AtomicInteger();
 
-    private MetricsServer(Commands commands, HttpServer server) {
+    private MetricsServer(Commands commands, HttpServer server, Environment environment) {
         this.events = new HystrixEvents(commands);
-        this.environment = Environment.system();
+        this.environment = environment;
         this.server = server;
         // One more thread than readers, so that a refused reader gets its answer.
         this.threads = new ThreadPoolExecutor(
@@ -48,7 +48,12 @@ public final class MetricsServer implements AutoCloseable {
 
     /** Starts a server. With port 0 the system chooses one. The stream contains no data of calls, only names and counts. */
     public static MetricsServer start(Commands commands, InetSocketAddress address) throws IOException {
-        MetricsServer metrics = new MetricsServer(commands, HttpServer.create(address, 0));
+        return start(commands, address, Environment.system());
+    }
+
+    /** Starts a server that measures the time limit for its writes with this clock. */
+    static MetricsServer start(Commands commands, InetSocketAddress address, Environment clock) throws IOException {
+        MetricsServer metrics = new MetricsServer(commands, HttpServer.create(address, 0), clock);
         metrics.server.createContext("/hystrix.stream", metrics::stream);
         metrics.server.setExecutor(metrics.threads);
         metrics.server.start();
@@ -95,7 +100,9 @@ public final class MetricsServer implements AutoCloseable {
 
     /** Writes a chunk. A reader that does not read it in time loses its connection. */
     private void write(HttpExchange exchange, byte[] chunk) throws IOException {
-        Runnable timer = environment.schedule(TimeUnit.SECONDS.toNanos(MAX_WRITE_SECONDS), exchange::close);
+        // An interrupt closes the socket. To close the exchange would wait for the blocked write.
+        Runnable timer =
+                environment.schedule(TimeUnit.SECONDS.toNanos(MAX_WRITE_SECONDS), Thread.currentThread()::interrupt);
         try {
             OutputStream body = exchange.getResponseBody();
             body.write(chunk);

@@ -1,12 +1,10 @@
 package synod.resilience;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import synod.resilience.CallResult.Source;
 import synod.resilience.CommandStats.Counter;
 
 /** Lets equal reads that are in progress at the same time share one call. */
@@ -26,8 +24,7 @@ final class SharedCalls<A, R> {
         CompletableFuture<CallResult<R>> earlier = running.putIfAbsent(argument, shared);
         if (earlier != null) {
             stats.count(Counter.COLLAPSED_REQUESTS);
-            return earlier.thenApply(answer ->
-                    new CallResult<>(copy.apply(answer.value()), Source.JOINED, Duration.ZERO, answer.attempts()));
+            return earlier.thenApply(answer -> copied(answer).joined());
         }
         var unused = start.get().whenComplete((answer, error) -> {
             running.remove(argument, shared);
@@ -37,6 +34,10 @@ final class SharedCalls<A, R> {
                 shared.completeExceptionally(error);
             }
         });
-        return shared.copy();
+        return shared.thenApply(this::copied);
+    }
+
+    private CallResult<R> copied(CallResult<R> answer) {
+        return answer.with(copy.apply(answer.value()));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -279,5 +280,18 @@ class CommandTest {
                         .fallbackToLastGood(Duration.ofSeconds(1))
                         .calls(argument -> argument))
                 .isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void writeThatTimesOutAfterARefusalHasAnUnknownOutcome() {
+        ArrayDeque<Exception> errors =
+                new ArrayDeque<>(List.of(new RefusedException("busy", Duration.ZERO), new TimeoutException()));
+        Command<String, String> write = commands.<String, String>named("write")
+                .write()
+                .idempotent()
+                .calls(argument -> {
+                    throw errors.remove();
+                });
+        assertThatThrownBy(() -> write.get("x")).hasMessage("write: timed out, outcome unknown (2 attempts)");
     }
 }

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The metrics stream. {@code HystrixDashboardIT} opens it in the original dashboard. */
 class MetricsTest {
@@ -137,6 +141,30 @@ class MetricsTest {
     }
 
     @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void r48_readerThatStopsIsCutOff() throws Exception {
+        // One event contains the name five times. It is longer than the buffers of both sockets, so its write cannot
+        // end.
+        int nameBytes = 3_000_000;
+        commands.<String, String>named("n".repeat(nameBytes)).calls(argument -> argument);
+        VirtualTime clock = new VirtualTime(1);
+        try (MetricsServer server = MetricsServer.start(
+                        commands, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), clock);
+                Socket reader = new Socket()) {
+            reader.setReceiveBufferSize(65_536);
+            reader.connect(server.address());
+            reader.getOutputStream()
+                    .write("GET /hystrix.stream HTTP/1.1\r\nHost: test\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            InputStream in = reader.getInputStream();
+            assertThat(in.readNBytes(1_000)).hasSize(1_000);
+            clock.advance(Duration.ofSeconds(5));
+            assertThat(in.readNBytes(5 * nameBytes).length)
+                    .as("bytes until the end of the stream")
+                    .isLessThan(5 * nameBytes);
+        }
+    }
+
+    @Test
     void r49_streamWithoutCommandsIsNotSilent() throws Exception {
         try (MetricsServer server =
                 MetricsServer.start(commands, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
@@ -149,5 +177,11 @@ class MetricsTest {
             }
             reader.disconnect();
         }
+    }
+
+    @Test
+    void r50_namesCannotEndAStringOrATag() {
+        commands.<String, String>named("a.\"b\"/<中>\\").calls(argument -> argument);
+        assertThat(event()).contains("\"name\":\"a.＂b＂/＜中＞＼\"", "\"synod\":{\"name\":\"a.\\\"b\\\"/<中>\\\\\"");
     }
 }

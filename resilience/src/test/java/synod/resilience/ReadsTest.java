@@ -33,9 +33,12 @@ class ReadsTest {
 
     /** Returns a command with 100 usual answers after 20 ms. */
     private AsyncCommand<String, String> hedged() {
-        AsyncCommand<String, String> command = commands.<String, String>named("hedged")
-                .hedged(argument -> added(second))
-                .starts(argument -> added(first));
+        return hedged(commands.named("hedged"));
+    }
+
+    private AsyncCommand<String, String> hedged(CommandBuilder<String, String> builder) {
+        AsyncCommand<String, String> command =
+                builder.hedged(argument -> added(second)).starts(argument -> added(first));
         for (int i = 0; i < 100; i++) {
             CompletableFuture<CallResult<String>> result = command.start("x");
             time.advance(Duration.ofMillis(20));
@@ -93,6 +96,56 @@ class ReadsTest {
         assertThat(result).isNotDone();
         first.get(1).completeExceptionally(new IOException("error of the first server"));
         assertThatThrownBy(result::get).hasRootCauseMessage("error of the second server");
+        assertThat(command.parts().permits().running()).isZero();
+    }
+
+    @Test
+    void r32_noHedgeAfterTheLimitHasFallen() {
+        AsyncCommand<String, String> command =
+                hedged(commands.<String, String>named("a").adaptiveLimit());
+        assertThat(command.start("x")).isNotDone();
+        first.get(0).completeExceptionally(new RefusedException("busy", Duration.ZERO));
+        assertThat(late(command)).isNotDone();
+        assertThat(second).isEmpty();
+        assertThat(command.parts()
+                        .permits()
+                        .hasFallen(time.nanoTime() + Duration.ofSeconds(10).toNanos()))
+                .isFalse();
+    }
+
+    private CompletableFuture<CallResult<String>> late(AsyncCommand<String, String> command) {
+        CompletableFuture<CallResult<String>> result = command.start("x");
+        time.advance(Duration.ofMillis(30));
+        return result;
+    }
+
+    /** The version of an answer is its length. */
+    @Test
+    void r34_oldAnswerIsNotUsed() {
+        SeenVersion seen = new SeenVersion(0);
+        AsyncCommand<String, String> command =
+                hedged(commands.<String, String>named("a").notOlderThan(seen, String::length));
+        CompletableFuture<CallResult<String>> result = late(command);
+        seen.advance(6);
+        second.get(0).complete("12345");
+        assertThat(result).isNotDone();
+        first.get(0).complete("123456");
+        assertThat(result).isCompletedWithValueMatching(answer -> answer.value().equals("123456"));
+        assertThat(command.parts().stats().total(Counter.FAILURE)).isZero();
+
+        result = late(command);
+        first.get(1).completeExceptionally(new IOException("lost"));
+        second.get(1).complete("12345");
+        assertThat(result).isDone();
+        assertThatThrownBy(result::get).hasRootCauseMessage("lost");
+
+        // Now the second server is ahead of the first one.
+        result = late(command);
+        second.get(2).complete("1234567");
+        assertThat(result).isCompletedWithValueMatching(answer -> answer.value().equals("1234567"));
+        result = command.start("x");
+        first.get(3).complete("123456");
+        assertThatThrownBy(result::get).hasRootCauseMessage("the answer is older than version 7");
         assertThat(command.parts().permits().running()).isZero();
     }
 
@@ -198,5 +251,31 @@ class ReadsTest {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    @Test
+    void joinedCallerSeesTheAgeOfAFallback() {
+        AsyncCommand<String, String> command = commands.<String, String>named("a")
+                .joinEqualReads(value -> value)
+                .fallbackToLastGood(Duration.ofMinutes(1))
+                .starts(argument -> added(first));
+        assertThat(command.start("x")).isNotDone();
+        first.get(0).complete("old");
+        time.advance(Duration.ofSeconds(30));
+        assertThat(command.start("x")).isNotDone();
+        CompletableFuture<CallResult<String>> joined = command.start("x");
+        first.get(1).completeExceptionally(new IOException("lost"));
+        time.advance(Duration.ZERO);
+        assertThat(joined).isCompletedWithValue(new CallResult<>("old", Source.FALLBACK, Duration.ofSeconds(30), 1));
+    }
+
+    /** The first caller may change its value while another thread still copies the answer. */
+    @Test
+    void firstCallerOfAJoinedReadGetsACopyToo() {
+        List<String> answer = new ArrayList<>(List.of("a"));
+        AsyncCommand<String, List<String>> command = commands.<String, List<String>>named("a")
+                .joinEqualReads(ArrayList::new)
+                .starts(argument -> CompletableFuture.completedFuture(answer));
+        assertThat(command.get("x")).isEqualTo(answer).isNotSameAs(answer);
     }
 }
