@@ -67,6 +67,9 @@ final class GuardedCalls {
                 throw e;
             }
             return e;
+        } catch (RuntimeException e) {
+            // The request may have left, so it must not be repeated.
+            return e;
         }
     }
 
@@ -86,7 +89,7 @@ final class GuardedCalls {
 
     private static RuntimeException reason(CommandException failure) throws InterruptedException {
         Throwable cause = failure.getCause();
-        if (cause instanceof InterruptedException || Thread.interrupted()) {
+        if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         if (cause instanceof ServerBusyException busy && busy.getCause() instanceof ServerErrorException error) {

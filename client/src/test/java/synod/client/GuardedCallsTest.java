@@ -24,6 +24,9 @@ class GuardedCallsTest {
         if (reply instanceof RuntimeException failure) {
             throw failure;
         }
+        if (reply instanceof InterruptedException interrupt) {
+            throw interrupt;
+        }
         return reply;
     });
 
@@ -65,5 +68,22 @@ class GuardedCallsTest {
             assertThatThrownBy(() -> call(READ, lost, lost, lost)).isInstanceOf(NotConnectedException.class);
         }
         assertThat(sent).isZero();
+    }
+
+    @Test
+    void neverRepeatsARequestAfterAnInterrupt() {
+        for (Call<?> request : List.of(WRITE, READ)) {
+            assertThatThrownBy(() -> call(request, new InterruptedException(), "done"))
+                    .isInstanceOf(InterruptedException.class);
+            assertThat(sent).isEqualTo(1);
+            assertThat(Thread.interrupted()).isFalse();
+        }
+    }
+
+    @Test
+    void neverRepeatsAWriteAfterAnUnexpectedError() {
+        RuntimeException unexpected = new IllegalStateException("unexpected");
+        assertThatThrownBy(() -> call(WRITE, unexpected, "done")).isSameAs(unexpected);
+        assertThat(sent).isEqualTo(1);
     }
 }
