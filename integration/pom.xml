@@ -113,7 +113,33 @@
     </dependency>
     <dependency>
       <groupId>synod</groupId>
+      <artifactId>third-party-zookeeper-3.6</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
       <artifactId>third-party-zookeeper-3.7</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>third-party-zookeeper-3.8</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +24,20 @@ class RecordedAnswersIT {
 
     @Test
     void synodAnswersAsRecorded() throws IOException {
+        compare(DifferentialIT.AS_THE_REFERENCE);
+    }
+
+    @Test
+    @Tag("full")
+    void synodWithoutFlowControlAnswersAsRecorded() throws IOException {
+        List<String> settings = new ArrayList<>(DifferentialIT.AS_THE_REFERENCE);
+        settings.add("synod.flow=off");
+        compare(settings);
+    }
+
+    private static void compare(List<String> settings) throws IOException {
         Recording recording = Recording.read();
-        try (Cluster tested = Cluster.start(new Shape(Product.SYNOD, 1), 500, DifferentialIT.AS_THE_REFERENCE)) {
+        try (Cluster tested = Cluster.start(new Shape(Product.SYNOD, 1), 500, settings)) {
             Comparison comparison = new Comparison(1, recording::answers, tested);
             for (Scene scene : SCENES) {
                 comparison.play(scene);
