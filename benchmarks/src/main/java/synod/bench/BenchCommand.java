@@ -35,6 +35,7 @@ public final class BenchCommand {
     private static final String USAGE = """
             Usage: bin/synod bench compare [--quick] [OPTIONS] [SCENARIO|TRIAL...]
                    bin/synod bench grow [OPTIONS] [AXIS...]
+                   bin/synod bench flow [OPTIONS] [get|set|mix]
                    bin/synod bench load [NAME=VALUE...]
                    bin/synod bench micro [--quick] [PATTERN]
                    bin/synod bench storm [--pictures DIR] [SCENARIO...]
@@ -74,6 +75,11 @@ public final class BenchCommand {
                       device=/sys/dev/block/M:N/stat run=
             storm     Overloads simulated servers, with and without flow control. bin/synod bench storm --help lists the
                       scenarios.
+            flow      Measures the processor time per request of one server with and without flow control, at a fixed rate;
+                      about 9 minutes. The default scenario is mix.
+                      --rate N           requests per second (half of the highest rate)
+                      --rounds N         interleaved pairs (10)
+                      Also --seconds, --warm-up, --payload, --java-options and --folder.
             micro     Runs the JMH benchmarks, with the allocated bytes per operation. PATTERN selects some of them.
 
             Examples: bin/synod bench compare --quick set
@@ -119,6 +125,7 @@ public final class BenchCommand {
             return switch (words.isEmpty() ? "" : words.get(0)) {
                 case "compare" -> compare(rest, out);
                 case "grow" -> grow(rest, out);
+                case "flow" -> flow(rest, out);
                 case "load" -> load(rest, out);
                 case "micro" -> micro(rest, out);
                 case "bare" -> BareServer.serve(Path.of(rest.get(0)), System.in, out);
@@ -147,6 +154,35 @@ public final class BenchCommand {
 
     private static int load(List<String> words, PrintStream out) throws IOException {
         out.println(LoadGenerator.run(LoadPlan.parse(String.join(" ", words))).summary());
+        return OK;
+    }
+
+    private static int flow(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of(
+                        "--rate",
+                        "--rounds",
+                        "--seconds",
+                        "--warm-up",
+                        "--payload",
+                        "--java-options",
+                        "--folder",
+                        "--home"),
+                Set.of());
+        String id = options.words().isEmpty() ? "mix" : String.join(" ", options.words());
+        if (!Set.of("get", "set", "mix").contains(id)) {
+            throw new IllegalArgumentException("flow takes one of get, set and mix, not \"" + id + "\"");
+        }
+        Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
+        synod.checkBuilt();
+        Comparison.Settings settings = settings(
+                options,
+                List.of(synod),
+                List.of(LoadScenario.of(id).orElseThrow()),
+                options.count("--rounds", 10),
+                options.text("--java-options", "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch"));
+        new FlowCost(settings, options.count("--rate", 0)).run(out);
         return OK;
     }
 
@@ -266,9 +302,14 @@ public final class BenchCommand {
 
     private static Comparison.Settings settings(
             Options options, List<LoadScenario> scenarios, int rounds, String javaOptions) {
+        return settings(options, contenders(options, home(options)), scenarios, rounds, javaOptions);
+    }
+
+    private static Comparison.Settings settings(
+            Options options, List<Contender> contenders, List<LoadScenario> scenarios, int rounds, String javaOptions) {
         boolean isQuick = options.has("--quick");
         Path home = home(options);
-        List<Contender> contenders = contenders(options, home);
+
         List<Integer> sizes = new ArrayList<>();
         for (String size : options.text("--nodes", "1,3").split(",", -1)) {
             if (!size.matches("[1-9]")) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import synod.bench.system.BlockDevice;
 import synod.bench.system.ProcessUsage;
@@ -41,7 +42,11 @@ public final class LoadGenerator implements AutoCloseable {
 
     private static final int MAX_PARENTS = 12;
 
+    /** Pause of a paced load. The timeout of a selector is too coarse. */
+    private static final long NAP_NANOS = 100_000;
+
     private final LoadPlan plan;
+    private final int perSecond;
     private final Bytes payload;
     private final Bytes[] paths;
     private final Bytes[] parents;
@@ -54,9 +59,12 @@ public final class LoadGenerator implements AutoCloseable {
     private long inFlight;
     private int turn;
     private long now;
-    private boolean isIssuing = true;
+    private long beginNanos;
+    private boolean isIssuing;
 
-    private LoadGenerator(LoadPlan plan) throws IOException {
+    private LoadGenerator(LoadPlan plan, int perSecond) throws IOException {
+        this.perSecond = perSecond;
+        this.isIssuing = perSecond == 0;
         this.plan = plan;
         this.payload = Bytes.wrap(new byte[plan.payloadBytes()]);
         this.paths = new Bytes[plan.keys()];
@@ -76,7 +84,16 @@ public final class LoadGenerator implements AutoCloseable {
      * @throws IOException if a server cannot be reached, closes a connection, does not answer, or sends a wrong reply
      */
     public static LoadResult run(LoadPlan plan) throws IOException {
-        try (LoadGenerator generator = new LoadGenerator(plan)) {
+        return run(plan, 0);
+    }
+
+    /**
+     * Runs a plan at a fixed rate. The scenario still limits the outstanding requests, so a slow server gets a lower rate.
+     *
+     * @param perSecond requests per second, or 0 for a new request after each reply
+     */
+    public static LoadResult run(LoadPlan plan, int perSecond) throws IOException {
+        try (LoadGenerator generator = new LoadGenerator(plan, perSecond)) {
             generator.makeZnodes();
             generator.connect();
             generator.prepare();
@@ -215,7 +232,10 @@ public final class LoadGenerator implements AutoCloseable {
 
     private LoadResult load() throws IOException {
         now = System.nanoTime();
-        if (takesTurns()) {
+        if (perSecond > 0) {
+            beginNanos = now;
+            issueDue();
+        } else if (takesTurns()) {
             for (int i = 0; i < plan.scenario().outstanding; i++) {
                 issueInTurn();
             }
@@ -265,7 +285,27 @@ public final class LoadGenerator implements AutoCloseable {
 
     private void turnUntil(long deadline) throws IOException {
         while (System.nanoTime() - deadline < 0) {
-            turn();
+            if (perSecond == 0) {
+                turn();
+            } else {
+                LockSupport.parkNanos(NAP_NANOS);
+                selector.selectNow();
+                readSelected();
+                issueDue();
+            }
+        }
+    }
+
+    /** Sends the requests that are due at the fixed rate. One session sends as many as it may, and then the next one. */
+    private void issueDue() throws IOException {
+        long due = 1 + (long) ((now - beginNanos) / 1e9 * perSecond);
+        for (int i = 0; i < connections.size() && issued < due; i++) {
+            LoadConnection connection = connections.get(turn);
+            turn = (turn + 1) % connections.size();
+            while (issued < due && connection.outstanding() < connection.share) {
+                issue(connection);
+            }
+            flush(connection);
         }
     }
 
@@ -274,6 +314,10 @@ public final class LoadGenerator implements AutoCloseable {
             throw new IOException("no server answered anything for " + TimeUnit.NANOSECONDS.toSeconds(STALL_NANOS)
                     + " s with " + inFlight + " requests outstanding");
         }
+        readSelected();
+    }
+
+    private void readSelected() throws IOException {
         now = System.nanoTime();
         for (SelectionKey key : selector.selectedKeys()) {
             LoadConnection connection = (LoadConnection) key.attachment();

@@ -380,7 +380,7 @@ public final class RunningEnsemble implements AutoCloseable {
     }
 
     /** Returns different free ports. All of them stay open until the last one is known. */
-    private static List<Integer> freePorts(int count) throws IOException {
+    public static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {

@@ -43,6 +43,17 @@ class LoadGeneratorTest {
     }
 
     @Test
+    void fixedRateSendsOnlyRequestsThatAreDue() throws IOException {
+        try (ScriptedServer server = new ScriptedServer(ScriptedServer.Fault.NONE)) {
+            long begin = System.nanoTime();
+            LoadResult result = LoadGenerator.run(plan(server, LoadScenario.GET, 0), 100);
+            // A slow machine only raises this bound.
+            long due = 1 + (System.nanoTime() - begin) / 10_000_000;
+            assertThat(result.allOperations()).isBetween(1L, due);
+        }
+    }
+
+    @Test
     void refusesErrors() throws IOException {
         assertFails(ScriptedServer.Fault.ERROR_CODE, "with error -101");
     }
