@@ -65,8 +65,8 @@ final class OverloadStorms {
                 .add("p99 of the others during", during, "ms")
                 .add("their rate, compared with before", 100 * rate, "%")
                 .add("rate of the greedy client (limit " + limit + ")", greedyRate, "/s")
-                .require(rate > 0.9 && greedyRate > 0.9 * limit && greedyRate < 1.1 * limit)
-                .of(meter);
+                .require(rate > 0.9 && greedyRate > 0.9 * limit && greedyRate < 1.1 * limit && during < 2 * before)
+                .of(greed);
     }
 
     /** S6: three times as many writes as the server can execute. */
@@ -85,7 +85,7 @@ final class OverloadStorms {
                 .add("requests", meter.offered(5, 19), "/s")
                 .add("useful answers", goodput, "/s")
                 .count("sessions that ended", storm.lostSessions())
-                .require(goodput > 0.85 * capacity && storm.lostSessions() == 0)
+                .require(goodput > 0.9 * capacity && storm.lostSessions() == 0)
                 .of(meter);
     }
 
@@ -127,7 +127,7 @@ final class OverloadStorms {
                 .add("useful answers 30 s after the stall", after, "/s")
                 .add("p99 before", meter.p99(2, 9), "ms")
                 .add("p99 30 s after", meter.p99(50, 79), "ms")
-                .require(after > 0.95 * before)
+                .require(after > 0.95 * before && meter.p99(50, 79) <= 1.5 * meter.p99(2, 9))
                 .of(meter);
     }
 
