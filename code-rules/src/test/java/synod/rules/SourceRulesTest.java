@@ -94,7 +94,7 @@ class SourceRulesTest {
     void importsFollowThePartTable() {
         assertThat(offending((path, lines) -> {
                     String from = packageName(path);
-                    return isTest(path)
+                    return isTest(path) || path.startsWith(ROOT.resolve("examples"))
                             ? null
                             : first(lines, line -> {
                                 Matcher used = IMPORT.matcher(line);

@@ -76,7 +76,7 @@ public sealed interface LockCommand {
         }
     }
 
-    /** Deletes a node that has no children, and whose lock no other client holds. */
+    /** Deletes a node that has no children, and whose lock is free. */
     record Delete(long session, long instance) implements LockCommand {
         @Override
         public Kind kind() {

@@ -38,6 +38,7 @@ final class LockState {
 
     final LockUsage usage = new LockUsage();
     private CellState cell = CellState.NEW;
+    private int requests;
     private long sessionsOpened;
     private long lastInstance;
 
@@ -58,6 +59,11 @@ final class LockState {
     void restore(long opened, long instance) {
         sessionsOpened = opened;
         lastInstance = instance;
+    }
+
+    /** Returns the number of holders, lock delays and waiting requests of all locks. */
+    int requests() {
+        return requests;
     }
 
     CellState cell() {
@@ -161,6 +167,7 @@ final class LockState {
             usage.add(node.path(), node.content().length() - before.content().length());
         }
         sum += hash(node);
+        requests += node.lock().size() - (before == null ? 0 : before.lock().size());
     }
 
     void remove(LockNode node) {

@@ -38,7 +38,7 @@ public enum LockStatus {
     NOT_MASTER(16),
     /** A new master waits until all sessions know it. It answers only KeepAlives. */
     TAKING_OVER(17),
-    /** The client observes too many nodes, or the cell has too many sessions or keys. */
+    /** The client observes too many nodes, or the cell has too many sessions, keys or requests for locks. */
     TOO_MANY(18),
     /** The subtree or the cell would exceed its quota. */
     OVER_QUOTA(19),

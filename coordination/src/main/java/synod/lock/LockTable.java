@@ -19,6 +19,11 @@ public final class LockTable implements StateMachine {
     /** The maximum length of a path. */
     public static final int MAX_PATH_BYTES = 1024;
 
+    /** The maximum number of holders and waiting requests. The cost of a command grows with those of its lock. */
+    static final int MAX_REQUESTS_OF_LOCK = 2_000;
+
+    private static final int MAX_REQUESTS = 500_000;
+
     private final LockState state;
     private final LockFences fences;
     private LockObserver observer = new LockObserver() {};
@@ -194,10 +199,7 @@ public final class LockTable implements StateMachine {
         if (refusal != LockStatus.OK || node == null) {
             return refusal;
         }
-        if (node.lock().holds().stream().anyMatch(hold -> hold.isDelayed() || hold.session() != delete.session())) {
-            // A new node with the same name would have a free lock, whatever the lock delay of this one is.
-            return LockStatus.LOCKED;
-        }
+
         return remove(node);
     }
 
@@ -209,10 +211,14 @@ public final class LockTable implements StateMachine {
         if (!node.isEphemeral()) {
             return LockStatus.BAD_ARGUMENT;
         }
-        return node.lock().holds().isEmpty() ? remove(node) : LockStatus.LOCKED;
+        return remove(node);
     }
 
     private LockStatus remove(LockNode node) {
+        if (!node.lock().isIdle()) {
+            // A new node with the same name would have a free lock, while the holder still relies on this one.
+            return LockStatus.LOCKED;
+        }
         LockNode parent = state.parent(node.path());
         if (node.children() > 0) {
             return LockStatus.NOT_EMPTY;
@@ -222,10 +228,7 @@ public final class LockTable implements StateMachine {
         }
         state.remove(node);
         state.put(parent.withChildren(parent.children() - 1));
-        LockNode unlocked = node.withLock(NodeLock.FREE);
-        node.lock().holds().forEach(hold -> state.reviewLocked(hold.session(), unlocked));
-        node.lock().waiters().forEach(hold -> state.reviewLocked(hold.session(), unlocked));
-        writeFence(node.path(), node.lock().writer(), null);
+
         observer.onChange(node, LockObserver.Change.DELETED);
         return LockStatus.OK;
     }
@@ -297,6 +300,9 @@ public final class LockTable implements StateMachine {
             value = held == null ? 0 : node.lock().generation();
             LockStatus repeated = held == null ? LockStatus.WAITING : LockStatus.OK;
             return earlier.mode() == acquire.mode() ? repeated : LockStatus.BAD_ARGUMENT;
+        }
+        if (node.lock().size() >= MAX_REQUESTS_OF_LOCK || state.requests() >= MAX_REQUESTS) {
+            return LockStatus.TOO_MANY;
         }
         LockHold request = new LockHold(
                 acquire.session(),

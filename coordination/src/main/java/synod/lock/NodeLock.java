@@ -40,6 +40,11 @@ public record NodeLock(long generation, List<LockHold> holds, List<LockHold> wai
         return holds.stream().anyMatch(hold -> !hold.isDelayed() && hold.mode() == mode);
     }
 
+    /** Returns the number of holders, lock delays and waiting requests. */
+    int size() {
+        return holds.size() + waiters.size();
+    }
+
     /** Returns the exclusive holder, or null. */
     @Nullable
     LockHold writer() {

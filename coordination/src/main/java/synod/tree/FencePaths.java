@@ -21,6 +21,9 @@ public final class FencePaths {
     /** The version that matches all others. No fence has it. */
     static final int ANY_VERSION = -1;
 
+    /** Fences are never deleted, so their number needs a limit. Guards get theirs in any case. */
+    static final int MAX_FENCES = 50_000;
+
     /** No client can prove this identity. */
     private static final Identity SERVERS = Identity.of("servers", "");
 
@@ -57,9 +60,15 @@ public final class FencePaths {
         return (version & 1) == 1;
     }
 
-    /** Returns true if a fence exists, or if a guard names its lock. */
-    public static boolean isUsed(Tree tree, Bytes fence) {
-        return tree.find(fence, new Znode()) || tree.guards.needs(fence);
+    /**
+     * Returns true if a change of a lock must be written to its fence: if the fence exists, if a guard names the lock, or if the holder
+     * wants a fence and there is room for it.
+     */
+    public static boolean isUsed(Tree tree, Bytes fence, boolean isWanted) {
+        Znode found = new Znode();
+        return tree.find(fence, found)
+                || tree.guards.needs(fence)
+                || (isWanted && (!tree.find(ROOT, found) || found.numChildren() < MAX_FENCES));
     }
 
     /** Returns the next version with the right meaning. The present one may come from an import, which has no locks. */

@@ -90,6 +90,10 @@ final class RequestValidator {
         if (FencePaths.isForbidden(full, caller)) {
             return ErrorCode.NO_AUTH;
         }
+        if (request.mode().isEphemeral() && full.equals(Paths.SYNOD)) {
+            // It could not have the fences as children.
+            return ErrorCode.BAD_ARGUMENTS;
+        }
         if (LimitPaths.contains(full)) {
             return checkLimit(full, request, caller);
         }
@@ -131,7 +135,8 @@ final class RequestValidator {
         if (refusal != ErrorCode.OK) {
             return refusal;
         }
-        if (!lookAtChild(wanted, pending)) {
+        // The parent of "//x" is the root too, but a znode must have only one path.
+        if (Paths.lastSlash(wanted) == 1 || !lookAtChild(wanted, pending)) {
             return ErrorCode.NO_NODE;
         }
         if (isOther(request.version(), version)) {

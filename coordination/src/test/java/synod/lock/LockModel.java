@@ -151,7 +151,7 @@ final class LockModel {
             return LockStatus.BAD_ARGUMENT;
         }
         for (Entry entry : file.requests) {
-            if (entry.phase == Phase.DELAYED || (entry.phase == Phase.HELD && entry.session != session)) {
+            if (entry.phase == Phase.DELAYED || entry.phase == Phase.HELD) {
                 return LockStatus.LOCKED;
             }
         }

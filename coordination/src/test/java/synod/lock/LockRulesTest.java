@@ -85,6 +85,10 @@ class LockRulesTest {
     void lk3NewNodeIsNewerThanDeletedOne() {
         cell.acquire(one, lock, Mode.EXCLUSIVE);
         Sequencer old = cell.sequencer(lock, Mode.EXCLUSIVE);
+        assertThat(cell.apply(new LockCommand.Delete(one, lock)))
+                .as("while it is held")
+                .isEqualTo(LockStatus.LOCKED);
+        cell.release(one, lock);
         assertThat(cell.apply(new LockCommand.Delete(one, lock))).isEqualTo(LockStatus.OK);
         long next = cell.create(two, "/lock", "");
         assertThat(next).isGreaterThan(lock);

@@ -297,4 +297,14 @@ class LockTableTest {
         own.apply(new LockCommand.Delete(session, own.node("/a/0").instance()));
         assertThat(own.apply(grow)).isEqualTo(LockStatus.OK);
     }
+
+    @Test
+    void queueOfLockHasLimit() {
+        long lock = cell.create(session, "/lock", "");
+        for (int handle = 0; handle <= LockTable.MAX_REQUESTS_OF_LOCK; handle++) {
+            cell.apply(new LockCommand.Acquire(session, handle, lock, Mode.EXCLUSIVE, true, 0, false));
+        }
+        assertThat(cell.status).isEqualTo(LockStatus.TOO_MANY);
+        assertThat(cell.node(lock).lock().size()).isEqualTo(LockTable.MAX_REQUESTS_OF_LOCK);
+    }
 }

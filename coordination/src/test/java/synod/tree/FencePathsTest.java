@@ -64,4 +64,18 @@ class FencePathsTest {
         assertThat(FencePaths.next(-2, true)).isEqualTo(1);
         assertThat(FencePaths.next(-3, true)).isEqualTo(1);
     }
+
+    @Test
+    void clientsCannotBlockFencesOrCreateAnyNumber() {
+        assertThat(send(new Request.Create(Paths.SYNOD, null, Acl.OPEN, CreateMode.EPHEMERAL, false)))
+                .isEqualTo(ErrorCode.BAD_ARGUMENTS);
+        assertThat(FencePaths.isUsed(tree, FENCE, true)).isTrue();
+        for (int i = 0; i < FencePaths.MAX_FENCES; i++) {
+            changes.clear();
+            FencePaths.write(tree, FencePaths.of(Paths.of("/" + i)), LOCK, true, ++zxid, 0, changes);
+        }
+        assertThat(FencePaths.isUsed(tree, FENCE, true)).isFalse();
+        assertThat(FencePaths.isUsed(tree, FencePaths.of(Paths.of("/1")), false))
+                .isTrue();
+    }
 }

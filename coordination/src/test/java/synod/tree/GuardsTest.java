@@ -2,6 +2,7 @@ package synod.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,12 +106,12 @@ class GuardsTest {
     @Test
     void loadedTreeHasGuardUntilItIsRemoved() {
         tree = CanonicalTree.of(tree, zxid);
-        assertThat(FencePaths.isUsed(tree, FencePaths.of(LOCK))).isTrue();
+        assertThat(FencePaths.isUsed(tree, FencePaths.of(LOCK), false)).isTrue();
         assertThat(send(new Request.Delete(LEAF, -1))).isEqualTo(ErrorCode.NO_AUTH);
 
         send(new Request.Delete(GUARD, -1));
 
-        assertThat(FencePaths.isUsed(tree, FencePaths.of(LOCK))).isFalse();
+        assertThat(FencePaths.isUsed(tree, FencePaths.of(LOCK), false)).isFalse();
         assertThat(send(new Request.Delete(LEAF, -1))).isEqualTo(ErrorCode.OK);
     }
 
@@ -132,5 +133,34 @@ class GuardsTest {
         caller = new Caller(2, List.of());
         assertThat(send(create("/synod/guards/x", LOCK))).isEqualTo(ErrorCode.NO_AUTH);
         assertThat(send(new Request.Delete(GUARD, -1))).isEqualTo(ErrorCode.NO_AUTH);
+    }
+
+    /** A second path of a znode would avoid its guard, and a multi could delete the znode twice. */
+    @Test
+    void malformedPathsReachNoZnode() {
+        send(create("/x", Bytes.EMPTY));
+        long before = tree.contentDigest();
+        List<String> paths = new ArrayList<>(List.of(""));
+        for (int i = 0; paths.get(i).length() < 6; i++) {
+            for (String letter : List.of("/", "x", ".")) {
+                paths.add(paths.get(i) + letter);
+            }
+        }
+        for (String text : paths) {
+            Bytes path = Paths.of(text);
+            if (!Paths.isValid(path)) {
+                for (Request write : List.of(
+                        new Request.Delete(path, -1),
+                        create(text, LOCK),
+                        new Request.SetData(path, LOCK, -1),
+                        new Request.SetAcl(path, Acl.OPEN, -1))) {
+                    assertThat(send(write, new Request.Delete(Paths.of("/x"), -1)))
+                            .as(text)
+                            .isNotEqualTo(ErrorCode.OK);
+                    assertThat(send(write)).as(text).isNotEqualTo(ErrorCode.OK);
+                }
+            }
+        }
+        assertThat(tree.contentDigest()).isEqualTo(before);
     }
 }

@@ -3,6 +3,7 @@ package synod.lockgateway;
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -69,6 +70,7 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     private static final int VERSION = 1;
 
+    private final SecureRandom random = new SecureRandom();
     private final PendingCalls calls;
     private final ServiceGateway.Settings settings;
 
@@ -110,8 +112,35 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
             withSequencer(
                     sequencer,
                     observer,
-                    held -> submit(session, new LockCommand.Fenced(held, command), observer, translation));
+                    held -> afterCheck(
+                            session,
+                            sequencer,
+                            observer,
+                            () -> submit(session, new LockCommand.Fenced(held, command), observer, translation)));
         }
+    }
+
+    /** Checks the signature of a sequencer, which the state does not do. */
+    private void afterCheck(Session session, ByteString sequencer, StreamObserver<?> caller, Runnable next) {
+        checkSequencer(
+                CheckSequencerRequest.newBuilder()
+                        .setSession(session)
+                        .setSequencer(sequencer)
+                        .build(),
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(CheckSequencerReply reply) {
+                        next.run();
+                    }
+
+                    @Override
+                    public void onError(Throwable refusal) {
+                        caller.onError(refusal);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
     }
 
     private static void withSequencer(ByteString signed, StreamObserver<?> observer, Consumer<Sequencer> action) {
@@ -146,7 +175,9 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     private void open(OpenSessionRequest request, StreamObserver<OpenSessionReply> observer) {
         int lease = request.getLeaseMillis() == 0 ? LockSession.DEFAULT_LEASE_MILLIS : request.getLeaseMillis();
-        Session asked = Session.newBuilder().setKey(request.getKey()).build();
+        Session asked = Session.newBuilder()
+                .setKey(request.getKey() == 0 ? random.nextLong() : request.getKey())
+                .build();
         send(
                 LockOperation.OPEN_SESSION,
                 asked,

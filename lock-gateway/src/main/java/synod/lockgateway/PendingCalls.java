@@ -34,17 +34,24 @@ final class PendingCalls {
     /** The limit for all calls except KeepAlives. Each session has one of those, and it must not fail because of the others. */
     private static final int MAX_CALLS = 200_000;
 
+    /** The limit for the bytes of all waiting requests. Short ones, such as releases, are accepted above it. */
+    private static final int MAX_BYTES = 32 << 20;
+
+    private static final int SHORT_BYTES = 256;
+
     /** Translates a successful reply. */
     interface Translation<R> {
         R of(LockReply reply) throws MalformedBytesException, InvalidSequencerException, GeneralSecurityException;
     }
 
-    private record Call<R>(LockOperation operation, StreamObserver<R> observer, Translation<R> translation) {}
+    private record Call<R>(
+            LockOperation operation, int bytes, StreamObserver<R> observer, Translation<R> translation) {}
 
     /** A signature takes about a millisecond, and must not delay KeepAlives. */
     private final Background signatures = new Background("synod-signatures");
 
     private final Map<Long, Call<?>> calls = new ConcurrentHashMap<>();
+    private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong last = new AtomicLong();
     private @Nullable NodeHost node;
     private @Nullable Executor executor;
@@ -60,16 +67,23 @@ final class PendingCalls {
     /** Passes a request to the lock service. The observer gets its reply, or the reason of a refusal. */
     <R> void send(LockRequest request, StreamObserver<R> observer, Translation<R> translation) {
         NodeHost to = node;
+        int length = request.fields().length();
+        boolean isTooLong = request.operation() != LockOperation.KEEP_ALIVE
+                && length > SHORT_BYTES
+                && waitingBytes.get() + length > MAX_BYTES;
         int limit = request.operation() == LockOperation.KEEP_ALIVE ? MAX_CALLS + LockSession.MAX_SESSIONS : MAX_CALLS;
-        if (to == null || calls.size() >= limit) {
+        if (to == null || isTooLong || calls.size() >= limit) {
             observer.onError(Refusals.of(LockStatus.BUSY, 0));
             return;
         }
         long number = last.incrementAndGet();
-        if (observer instanceof ServerCallStreamObserver<R> call) {
-            call.setOnCancelHandler(() -> calls.remove(number));
+        waitingBytes.addAndGet(length);
+        // The master keeps all other requests until it answers, so they count against the limits after a cancellation
+        // too.
+        if (request.operation() == LockOperation.KEEP_ALIVE && observer instanceof ServerCallStreamObserver<R> call) {
+            call.setOnCancelHandler(() -> take(number));
         }
-        calls.put(number, new Call<>(request.operation(), observer, translation));
+        calls.put(number, new Call<>(request.operation(), length, observer, translation));
         List<Identity> identities = CallerInterceptor.IDENTITIES.get();
         Bytes bytes = request.encode(number);
         to.toService(
@@ -82,9 +96,17 @@ final class PendingCalls {
                 () -> complete(number, Refusals.of(LockStatus.NOT_MASTER, 0)));
     }
 
+    private @Nullable Call<?> take(long number) {
+        Call<?> call = calls.remove(number);
+        if (call != null) {
+            waitingBytes.addAndGet(-call.bytes());
+        }
+        return call;
+    }
+
     /** A reply has arrived, on the event loop of the server. */
     void onReply(long number, Bytes frame) {
-        Call<?> call = calls.remove(number);
+        Call<?> call = take(number);
         if (call == null) {
             return;
         }
@@ -126,7 +148,7 @@ final class PendingCalls {
     }
 
     private void complete(long number, RuntimeException failure) {
-        Call<?> call = calls.remove(number);
+        Call<?> call = take(number);
         if (call != null) {
             execute(() -> call.observer().onError(failure));
         }

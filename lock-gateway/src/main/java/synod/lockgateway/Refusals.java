@@ -73,7 +73,7 @@ final class Refusals {
             case NO_NODE -> "the node does not exist, or it was deleted";
             case NO_DIRECTORY -> "the parent does not exist, or it is a file: create the directory first";
             case EXISTS -> "a node with this path exists";
-            case LOCKED -> "another client holds the lock, or its lock delay is not over";
+            case LOCKED -> "a client holds the lock, or its lock delay is not over";
             case NOT_HELD -> "the lock was released or lost";
             case NOT_EMPTY -> "the directory contains nodes: delete them first";
             case NO_PERMISSION -> "the access lists do not permit this, or it needs the super user";
@@ -82,7 +82,9 @@ final class Refusals {
                         + " . or ..; the name of an access list has at most 64 bytes";
             case TOO_LONG -> "a file has at most 262144 bytes";
             case BAD_ARGUMENT -> "the arguments are out of range, or they do not suit the kind of the node";
-            case TOO_MANY -> "a limit is reached: 10000 observed nodes per client, 100000 sessions or 1000 keys";
+            case TOO_MANY ->
+                "a limit is reached: 10000 observed nodes per client, 2000 requests per lock,"
+                        + " 500000 requests for all locks, 100000 sessions or 1000 keys";
             case OVER_QUOTA -> "nodes may need 32 MiB below a top-level name and 128 MiB in all: delete unused ones";
             case BAD_SEQUENCER -> "the sequencer is not valid";
             case UNKNOWN_CELL -> "this server belongs to another cell";

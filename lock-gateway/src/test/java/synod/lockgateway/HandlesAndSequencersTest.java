@@ -3,6 +3,7 @@ package synod.lockgateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -42,6 +43,8 @@ import synod.client.lock.OpenMode;
 import synod.fencing.SequencerVerifier;
 import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.OpenSessionRequest;
+import synod.locks.v1.Session;
+import synod.locks.v1.SetContentRequest;
 
 /** Handles, sequencers, identities and bad input, with the Java client and a real server. */
 @Timeout(120)
@@ -127,6 +130,7 @@ final class HandlesAndSequencersTest {
     void handleBelongsToOneInstance() throws Exception {
         NodeHandle old = user.open("/ls/test/a/b/file", OpenMode.FILE);
         HeldLock first = user.acquire("/ls/local/a/b/file");
+        first.close();
         old.delete();
 
         assertThat(admin.acquire("a/b/file").token()).isGreaterThan(first.token());
@@ -277,6 +281,18 @@ final class HandlesAndSequencersTest {
                 .build();
         try {
             LocksGrpc.LocksBlockingStub stub = LocksGrpc.newBlockingStub(channel);
+            Session session =
+                    stub.openSession(OpenSessionRequest.getDefaultInstance()).getSession();
+            assertThat(session.getKey()).isNotZero();
+            HeldLock held = user.acquire("lock");
+            byte[] forged = Base64.getUrlDecoder().decode(held.sequencer());
+            forged[forged.length - 5]++;
+            SetContentRequest write = SetContentRequest.newBuilder()
+                    .setSession(session)
+                    .setNode(held.token().instance())
+                    .setSequencer(ByteString.copyFrom(forged))
+                    .build();
+            assertThatThrownBy(() -> stub.setContent(write)).hasMessageContaining("the sequencer is not valid");
             assertThatThrownBy(() -> stub.openSession(
                             OpenSessionRequest.newBuilder().setVersion(2).build()))
                     .hasMessageContainingAll("UNIMPLEMENTED", "version 1, not 2");

@@ -188,6 +188,9 @@ final class Ensemble {
         MemoryDisk disk = new MemoryDisk();
         boolean cut;
 
+        /** True if the test has damaged the state of this node, and the node has not discarded it yet. */
+        boolean hasWrongState;
+
         /** True if all messages of this node are lost. It still receives messages. */
         boolean mute;
 
@@ -416,7 +419,11 @@ final class Ensemble {
         public void reopen(boolean discardSnapshots) {
             storage().journal().fsync();
             if (discardSnapshots) {
-                throw new AssertionError(id + " diverged");
+                if (!hasWrongState) {
+                    throw new AssertionError(id + " diverged");
+                }
+                hasWrongState = false;
+                disk.list().stream().filter(name -> name.startsWith("snapshot")).forEach(disk::delete);
             }
             replica = null;
             storage = null;

@@ -40,7 +40,8 @@ import synod.client.tls.TlsConfigurationException;
             "  SYNOD_FENCE_VERSION    and its version. Late writes then have no effect",
             "",
             "If the connection to the lock service is lost for longer than the lease,",
-            "another client can get the lock. The command is then stopped.",
+            "another client can get the lock. The command then gets SIGTERM, and SIGKILL",
+            "after the lock delay, but after 10 seconds at the latest.",
             "",
             "Exit codes: that of the command; 1 the lock is not free, 2 invalid command",
             "line, 3 no answer from the lock service, 4 the lock was lost, 127 the command",
@@ -58,7 +59,8 @@ public final class LockVerb implements Callable<Integer> {
     private static final int NO_ANSWER = 3;
     private static final int LOST = 4;
     private static final int NOT_STARTED = 127;
-    private static final int STOP_SECONDS = 10;
+    private static final long STOP_MILLIS = 10_000;
+    private static final long MIN_STOP_MILLIS = 20;
 
     @Mixin
     private LockServers servers = new LockServers();
@@ -165,7 +167,7 @@ public final class LockVerb implements Callable<Integer> {
         // After Ctrl-C or SIGTERM, the lock must stay held until the command has ended.
         Thread stop = new Thread(
                 () -> {
-                    stop(process);
+                    stop(process, STOP_MILLIS);
                     client.close();
                 },
                 "synod-lock-stop");
@@ -199,17 +201,18 @@ public final class LockVerb implements Callable<Integer> {
             fail(LOST, "the lock " + name + " may belong to another client now; the command continues");
         } else {
             fail(LOST, "the lock " + name + " may belong to another client now: stopping the command");
-            stop(process);
+            // The command must have ended when the next holder begins.
+            stop(process, Math.min(STOP_MILLIS, MIN_STOP_MILLIS + 1_000L * lockDelaySeconds));
         }
     }
 
-    private synchronized void stop(Process process) {
+    private synchronized void stop(Process process, long millis) {
         // A shell does not pass the signal on to the programs that it has started.
         List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .toList();
         all.forEach(ProcessHandle::destroy);
         CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, STOP_SECONDS, TimeUnit.SECONDS)
+                .completeOnTimeout(null, millis, TimeUnit.MILLISECONDS)
                 .join();
         all.forEach(ProcessHandle::destroyForcibly);
     }

@@ -86,17 +86,14 @@ final class Acquisitions {
                 .setLockDelayMillis((int) options.lockDelay().toMillis())
                 .setFence(options.hasFence());
         while (true) {
-            long left = until == null
-                    ? Long.MAX_VALUE
-                    : Math.max(0, TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime()));
-            if (until != null) {
-                request.setWaitMillis(left);
-            }
+
             try {
-                return calls.once(
-                        ASK_AGAIN_MILLIS,
-                        (stub, current) ->
-                                stub.acquire(request.setSession(current).build()));
+                return calls.once(ASK_AGAIN_MILLIS, (stub, current) -> {
+                    if (until != null) {
+                        request.setWaitMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime())));
+                    }
+                    return stub.acquire(request.setSession(current).build());
+                });
             } catch (LockServiceException e) {
                 if (e.reason() != Reason.UNKNOWN_OUTCOME && e.reason() != Reason.WAITING) {
                     throw e;

@@ -4,7 +4,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
-/** The thread of a client that calls listeners, and that finishes calls for which the caller does not wait. */
+/** A thread of a client that calls listeners, or that finishes calls for which the caller does not wait. */
 final class ClientTasks implements AutoCloseable {
     /** Work that may call the master. */
     interface Task {

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.StatusRuntimeException;
 import java.security.SecureRandom;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,6 +25,7 @@ final class KeepAlives implements Runnable {
     private static final long MILLISECOND = 1_000_000L;
     private static final long PAUSE_MILLIS = 50;
     private static final int VERSION = 1;
+    private static final long OPEN_MILLIS = 2_000;
 
     /** The master answers before this part of the lease is over, unless it has failed. */
     private static final double LATEST_ANSWER = 0.8;
@@ -97,8 +99,7 @@ final class KeepAlives implements Runnable {
             long sent = System.nanoTime();
             try {
                 OpenSessionReply reply = LocksGrpc.newBlockingStub(channels.forKeepAlives())
-                        .withDeadlineAfter(
-                                Math.max(1, Math.min(2_000, (until - sent) / MILLISECOND)), TimeUnit.MILLISECONDS)
+                        .withDeadlineAfter(OPEN_MILLIS, TimeUnit.MILLISECONDS)
                         .openSession(request);
                 return new Opened(reply, sent);
             } catch (StatusRuntimeException e) {
@@ -115,7 +116,9 @@ final class KeepAlives implements Runnable {
         if (System.nanoTime() - until >= 0) {
             throw new LockServiceException(
                     reason,
-                    "no master of the lock service answers at " + settings.servers() + " (" + failure.getMessage()
+                    "no master of the lock service answers at " + settings.servers() + " ("
+                            + Objects.requireNonNullElse(failure.getCause(), failure)
+                                    .getMessage()
                             + "). Check the addresses, and synod.locks.port in the configuration of the servers");
         }
         if (reason == Reason.TAKING_OVER || channels.isRoundOver()) {

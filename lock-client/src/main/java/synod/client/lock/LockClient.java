@@ -64,6 +64,9 @@ public final class LockClient implements AutoCloseable {
     private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
     private final ClientTasks background = new ClientTasks("synod-lock-events");
 
+    /** Releases locks and closes nodes. A listener may wait for that. */
+    private final ClientTasks releases = new ClientTasks("synod-lock-releases");
+
     /** Reports changes of the state. Other tasks can wait for a master, and must not delay the report of jeopardy. */
     private final ClientTasks notifications = new ClientTasks("synod-lock-state");
 
@@ -82,7 +85,7 @@ public final class LockClient implements AutoCloseable {
         // A change can wait until the caches of all clients have dropped the old state, at most for a lease.
         this.calls = new MasterCalls(channels, session, LONGEST_LEASE_MILLIS);
         this.nodes = new NodeCalls(calls);
-        this.locks = new Acquisitions(calls, background);
+        this.locks = new Acquisitions(calls, releases);
         this.thread = ClientTasks.daemon(session, "synod-lock-session");
         thread.start();
     }
@@ -122,7 +125,7 @@ public final class LockClient implements AutoCloseable {
     }
 
     /**
-     * Acquires an exclusive lock, or gives up after some time.
+     * Acquires an exclusive lock, or gives up after some time. Like all calls, it also waits while there is no master.
      *
      * @param limit zero to try once
      * @return empty if another client still holds the lock
@@ -214,7 +217,7 @@ public final class LockClient implements AutoCloseable {
         while (true) {
             NodeMetadata node = nodes.resolve(path(name), mode);
             if (!node.isEphemeral() || nodes.use(node)) {
-                return new NodeHandle(node, nodes, locks, background);
+                return new NodeHandle(node, nodes, locks, releases);
             }
         }
     }
@@ -324,6 +327,7 @@ public final class LockClient implements AutoCloseable {
         // The listeners still learn the last state.
         notifications.close();
         background.close();
+        releases.close();
         channels.close();
     }
 

@@ -129,6 +129,10 @@ public final class LockElection implements AutoCloseable {
     public void close() {
         closed.countDown();
         thread.interrupt();
+        if (Thread.holdsLock(this)) {
+            // The caller is the listener, and the thread cannot end before it returns.
+            return;
+        }
         try {
             thread.join();
         } catch (InterruptedException e) {

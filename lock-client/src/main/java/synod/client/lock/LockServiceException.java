@@ -49,7 +49,7 @@ public class LockServiceException extends RuntimeException {
         TOO_LONG,
         /** An argument is wrong. */
         BAD_ARGUMENT,
-        /** The client observes too many nodes, or the cell has too many sessions or keys. */
+        /** The client observes too many nodes, or the cell has too many sessions, keys or requests for locks. */
         TOO_MANY,
         /** The subtree or the cell would exceed its quota. */
         OVER_QUOTA,

@@ -72,7 +72,7 @@ public final class NodeHandle implements AutoCloseable {
         });
     }
 
-    /** Deletes the node. It must have no children, and no other client may hold its lock. */
+    /** Deletes the node. It must have no children, and its lock must be free. */
     public void delete() throws InterruptedException {
         change(() -> {
             nodes.delete(node.instance(), sequencer);

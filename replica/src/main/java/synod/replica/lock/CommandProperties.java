@@ -28,13 +28,10 @@ final class CommandProperties {
         };
     }
 
-    /** Returns the node whose cached state a command changes, or null. */
+    /** Returns the node whose cached state a command changes, or null. The path is empty if the node does not exist. */
     static @Nullable Bytes changedPath(LockTable table, LockCommand command) {
         return switch (command.kind()) {
-            case CREATE -> {
-                Bytes path = ((LockCommand.Create) command).path();
-                yield LockTable.isName(path) ? path : null;
-            }
+            case CREATE -> ((LockCommand.Create) command).path();
             case DELETE -> path(table, ((LockCommand.Delete) command).instance());
             case DELETE_UNUSED -> path(table, ((LockCommand.DeleteUnused) command).instance());
             case SET_CONTENT -> path(table, ((LockCommand.SetContent) command).instance());
@@ -44,8 +41,8 @@ final class CommandProperties {
         };
     }
 
-    private static @Nullable Bytes path(LockTable table, long instance) {
+    private static Bytes path(LockTable table, long instance) {
         LockNode node = table.node(instance);
-        return node == null ? null : node.path();
+        return node == null ? Bytes.EMPTY : node.path();
     }
 }

@@ -264,6 +264,13 @@ final class LockClients implements ClientSide, LockObserver {
         Bytes path = CommandProperties.changedPath(table, command);
         if (path == null) {
             submit(call, command);
+        } else if (!LockTable.isName(path)) {
+            // The node might exist when the log reaches the command, and no cache would have been invalidated.
+            answers.send(
+                    call.connection,
+                    call.number,
+                    command instanceof LockCommand.Create ? LockStatus.BAD_NAME : LockStatus.NO_NODE,
+                    0);
         } else {
             call.change = current.caches().begin(path, () -> submit(call, command));
             if (!call.isSubmitted) {
@@ -370,6 +377,11 @@ final class LockClients implements ClientSide, LockObserver {
         if (current != null && status == LockStatus.OK) {
             onDone(current, command, value);
         }
+        if (current != null
+                && status != LockStatus.OTHER_LEADERSHIP
+                && command instanceof LockCommand.DeleteUnused delete) {
+            current.deleting.remove(delete.instance());
+        }
         LockCall call = log.waiter() == 0 ? null : calls.remove(log.waiter());
         if (call == null) {
             return;
@@ -475,14 +487,6 @@ final class LockClients implements ClientSide, LockObserver {
         current.caches().onChanged(node.path());
         if (change == Change.DELETED) {
             current.onUnused();
-            for (LockHold hold : node.lock().waiters()) {
-                SessionLease lease = current.lease(hold.session());
-                SessionLease.WaitingRequest request =
-                        lease == null ? null : lease.takeWaiting(hold.handle(), node.instance());
-                if (request != null) {
-                    answers.send(request.connection(), request.call(), LockStatus.NO_NODE, 0);
-                }
-            }
         }
     }
 

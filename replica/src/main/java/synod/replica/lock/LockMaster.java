@@ -63,6 +63,9 @@ final class LockMaster {
     /** The sessions with new events. */
     private final List<SessionLease> informed = new ArrayList<>();
 
+    /** The ephemeral nodes whose deletion has begun. Clients cannot open them any more. */
+    final TreeSet<Long> deleting = new TreeSet<>();
+
     private long scanAt;
 
     /** The number of sessions that have not acknowledged this master. */
@@ -297,6 +300,10 @@ final class LockMaster {
         if (!unused.isEmpty()) {
             leases.values().forEach(lease -> unused.removeAll(lease.used));
         }
-        unused.forEach(instance -> actions.submit(new LockCommand.DeleteUnused(instance)));
+        for (long instance : unused) {
+            if (deleting.add(instance)) {
+                actions.submit(new LockCommand.DeleteUnused(instance));
+            }
+        }
     }
 }

@@ -77,6 +77,10 @@ final class LockReads {
         LockNode node = table.node(path);
         if (node != null && !table.mayRead(session, node)) {
             answers.send(caller, LockStatus.NO_PERMISSION, 0);
+        } else if (node != null
+                && (wishes & LockRequest.USE) != 0
+                && caller.master().deleting.contains(node.instance())) {
+            answers.send(caller, LockStatus.BUSY, 0);
         } else if (observes(caller, path, wishes)) {
             boolean mayCache = mayCache(caller, path, wishes);
             if (node != null && node.isEphemeral() && (wishes & LockRequest.USE) != 0) {

@@ -2,7 +2,9 @@ package synod.replica.lock;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +84,7 @@ final class SessionLease {
     final List<WaitingRequest> waiting = new ArrayList<>();
 
     /** The last handles that were released or did not get their lock. A late copy of their requests must have no effect. */
-    private final TreeSet<Long> closed = new TreeSet<>();
+    private final Set<Long> closed = new LinkedHashSet<>();
 
     private long lastEvent;
 
@@ -139,7 +141,7 @@ final class SessionLease {
     void closeHandle(long handle) {
         closed.add(handle);
         if (closed.size() > KEPT_HANDLES) {
-            closed.pollFirst();
+            closed.remove(closed.iterator().next());
         }
     }
 

@@ -155,7 +155,7 @@ public final class ZooKeeperCommands implements StateMachine {
      */
     public void writeFence(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
         Bytes fence = FencePaths.of(lock);
-        if (isWanted || FencePaths.isUsed(tree, fence)) {
+        if (FencePaths.isUsed(tree, fence, isWanted)) {
             long before = state.zxid();
             changes.clear();
             FencePaths.write(tree, fence, lock, isHeld, state.nextZxid(), timeMillis, changes);

@@ -282,4 +282,35 @@ class LockRequestsTest {
                     .isIn(LockStatus.OK, LockStatus.BAD_NAME);
         }
     }
+
+    @Test
+    void nodeCannotBeOpenedWhileItsDeletionWaits() {
+        long node = server.command(
+                        writer, new LockCommand.Create(writer, Paths.of("/e"), false, true, Bytes.EMPTY, null))
+                .value();
+        server.read(reader, "/e", LockRequest.CACHE);
+        server.call(LockOperation.CLOSE_NODE, writer, 7, LockRequest.number(node));
+        server.tick(SECOND);
+        assertThat(server.call(LockOperation.READ, writer, 7, LockRequest.read(Paths.of("/e"), LockRequest.USE))
+                        .status())
+                .isEqualTo(LockStatus.BUSY);
+    }
+
+    @Test
+    void oldHandleStaysClosedAfterManyNewerOnes() {
+        for (int handle = 2_000; handle >= 1; handle--) {
+            server.command(reader, new LockCommand.Release(reader, handle, file));
+        }
+        server.acquire(reader, 1, file, 0);
+        assertThat(server.reply().status()).isEqualTo(LockStatus.NOT_HELD);
+    }
+
+    @Test
+    void changeOfFutureNodeDoesNotReachTheLog() {
+        long slot = server.slot();
+        assertThat(server.command(writer, new LockCommand.Delete(writer, file + 1))
+                        .status())
+                .isEqualTo(LockStatus.NO_NODE);
+        assertThat(server.slot()).isEqualTo(slot);
+    }
 }

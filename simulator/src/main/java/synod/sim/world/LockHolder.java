@@ -70,12 +70,12 @@ final class LockHolder implements LockConnection.Owner {
     @Override
     public void proceed() {
         long session = connection.session();
-        if (released != 0 && deletes) {
-            // The deletion also releases the lock. The next node has a new instance, and its generations begin again.
+        if (deletes && released == 0) {
+            // The next node has a new instance, and its generations begin again.
+            deletes = false;
             submit(new LockCommand.Delete(session, instance), reply -> {
-                instance = 0;
-                world.count("lock deleted");
-                onReleased(reply);
+                world.count(reply.status() == LockStatus.OK ? "lock deleted" : "lock not deleted");
+                connection.proceed();
             });
         } else if (released != 0) {
             submit(new LockCommand.Release(session, released, instance), this::onReleased);
@@ -192,7 +192,7 @@ final class LockHolder implements LockConnection.Owner {
     private void release() {
         acquisition = 0;
         released = handle;
-        deletes = random.nextInt(10) == 0;
+        deletes = random.nextBoolean();
         // A late answer to an earlier request must not look like one for the next acquisition.
         handle++;
         connection.proceed();
