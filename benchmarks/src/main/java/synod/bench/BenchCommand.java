@@ -25,6 +25,7 @@ import synod.bench.load.GeneratorProcess;
 import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadPlan;
 import synod.bench.load.LoadScenario;
+import synod.bench.locks.LockBench;
 import synod.bench.system.Contender;
 import synod.bench.trial.Trial;
 import synod.bench.trial.TrialSettings;
@@ -36,6 +37,7 @@ public final class BenchCommand {
             Usage: bin/synod bench compare [--quick] [OPTIONS] [SCENARIO|TRIAL...]
                    bin/synod bench grow [OPTIONS] [AXIS...]
                    bin/synod bench flow [OPTIONS] [get|set|mix]
+                   bin/synod bench locks [OPTIONS] [compare|fail-over]
                    bin/synod bench load [NAME=VALUE...]
                    bin/synod bench micro [--quick] [PATTERN]
                    bin/synod bench storm [--pictures DIR] [SCENARIO...]
@@ -80,6 +82,10 @@ public final class BenchCommand {
                       --rate N           requests per second (half of the highest rate)
                       --rounds N         interleaved pairs (10)
                       Also --seconds, --warm-up, --payload, --java-options and --folder.
+            locks     compare (default): latency, fairness and late writes of the lock service, Curator and etcd. It needs etcd
+                      on the PATH. fail-over: kills the master of many sessions. Each takes about 4 minutes.
+                      --sessions N       sessions of the fail-over (10000)
+                      Also --rounds, --seconds (at most 30), --warm-up, --java-options and --folder.
             micro     Runs the JMH benchmarks, with the allocated bytes per operation. PATTERN selects some of them.
 
             Examples: bin/synod bench compare --quick set
@@ -126,6 +132,7 @@ public final class BenchCommand {
                 case "compare" -> compare(rest, out);
                 case "grow" -> grow(rest, out);
                 case "flow" -> flow(rest, out);
+                case "locks" -> locks(rest, out);
                 case "load" -> load(rest, out);
                 case "micro" -> micro(rest, out);
                 case "bare" -> BareServer.serve(Path.of(rest.get(0)), System.in, out);
@@ -184,6 +191,38 @@ public final class BenchCommand {
                 options.text("--java-options", "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch"));
         new FlowCost(settings, options.count("--rate", 0)).run(out);
         return OK;
+    }
+
+    private static int locks(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of("--rounds", "--seconds", "--warm-up", "--sessions", "--java-options", "--folder", "--home"),
+                Set.of());
+        String part = options.words().isEmpty() ? "compare" : String.join(" ", options.words());
+        Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
+        synod.checkBuilt();
+        LockBench bench = new LockBench(
+                synod,
+                synod.home().resolve(options.text("--folder", "target/bench")),
+                List.of(options.text("--java-options", "-Xms1g -Xmx1g -XX:+UseG1GC")
+                        .strip()
+                        .split("\\s+", -1)),
+                options.count("--rounds", 5),
+                options.count("--warm-up", 40),
+                options.count("--seconds", 3),
+                out);
+        try {
+            switch (part) {
+                case "compare" -> bench.compare();
+                case "fail-over" -> bench.failOver(options.count("--sessions", 10_000));
+                default -> throw new IllegalArgumentException("locks takes compare or fail-over, not \"" + part + "\"");
+            }
+            return OK;
+        } catch (IOException | InterruptedException | IllegalArgumentException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException("a client has failed: " + e, e);
+        }
     }
 
     private static int micro(List<String> words, PrintStream out) throws IOException {

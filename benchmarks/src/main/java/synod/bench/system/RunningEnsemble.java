@@ -120,6 +120,11 @@ public final class RunningEnsemble implements AutoCloseable {
                 + member.client.getPort();
     }
 
+    /** Returns the log of one server. */
+    public Path log(int index) {
+        return members.get(index).log();
+    }
+
     public long pid(int index) {
         return processes.get(index).pid();
     }
@@ -167,12 +172,17 @@ public final class RunningEnsemble implements AutoCloseable {
      * @param signal name without SIG, such as STOP
      */
     public void signal(int index, String signal) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("kill", "-" + signal, String.valueOf(pid(index)))
+        signal(processes.get(index), signal);
+    }
+
+    /** Sends a signal to any process. */
+    public static void signal(Process process, String signal) throws IOException, InterruptedException {
+        int code = new ProcessBuilder("kill", "-" + signal, String.valueOf(process.pid()))
                 .inheritIO()
                 .start()
                 .waitFor();
         if (code != 0) {
-            throw new IOException("SIG" + signal + " could not be sent to server " + (index + 1) + ", code " + code);
+            throw new IOException("SIG" + signal + " could not be sent to process " + process.pid() + ", code " + code);
         }
     }
 

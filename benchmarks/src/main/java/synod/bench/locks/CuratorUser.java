@@ -1,0 +1,88 @@
+package synod.bench.locks;
+
+import java.nio.charset.StandardCharsets;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.KeeperException;
+import org.jspecify.annotations.Nullable;
+import synod.client.lock.LockFence;
+
+/** Curator's {@code InterProcessMutex}. A checked write requires the holder's own znode. */
+final class CuratorUser implements LockUser {
+    /** The line of {@code zoo.cfg} that makes this client the super user, who can add guards. */
+    static final String SUPER_USER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=";
+
+    private final CuratorFramework curator;
+
+    CuratorUser(String server, int leaseSeconds) throws InterruptedException {
+        curator = CuratorFrameworkFactory.builder()
+                .connectString(server)
+                .ensembleTracker(false)
+                .sessionTimeoutMs(1_000 * leaseSeconds)
+                .connectionTimeoutMs(1_000 * leaseSeconds)
+                .authorization("digest", "super:test".getBytes(StandardCharsets.UTF_8))
+                .retryPolicy(new RetryNTimes(20, 500))
+                .build();
+        curator.start();
+        curator.blockUntilConnected();
+    }
+
+    void create(String path, String data) throws Exception {
+        curator.create().creatingParentsIfNeeded().forPath(path, data.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void createResource(String name) throws Exception {
+        create("/" + name, "");
+    }
+
+    /** Writes a resource, with a check of a znode or without. Returns false if the server refuses. */
+    boolean write(String name, @Nullable LockFence check) throws Exception {
+        try {
+            if (check == null) {
+                curator.setData().forPath("/" + name);
+            } else {
+                curator.transaction()
+                        .forOperations(
+                                curator.transactionOp()
+                                        .check()
+                                        .withVersion(check.version())
+                                        .forPath(check.path()),
+                                curator.transactionOp().setData().forPath("/" + name));
+            }
+            return true;
+        } catch (KeeperException.NoAuthException
+                | KeeperException.BadVersionException
+                | KeeperException.NoNodeException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public Held acquire(String name) throws Exception {
+        Mutex mutex = new Mutex(name);
+        mutex.acquire();
+        return mutex;
+    }
+
+    private final class Mutex extends InterProcessMutex implements Held {
+        private final String name;
+
+        Mutex(String name) {
+            super(curator, "/locks/" + name);
+            this.name = name;
+        }
+
+        @Override
+        public boolean write(boolean isChecked) throws Exception {
+            return CuratorUser.this.write(name, isChecked ? new LockFence(getLockPath(), 0) : null);
+        }
+    }
+
+    @Override
+    public void close() {
+        curator.close();
+    }
+}
