@@ -10,14 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +30,6 @@ import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.ClusterLogs;
 import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
 
 /** The lock service of an ensemble: loss of the master, and late writes of a former holder through ZooKeeper's client. */
@@ -42,8 +38,7 @@ import synod.it.cluster.Shape;
 class LocksIT {
     private static final String LOCK = "jobs/report";
     private static final String DATA = "/report";
-    private static final Pattern PORT = Pattern.compile("locks on port (\\d+)");
-    private static final int LOG_LINES = 1_000;
+
     private static final int LOST = 4;
 
     @TempDir
@@ -58,7 +53,10 @@ class LocksIT {
         cluster = Cluster.start(new Shape(Product.SYNOD, 3), 1_000, List.of("synod.locks.port=0"));
         cluster.awaitServing();
         addresses = String.join(
-                ",", cluster.servers().stream().map(LocksIT::lockAddress).toList());
+                ",",
+                cluster.servers().stream()
+                        .map(server -> server.addressOf("locks"))
+                        .toList());
         zookeeper = Clients.connect(cluster.connectString());
         zookeeper.create(DATA, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
     }
@@ -67,13 +65,6 @@ class LocksIT {
     void stop() throws InterruptedException {
         zookeeper.close();
         cluster.close();
-    }
-
-    private static String lockAddress(ServerProcess server) {
-        Awaitility.await("the lock port").atMost(Cluster.MAX_WAIT).until(() -> server.countInLog("locks on port") > 0);
-        Matcher port = PORT.matcher(server.logTail(LOG_LINES));
-        assertThat(port.find()).as("the server logs its lock port").isTrue();
-        return "127.0.0.1:" + port.group(1);
     }
 
     private void write(LockFence fence, String text) throws KeeperException, InterruptedException {
@@ -117,12 +108,13 @@ class LocksIT {
                         "--",
                         "sh",
                         "-c",
-                        "echo $SYNOD_FENCE_PATH $SYNOD_FENCE_VERSION; exec cat");
+                        "tail -f /dev/null & echo $SYNOD_FENCE_PATH $SYNOD_FENCE_VERSION; wait");
         try (BufferedReader lines =
                         new BufferedReader(new InputStreamReader(holder.getInputStream(), StandardCharsets.UTF_8));
                 LockClient other = LockClient.connect(LockClientSettings.of(addresses))) {
             String[] words = String.valueOf(lines.readLine()).split(" ", 2);
             LockFence fence = new LockFence(words[0], Integer.parseInt(words[1]));
+            List<ProcessHandle> command = holder.descendants().toList();
             signal(holder, "STOP");
             HeldLock next =
                     other.acquire(LOCK, LockOptions.EXCLUSIVE.withFence(), null).orElseThrow();
@@ -130,6 +122,9 @@ class LocksIT {
             assertThatThrownBy(() -> write(fence, "late")).isInstanceOf(KeeperException.BadVersionException.class);
             signal(holder, "CONT");
             assertThat(holder.waitFor()).isEqualTo(LOST);
+            assertThat(command)
+                    .hasSize(2)
+                    .allMatch(process -> process.info().command().isEmpty(), "has ended");
         } finally {
             holder.destroyForcibly();
         }

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,8 +27,6 @@ import synod.it.cluster.Shape;
 @Tag("full")
 @ExtendWith(ClusterLogs.class)
 class SecureLocksIT {
-    private static final Pattern PORT = Pattern.compile("locks on port (\\d+)");
-    private static final int LOG_LINES = 1_000;
 
     @TempDir
     private Path folder;
@@ -53,9 +49,9 @@ class SecureLocksIT {
                     "ssl.trustStore.password=" + CertificateAuthority.SECRET);
             try (Cluster cluster = Cluster.start(new Shape(Product.SYNOD, 1), 1_000, settings)) {
                 cluster.awaitServing();
-                Matcher port = PORT.matcher(cluster.servers().get(0).logTail(LOG_LINES));
-                assertThat(port.find()).isTrue();
-                LockClientSettings plain = LockClientSettings.of("127.0.0.1:" + port.group(1));
+
+                LockClientSettings plain =
+                        LockClientSettings.of(cluster.servers().get(0).addressOf("locks"));
                 Path key = authority.issue("CN=ann,O=Synod").write(folder.resolve("ann.p12"));
                 try (LockClient client = LockClient.connect(
                                 plain.withTls(new LockClientSettings.Tls(store(key), store(trust), true)));

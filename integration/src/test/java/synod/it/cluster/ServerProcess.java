@@ -71,6 +71,20 @@ public final class ServerProcess {
         return clientPort;
     }
 
+    /** Returns the address of a port that the server has chosen itself: "locks" or "DNS". */
+    public String addressOf(String service) {
+        Awaitility.await("the port of " + service)
+                .atMost(Cluster.MAX_WAIT)
+                .until(() -> countInLog(service + " on port") > 0);
+        return "127.0.0.1:"
+                + Pattern.compile(service + " on port (\\d+)")
+                        .matcher(logTail(1_000))
+                        .results()
+                        .findFirst()
+                        .orElseThrow()
+                        .group(1);
+    }
+
     /** Returns the address for a connect string. */
     public String address() {
         return "127.0.0.1:" + clientPort;

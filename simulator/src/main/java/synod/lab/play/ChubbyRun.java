@@ -132,9 +132,9 @@ final class ChubbyRun extends CoreRun<ChubbyProcess, ChubbyMessage.Input, Chubby
         Object content = content(message);
         String detail = "";
         if (content instanceof ChubbyMessage.Frame frame) {
-            detail = frame.detail();
+            detail = frame.detail().isEmpty() ? "" : "(" + frame.detail() + ")";
         } else if (content instanceof ChubbyMessage.Write write) {
-            detail = "generation " + write.sequencer().generation();
+            detail = "(" + write.sequencer().generation() + ")";
         } else if (content instanceof Message.Accept accept) {
             detail = "slot " + accept.firstSlot();
         } else if (content instanceof Message.LearnRequest request) {

@@ -169,7 +169,7 @@ final class ChubbyServer implements ChubbyProcess, Ports {
             return new ChubbyMessage.Frame(
                     "Error",
                     reply.status() == LockStatus.OTHER_LEADERSHIP
-                            ? "new epoch " + reply.epoch()
+                            ? "epoch " + reply.epoch()
                             : words(reply.status()),
                     bytes);
         }
@@ -181,9 +181,9 @@ final class ChubbyServer implements ChubbyProcess, Ports {
                                 .map(event -> words(event.kind()))
                                 .collect(Collectors.joining(", ")),
                         bytes);
-            case "Acquire" -> new ChubbyMessage.Frame("Granted", "generation " + reply.value(), bytes);
+            case "Acquire" -> new ChubbyMessage.Frame("Granted", Long.toString(reply.value()), bytes);
             case "Read" ->
-                new ChubbyMessage.Frame("Content", reply.readNode().mayCache() ? "may cache" : "do not cache", bytes);
+                new ChubbyMessage.Frame("Content", reply.readNode().mayCache() ? "" : "do not cache", bytes);
             default -> new ChubbyMessage.Frame("Done", "", bytes);
         };
     }
