@@ -2,10 +2,7 @@ package synod.replica.admission;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.NodeId;
@@ -52,6 +49,7 @@ public final class Admission implements ClientSide {
     private final LaneQueues queues = new LaneQueues();
     private final ConnectQueue connects;
     private final TurnWork work;
+    private final EventPace events;
     private final WriteWindow writes;
     private final OverloadControl overload;
     private final boolean isEverybodySuper;
@@ -61,7 +59,7 @@ public final class Admission implements ClientSide {
     /** Connections with waiting requests, and all that were heard while there are limits. */
     private final LongMap<HeldClient> held = new LongMap<>();
 
-    private final Map<Identity, Flow> flows = new LinkedHashMap<>();
+    private final FlowTable flows;
 
     /** Budgets for which a connection waits. */
     private final List<RateBudget> blocking = new ArrayList<>();
@@ -80,7 +78,6 @@ public final class Admission implements ClientSide {
     private int waitingClients;
     private int waitingRequests;
     private int bulkUnits;
-    private long flowNumber;
     private long delayed;
     private long refused;
     private long closed;
@@ -113,23 +110,20 @@ public final class Admission implements ClientSide {
         this.signedNanos = now;
         this.paths = new RequestPaths(tree);
         this.limits = new LimitTable(tree);
-        this.exchange = new LimitExchange(self, log, peers, this::budgets, now);
+        this.flows = new FlowTable(limits);
+        this.exchange = new LimitExchange(self, log, peers, flows::budgets, now);
         this.connects = new ConnectQueue(settings, clients);
         this.work = new TurnWork(settings);
+        this.events = new EventPace(settings, work);
         this.writes = new WriteWindow(settings, outgoing, now);
         this.overload = new OverloadControl(log, port, new ServerLoad(log, applier, work, writes, now));
-        if (settings.isOn()) {
-            clients.limitEvents(settings.events());
-        }
+        clients.limitEvents(events.take(now));
         clients.onLimitsChanged(this::onLimitsChanged);
         onLimitsChanged();
     }
 
     private void onLimitsChanged() {
-        limits.load();
-        for (Flow flow : flows.values()) {
-            limits.apply(flow);
-        }
+        flows.loadLimits();
         isDirect &= limits.isEmpty() || !settings.isOn();
     }
 
@@ -204,8 +198,7 @@ public final class Admission implements ClientSide {
                 pass(id, frame, isLate);
                 return;
             }
-            client = new HeldClient(id, view, flowOf(view.principal()));
-            client.flow.clients++;
+            client = new HeldClient(id, view, flows.join(view.principal(), servers()));
             held.put(id, client);
         }
         if (!client.isEmpty() && RequestCost.type(frame) == OpCode.PING) {
@@ -216,6 +209,7 @@ public final class Admission implements ClientSide {
         boolean isNext = client.isEmpty();
         client.add(new HeldRequest(frame, now, isLate));
         waitingRequests++;
+        client.isBurst |= wasBusy && work.isBurst(client.size());
         if (isNext) {
             waitingClients += client.isWaiting ? 0 : 1;
             client.isWaiting = true;
@@ -235,70 +229,31 @@ public final class Admission implements ClientSide {
         return !overload.includes(OverloadStep.NO_NEW_SESSIONS);
     }
 
-    private Flow flowOf(Identity principal) {
-        Flow known = flows.get(principal);
-        if (known != null) {
-            return known;
-        }
-        Flow flow = new Flow(principal, flowNumber++);
-        flows.put(principal, flow);
-        limits.share(1.0 / servers());
-        limits.apply(flow);
-        return flow;
-    }
-
     /** Puts a connection into the queue for its first request: that of a lane, or that of a limit. */
     private void prepare(HeldClient client) {
+        if (passesLimits(client)) {
+            queues.add(client, now);
+        }
+    }
+
+    /** Finds the lane of the first request. Returns false if there is no request, or if a limit delays or refuses it. */
+    private boolean passesLimits(HeldClient client) {
         HeldRequest first = client.first();
         if (first == null) {
-            return;
+            return false;
         }
         boolean isPrivileged = client.view.isSuper() && !isEverybodySuper;
         if (!client.isCounted) {
             paths.classify(client, first.frame(), isPrivileged);
         }
         if (client.lane != Lane.VITAL && !first.isLate() && !limits.isEmpty()) {
-            RateBudget full = count(client, first.frame());
+            RateBudget full = limits.count(client, first.frame(), now);
             if (full != null) {
                 exceed(client, full);
-                return;
+                return false;
             }
         }
-        queues.add(client, now);
-    }
-
-    /** Counts a request against its limits, unless one is reached. Returns that limit, or null. */
-    private @Nullable RateBudget count(HeldClient client, Bytes frame) {
-        List<RateBudget> budgets = client.flow.budgets;
-        if (limits.hasSubtrees()) {
-            budgets = new ArrayList<>(budgets);
-            List<RateBudget> all = budgets;
-            RequestPaths.forEach(frame, path -> addSubtrees(path, all));
-        }
-        for (RateBudget budget : budgets) {
-            budget.asked += client.isCounted ? 0 : 1;
-        }
-        client.isCounted = true;
-        for (RateBudget budget : budgets) {
-            if (!budget.allows(now)) {
-                return budget;
-            }
-        }
-        for (RateBudget budget : budgets) {
-            budget.take(now);
-        }
-        return null;
-    }
-
-    private void addSubtrees(Bytes path, List<RateBudget> budgets) {
-        for (int end = path.length(); end > 0; end--) {
-            if (end == path.length() || path.at(end) == '/') {
-                RateBudget budget = limits.subtree(path.slice(0, end));
-                if (budget != null && budget.limit().rate() > 0) {
-                    budgets.add(budget);
-                }
-            }
-        }
+        return true;
     }
 
     private void exceed(HeldClient client, RateBudget full) {
@@ -390,12 +345,30 @@ public final class Admission implements ClientSide {
         return open;
     }
 
+    /** Gives a connection its turn. Several reads of a burst run together, so that one write to the socket has all their answers. */
     private void serve(HeldClient client) {
+        boolean isRun = client.isBurst && client.lane == Lane.READ;
+        boolean hasNext = serveFirst(client);
+        int units = 0;
+        while (isRun && hasNext && client.lane == Lane.READ && work.hasRoom()) {
+            units += client.units;
+            hasNext = serveFirst(client);
+        }
+        if (units > 0) {
+            queues.charge(Lane.READ, client.flow, units);
+        }
+        if (hasNext) {
+            queues.add(client, now);
+        }
+    }
+
+    /** Runs or refuses the first request. Returns true if the connection has a further request that its limits allow. */
+    private boolean serveFirst(HeldClient client) {
         HeldRequest request = client.remove();
         if (client.view.isGone()) {
             waitingRequests--;
             forget(client);
-            return;
+            return false;
         }
         boolean isStale = client.view.acceptsRefusals()
                 && RequestCost.isRefusable(request.frame())
@@ -408,6 +381,9 @@ public final class Admission implements ClientSide {
             waitingRequests--;
             delayed += request.arrivedNanos() < now ? 1 : 0;
             work.add(client.units);
+            if (client.isBurst && client.lane == Lane.READ) {
+                work.onBurst(client.units);
+            }
             bulkUnits += client.lane == Lane.BULK ? client.units : 0;
             pass(client.id, request.frame(), request.isLate());
         }
@@ -418,14 +394,14 @@ public final class Admission implements ClientSide {
         }
         if (client.isEmpty()) {
             settle(client);
-        } else {
-            prepare(client);
         }
+        return passesLimits(client);
     }
 
     private void stopWaiting(HeldClient client) {
         waitingClients -= client.isWaiting ? 1 : 0;
         client.isWaiting = false;
+        client.isBurst = false;
     }
 
     /** All requests of a connection have run. */
@@ -444,9 +420,7 @@ public final class Admission implements ClientSide {
 
     private void drop(HeldClient client) {
         held.remove(client.id);
-        if (--client.flow.clients == 0 && client.flow.budgets.isEmpty()) {
-            flows.remove(client.flow.principal);
-        }
+        flows.leave(client.flow);
     }
 
     /** Drops the waiting requests of a connection that is closed. */
@@ -499,7 +473,7 @@ public final class Admission implements ClientSide {
                 signedNanos = now;
                 clients.keepWaitingAlive(writes.pendingNanos(now));
             }
-            flows.values().removeIf(flow -> flow.clients == 0 && RateBudget.areFull(flow.budgets, now));
+            flows.removeIdle(now);
         }
     }
 
@@ -531,7 +505,9 @@ public final class Admission implements ClientSide {
     public void endOfBatch() {
         isTurnOpen = false;
         writes.onTurn(now);
+        clients.limitEvents(events.take(now));
         clients.endOfBatch();
+        events.onTurn(now, wasBusy, clients.hasEvents());
     }
 
     /** All answers of the last batch are written to the sockets. */
@@ -541,7 +517,8 @@ public final class Admission implements ClientSide {
 
     @Override
     public long deadline() {
-        long due = wasBusy || clients.hasEvents() ? now : clients.deadline();
+        long due = wasBusy ? now : clients.deadline();
+        due = clients.hasEvents() ? Math.min(due, events.deadline(now)) : due;
         for (RateBudget budget : blocking) {
             due = Math.min(due, budget.readyNanos());
         }
@@ -569,12 +546,6 @@ public final class Admission implements ClientSide {
         return overload.step();
     }
 
-    private List<RateBudget> budgets() {
-        List<RateBudget> all = new ArrayList<>(limits.subtreeBudgets());
-        flows.values().forEach(flow -> all.addAll(flow.budgets));
-        return all;
-    }
-
     /** A server has sent its requests for limits, or the leader has divided the rates. */
     public void onLimits(NodeId from, PeerMessage.Limits message) {
         exchange.onMessage(from, message, now);
@@ -593,6 +564,6 @@ public final class Admission implements ClientSide {
                 refused,
                 closed + connects.closed(),
                 writes.limit(),
-                budgets().stream().map(RateBudget::usage).toList());
+                flows.budgets().stream().map(RateBudget::usage).toList());
     }
 }

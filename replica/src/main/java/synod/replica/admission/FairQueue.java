@@ -24,6 +24,7 @@ final class FairQueue {
         this.lane = lane;
         this.flows = new PriorityQueue<>((one, other) -> {
             int order = Long.compare(one.place(lane).start, other.place(lane).start);
+            order = order != 0 ? order : Boolean.compare(one.place(lane).isBurst, other.place(lane).isBurst);
             return order != 0 ? order : Long.compare(one.number, other.number);
         });
     }
@@ -37,6 +38,7 @@ final class FairQueue {
         Flow.Place place = flow.place(lane);
         if (place.ready.isEmpty()) {
             place.start = Math.max(place.start, virtualTime);
+            place.isBurst = client.isBurst;
             flows.add(flow);
         }
         place.ready.addLast(client);

@@ -13,6 +13,9 @@ final class Flow {
 
         /** The virtual time at which the next request begins. */
         long start;
+
+        /** True if the flow entered the queue with a burst. Other flows with the same virtual time go first. */
+        boolean isBurst;
     }
 
     final Identity principal;

@@ -27,6 +27,9 @@ final class HeldClient {
     /** True if the gateway does not read this connection. */
     boolean isStopped;
 
+    /** True if this connection has sent very many requests to a busy server, until all of them have run. */
+    boolean isBurst;
+
     /** True if the first request is counted against all limits. */
     boolean isCounted;
 

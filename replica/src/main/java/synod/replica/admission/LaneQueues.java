@@ -37,6 +37,12 @@ final class LaneQueues {
         queue.add(client);
     }
 
+    /** Adds work that a flow has got in addition to its turn. */
+    void charge(Lane lane, Flow flow, int units) {
+        of(lane).charge(flow, units);
+        starts[lane.ordinal()] += units * SCALE / lane.share;
+    }
+
     void remove(HeldClient client) {
         of(client.lane).remove(client);
     }

@@ -100,19 +100,9 @@ final class LimitTable {
         return ofEach == null && principals.isEmpty() && subtrees.isEmpty();
     }
 
-    boolean hasSubtrees() {
-        return !subtrees.isEmpty();
-    }
-
     /** Returns the budgets of the limits for subtrees, by path. */
     Collection<RateBudget> subtreeBudgets() {
         return subtreesByName.values();
-    }
-
-    /** Returns the budget for a subtree with exactly this path, or null. */
-    @Nullable
-    RateBudget subtree(Bytes path) {
-        return subtrees.get(path);
     }
 
     /** Sets the limits and the weight of a flow. Budgets with the same name keep their state. */
@@ -148,5 +138,40 @@ final class LimitTable {
     /** Sets the part of all rates that a new budget gets. */
     void share(double newShare) {
         share = newShare;
+    }
+
+    /** Counts a request against its limits, unless one is reached. Returns that limit, or null. */
+    @Nullable
+    RateBudget count(HeldClient client, Bytes frame, long now) {
+        List<RateBudget> budgets = client.flow.budgets;
+        if (!subtrees.isEmpty()) {
+            budgets = new ArrayList<>(budgets);
+            List<RateBudget> all = budgets;
+            RequestPaths.forEach(frame, path -> addSubtrees(path, all));
+        }
+        for (RateBudget budget : budgets) {
+            budget.asked += client.isCounted ? 0 : 1;
+        }
+        client.isCounted = true;
+        for (RateBudget budget : budgets) {
+            if (!budget.allows(now)) {
+                return budget;
+            }
+        }
+        for (RateBudget budget : budgets) {
+            budget.take(now);
+        }
+        return null;
+    }
+
+    private void addSubtrees(Bytes path, List<RateBudget> budgets) {
+        for (int end = path.length(); end > 0; end--) {
+            if (end == path.length() || path.at(end) == '/') {
+                RateBudget budget = subtrees.get(path.slice(0, end));
+                if (budget != null && budget.limit().rate() > 0) {
+                    budgets.add(budget);
+                }
+            }
+        }
     }
 }

@@ -15,10 +15,15 @@ final class TurnWork {
     /** Work of a refusal, in parts of one unit. */
     private static final int REFUSALS_PER_UNIT = 16;
 
+    /** The reads of bursts end a turn after this part of its work. */
+    private static final int BURST_PARTS = 16;
+
     private final FlowSettings settings;
     private int limit;
     private int units;
     private int refusals;
+    private int burstUnits;
+    private boolean isShort;
     private long beganNanos;
     private long nanosPerUnit = FIRST_NANOS_PER_UNIT;
     private long longestNanos;
@@ -37,19 +42,25 @@ final class TurnWork {
         beganNanos = now;
         units = 0;
         refusals = 0;
+        burstUnits = 0;
+        isShort = false;
     }
 
     /** Ends a turn, after the answers were written to the sockets. */
     void end(long now) {
         long duration = now - beganNanos;
         // A turn with little work is long only if other processes use the processor.
-        longestNanos = hasRoom() ? longestNanos : Math.max(longestNanos, duration);
+        longestNanos = units < limit ? longestNanos : Math.max(longestNanos, duration);
         if (units < MEASURED_UNITS || limit == Integer.MAX_VALUE) {
             return;
         }
         long measured = Math.max(1, duration / units);
         // A turn that is too long harms the clients, so the limit falls faster than it rises.
         long difference = measured - nanosPerUnit;
+        if (isShort && difference > 0 && duration < settings.turnNanos()) {
+            // The fixed work of a turn must not make short turns even shorter.
+            return;
+        }
         nanosPerUnit += difference / (difference > 0 ? 2 : SMOOTHING);
         limit = clamp(settings.turnNanos() / Math.max(1, nanosPerUnit));
     }
@@ -62,11 +73,25 @@ final class TurnWork {
     }
 
     boolean hasRoom() {
-        return units < limit;
+        return units < limit && !isShort;
     }
 
     void add(int more) {
         units += more;
+    }
+
+    /** Returns true if this many waiting requests of one connection are a burst, for example of a cache that loads. */
+    boolean isBurst(int requests) {
+        return requests >= Math.max(BURST_PARTS, settings.minTurnUnits());
+    }
+
+    /**
+     * Some of the added work was a read of a burst. Such reads would fill every turn, and a write of another client needs several turns
+     * on several servers. So they end the turn early.
+     */
+    void onBurst(int more) {
+        burstUnits += more;
+        isShort = burstUnits >= limit / BURST_PARTS;
     }
 
     void addRefusal() {

@@ -96,7 +96,7 @@ final class ConnectionStorms {
                 .add("p99 of the others before", before, "ms")
                 .add("p99 of the others during the load", during, "ms")
                 .count("sessions that ended", storm.lostSessions())
-                .require(during < 100 && storm.lostSessions() == 0)
+                .require(during <= 2 * before && seconds <= 120 && storm.lostSessions() == 0)
                 .of(caches.others);
     }
 
@@ -127,6 +127,7 @@ final class ConnectionStorms {
                 .add("p99 of the earlier clients meanwhile", meter.p99(3, 3 + (int) Math.ceil(seconds)), "ms")
                 .count("sessions that ended", storm.lostSessions())
                 .require(seconds < 30 && storm.lostSessions() == 0)
+                .require(storm.counted("connects given up") == 0)
                 .of(meter);
     }
 
@@ -152,6 +153,7 @@ final class ConnectionStorms {
                 .add("p99 before", meter.p99(1, 5), "ms")
                 .add("p99 ten seconds afterwards", meter.p99(20, 24), "ms")
                 .require(seconds < 3 && storm.lostSessions() == 0)
+                .require(meter.p99(20, 24) <= 1.1 * meter.p99(1, 5))
                 .of(meter);
     }
 
@@ -162,8 +164,11 @@ final class ConnectionStorms {
         List<StormClient> clients = Workload.connect(storm, 50, 1, TIMEOUT, storm.servers());
         List<StormClient> writer = Workload.connect(storm, 1, 900, TIMEOUT, storm.servers());
         Workload.create(storm, clients.get(0), List.of(Workload.ZNODE, "/watched"));
+        Meter ofWatchers = new Meter(storm, Long.MAX_VALUE);
         watchers.forEach(watcher -> {
-            Runnable watch = () -> watcher.send(Workload.watch("/watched"), result -> {});
+            Runnable watch = () -> watcher.send(
+                    Workload.watch("/watched"),
+                    result -> ofWatchers.onAnswer(storm.now(), result == StormClient.Result.OK));
             watcher.onEvent(watch);
             watch.run();
         });
@@ -180,7 +185,8 @@ final class ConnectionStorms {
                 .add("p99 of the others before", before, "ms")
                 .add("p99 of the others during", during, "ms")
                 .add("writes to the watched znode", ofWriter.goodput(7, 14), "/s")
-                .require(during < 100)
+                .add("reads of the watchers", ofWatchers.goodput(9, 16), "/s")
+                .require(during <= 2 * before && meter.goodput(7, 14) > 0.99 * meter.offered(7, 14))
                 .of(meter);
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 /** Collects the figures of a run. */
 final class OutcomeBuilder {
     private final List<StormOutcome.Figure> figures = new ArrayList<>();
+    private final List<String> missedGoals = new ArrayList<>();
     private boolean isGood = true;
 
     OutcomeBuilder add(String name, double value, String unit) {
@@ -24,9 +25,18 @@ final class OutcomeBuilder {
         return this;
     }
 
+    /** Adds a goal that the servers do not reach yet. The report names it if it is missed. */
+    OutcomeBuilder goal(String text, boolean isReached) {
+        if (!isReached) {
+            missedGoals.add(text);
+        }
+        return this;
+    }
+
     StormOutcome of(Meter meter) {
         return new StormOutcome(
                 isGood,
+                List.copyOf(missedGoals),
                 List.copyOf(figures),
                 Arrays.stream(meter.offered()).boxed().toList(),
                 Arrays.stream(meter.goodput()).boxed().toList());

@@ -44,6 +44,11 @@ final class OverloadStorms {
 
     /** S3: one client sends a hundred times as much as it may. */
     static StormOutcome greedyClient(boolean isOn) {
+        return limitedClient(isOn, 100);
+    }
+
+    /** One client sends a multiple of its limit. */
+    static StormOutcome limitedClient(boolean isOn, double multiple) {
         int limit = 50;
         Storm storm = new Storm(1, isOn);
         List<StormClient> others = Workload.connect(storm, 50, 1, TIMEOUT, storm.servers());
@@ -54,7 +59,7 @@ final class OverloadStorms {
         Meter greed = new Meter(storm, Long.MAX_VALUE);
         new Workload(storm, others).start(3_000, Workload.read(Workload.ZNODE), meter);
         storm.run(5 * Storm.SECOND);
-        new Workload(storm, greedy).start(100.0 * limit, Workload.write(Workload.ZNODE, SMALL), greed);
+        new Workload(storm, greedy).start(multiple * limit, Workload.write(Workload.ZNODE, SMALL), greed);
         storm.run(15 * Storm.SECOND);
         double before = meter.p99(1, 5);
         double during = meter.p99(8, 19);
@@ -66,6 +71,7 @@ final class OverloadStorms {
                 .add("their rate, compared with before", 100 * rate, "%")
                 .add("rate of the greedy client (limit " + limit + ")", greedyRate, "/s")
                 .require(rate > 0.9 && greedyRate > 0.9 * limit && greedyRate < 1.1 * limit && during < 2 * before)
+                .goal("the p99 of the others grows by less than 20 %", during < 1.2 * before)
                 .of(greed);
     }
 

@@ -34,6 +34,6 @@ final class RandomStorm {
                 new StormOutcome.Figure("of these with a broken rule", failures, ""),
                 new StormOutcome.Figure("answered requests", (double) operations, ""),
                 new StormOutcome.Figure("signs of life for clients that waited", (double) signs, ""));
-        return new StormOutcome(failures == 0, figures, List.of(), rates);
+        return new StormOutcome(failures == 0, List.of(), figures, List.of(), rates);
     }
 }

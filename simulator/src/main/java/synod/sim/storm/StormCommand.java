@@ -88,11 +88,16 @@ public final class StormCommand {
             StormOutcome.Figure off = without.figures().get(i);
             out.printf(Locale.ROOT, "  %-48s %14s %14s%n", on.name(), text(off), text(on));
         }
-        out.printf(Locale.ROOT, "  %-48s %14s %14s%n%n", "promises kept", word(without), word(with));
+        out.printf(Locale.ROOT, "  %-48s %14s %14s%n", "promises kept", word(without), word(with));
+        with.missedGoals().forEach(goal -> out.println("  goal missed with flow control: " + goal));
+        out.println();
     }
 
     private static String word(StormOutcome outcome) {
-        return outcome.isGood() ? "yes" : "no";
+        if (!outcome.isGood()) {
+            return "no";
+        }
+        return outcome.missedGoals().isEmpty() ? "yes" : "not all";
     }
 
     private static String text(StormOutcome.Figure figure) {

@@ -6,11 +6,13 @@ import java.util.List;
  * Result of one run of a scenario.
  *
  * @param isGood true if the servers kept their promises
+ * @param missedGoals the goals that the run has missed, although the service stayed useful
  * @param figures the measured values, in a fixed order
  * @param offered the requests of the clients in each second
  * @param goodput the useful answers in each second
  */
-public record StormOutcome(boolean isGood, List<Figure> figures, List<Double> offered, List<Double> goodput) {
+public record StormOutcome(
+        boolean isGood, List<String> missedGoals, List<Figure> figures, List<Double> offered, List<Double> goodput) {
     /**
      * One measured value.
      *

@@ -24,6 +24,9 @@ class StormTest {
     private static void check(StormScenario scenario) {
         StormOutcome with = scenario.run(true);
         assertThat(with.isGood()).as("with flow control: %s", describe(with)).isTrue();
+        assertThat(with.missedGoals())
+                .as("the open goals in docs/conformance/resilience.md")
+                .hasSize(scenario == StormScenario.S3 ? 1 : 0);
         StormOutcome without = scenario.run(false);
         assertThat(without.isGood())
                 .as("without flow control: %s", describe(without))
@@ -51,6 +54,15 @@ class StormTest {
         assertThat(scenario.run(false).isGood()).isTrue();
         StormOutcome with = scenario.run(true);
         assertThat(with.isGood()).as(describe(with)).isTrue();
+    }
+
+    /** S3 misses its goal because of the writes that the limit allows: a read cannot interrupt them. */
+    @Tag("full")
+    @Test
+    void requestsAboveALimitDoNotSlowOtherClients() {
+        String p99 = "p99 of the others during";
+        double withinLimit = OverloadStorms.limitedClient(false, 0.99).figure(p99);
+        assertThat(StormScenario.S3.run(true).figure(p99)).isLessThan(1.2 * withinLimit);
     }
 
     /** More writes in the log make a slow disk faster, so the limit for them must not fall. */
