@@ -34,6 +34,8 @@ final class CommandList implements IHelpSectionRenderer {
                             "member",
                             "migrate",
                             "upgrade",
+                            "limits",
+                            "ladder",
                             "token")),
             new Group("Znodes and sessions (also in synod shell)", OTHERS),
             new Group("Locks", List.of("lock", "locks", "guard")),

@@ -14,6 +14,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.admin.BackupVerb;
+import synod.cli.admin.LadderVerb;
+import synod.cli.admin.LimitsVerb;
 import synod.cli.admin.MemberVerb;
 import synod.cli.admin.MigrateVerb;
 import synod.cli.admin.TokenVerb;
@@ -42,6 +44,8 @@ import synod.server.Release;
             MemberVerb.class,
             MigrateVerb.class,
             UpgradeVerb.class,
+            LimitsVerb.class,
+            LadderVerb.class,
             TokenVerb.class,
             BackupVerb.class,
             SnapshotVerb.class,
@@ -82,6 +86,8 @@ public final class Main implements Runnable {
             "member",
             "migrate",
             "upgrade",
+            "limits",
+            "ladder",
             "token",
             "backup",
             "snapshot",
