@@ -65,6 +65,12 @@ public final class Watches {
                         || (watched.children.modesOf(connection) & childModes(kind)) != 0);
     }
 
+    /** Returns the number of connections that watch the data at exactly this path. */
+    public int dataWatchers(Bytes path) {
+        WatchedPath watched = find(path.array(), path.offset(), path.length());
+        return watched == null ? 0 : watched.data.size();
+    }
+
     /** Removes such watches of the connection on exactly this path. Returns false if there were none. */
     public boolean remove(WatchKind kind, Bytes path, long connection) {
         WatchedPath watched = find(path.array(), path.offset(), path.length());

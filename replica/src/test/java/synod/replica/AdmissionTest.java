@@ -125,6 +125,76 @@ class AdmissionTest {
     }
 
     @Test
+    void r59_clientsWithOneRequestAtATimeDoNotStarveAClientWithMany() {
+        List<TestClient> singles = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            singles.add(connect("single" + i));
+        }
+        TestClient many = connect("many");
+        singles.forEach(single -> sendReads(single, 1));
+        sendReads(many, 5);
+        for (int millis = 0; millis < 40; millis++) {
+            ensemble.run(1);
+            for (TestClient single : singles) {
+                sendReads(single, single.answers.size());
+                single.answers.clear();
+            }
+        }
+        assertThat(admission().stats().waitingClients())
+                .as("the server is still busy")
+                .isPositive();
+        assertThat(many.answers).hasSize(5);
+    }
+
+    private static void sendReads(TestClient client, int count) {
+        for (int i = 0; i < count; i++) {
+            client.send(OpCode.GET_DATA, TestClient.readBody("/a", false));
+        }
+    }
+
+    @Test
+    void r62_aWritePaysForItsWatchers() {
+        operator.create("/a", "", 0);
+        operator.create("/watched", "", 0);
+        for (int i = 0; i < 64; i++) {
+            TestClient.connect(ensemble, server, 8_000).addWatch("/watched", false);
+        }
+        TestClient watched = connect("one");
+        TestClient plain = connect("two");
+        for (int i = 0; i < 60; i++) {
+            watched.send(OpCode.SET_DATA, TestClient.setBody("/watched", "", -1));
+            plain.send(OpCode.SET_DATA, TestClient.setBody("/a", "", -1));
+        }
+        ensemble.runUntil("the plain writes are answered", () -> plain.answers.size() == 60);
+        // 64 events cost as much as the write itself.
+        assertThat(watched.answers.size()).isBetween(27, 35);
+    }
+
+    @Test
+    void r63_aHigherRateAppliesAtOnceToAClientThatHasUsedItsBurst() {
+        limit("default", "rate=1 burst=20");
+        TestClient slow = connect("slow");
+        sendReads(slow, 40);
+        ensemble.run(50);
+        assertThat(slow.answers).hasSize(20);
+        operator.set("/synod/limits/default", "rate=1000 burst=20", -1);
+        ensemble.run(50);
+        assertThat(slow.answers).hasSize(40);
+    }
+
+    @Test
+    void r63_noRequestWaitsForALimitThatIsRemoved() {
+        limit("default", "rate=1");
+        TestClient slow = connect("slow");
+        sendReads(slow, 5);
+        ensemble.run(50);
+        assertThat(slow.answers).hasSize(1);
+        operator.set("/synod/limits/default", "rate=0", -1);
+        ensemble.run(50);
+        assertThat(slow.answers).hasSize(5);
+    }
+
+    @Test
     void r63_aLimitAppliesAtOnceAndDelaysOnlyItsPrincipal() {
         operator.create("/a", "", 0);
         limit("principal/digest:slow:x", "rate=10 burst=1");
@@ -182,6 +252,38 @@ class AdmissionTest {
     }
 
     @Test
+    void r65_theLimitOfASubtreeAppliesInsideAMultiRead() {
+        limit("subtree/a", "rate=5 burst=1");
+        TestClient client = connect("one");
+        ByteWriter body = new ByteWriter(64);
+        body.writeInt(OpCode.GET_DATA);
+        body.writeBoolean(false);
+        body.writeInt(-1);
+        ByteWriter read = TestClient.readBody("/a/b", false);
+        body.write(read.array(), 0, read.length());
+        body.writeInt(-1);
+        body.writeBoolean(true);
+        body.writeInt(-1);
+        for (int i = 0; i < 20; i++) {
+            client.send(OpCode.MULTI_READ, body);
+        }
+        pass(1_000, client);
+        assertThat(client.answers.size()).isBetween(5, 7);
+    }
+
+    @Test
+    void r65_theLimitOfAUserAppliesToRequestsDirectlyBehindItsLogin() {
+        limit("principal/digest:slow:BlaXQW8SjRO9jKNKCkRKL1RPwlw=", "rate=1");
+        TestClient client = TestClient.connect(ensemble, server, TIMEOUT);
+        sendReads(client, 1);
+        client.send(OpCode.AUTH, TestClient.authBody("digest", "slow:test"));
+        sendReads(client, 10);
+        ensemble.run(100);
+        assertThat(client.closed).isFalse();
+        assertThat(client.answers).hasSize(3);
+    }
+
+    @Test
     void r66_aDryRunCountsButDelaysNothing() {
         operator.create("/a", "", 0);
         limit("principal/digest:slow:x", "rate=1 burst=1 dryRun=true");
@@ -211,6 +313,21 @@ class AdmissionTest {
         int before = busy.answers.size();
         three.run(4_000);
         assertThat(busy.answers.size() - before).isBetween(100, 125);
+    }
+
+    @Test
+    void r67_eachServerBeginsWithAnEqualPartOfTheRateOfASubtree() {
+        Ensemble three = new Ensemble(Membership.ofVoters(1, 2, 3), settings -> settings, FlowSettings.TINY);
+        three.runUntilServing();
+        TestClient admin = TestClient.connectAs(three, three.leader(), 8_000, List.of(SUPER));
+        for (String path : List.of("/synod", "/synod/limits", "/synod/limits/subtree")) {
+            admin.create(path, "", 0);
+        }
+        admin.create("/synod/limits/subtree/a", "rate=30", 0);
+        Admission follower = three.follower().replica().admission();
+        three.runUntil(
+                "a follower has the limit", () -> !follower.stats().limits().isEmpty());
+        assertThat(follower.stats().limits().get(0).share()).isBetween(0.33, 0.34);
     }
 
     @Test
@@ -323,6 +440,39 @@ class AdmissionTest {
             assertThat(client.answers).as("after %s", step).hasSize(2);
             client.disconnect();
         }
+    }
+
+    @Test
+    void r79_bulkReadsWaitFromStepThreeAndNewSessionsFromStepFour() {
+        for (OverloadStep step : OverloadStep.values()) {
+            TestClient reader = connect("one");
+            TestClient before = connect("two");
+            before.disconnect();
+            admission().forceSteps(step, step, MINUTE);
+            reader.send(OpCode.GET_EPHEMERALS, TestClient.readBody("/", false));
+            TestClient fresh = TestClient.begin(ensemble, server, 8_000, 0, Bytes.wrap(new byte[16]));
+            TestClient again = TestClient.begin(ensemble, server, TIMEOUT, before.session, before.password);
+            ensemble.run(50);
+            assertThat(reader.answers).as("a bulk read in %s", step).hasSize(step.number() < 3 ? 1 : 0);
+            assertThat(fresh.isConnected()).as("a new session in %s", step).isEqualTo(step.number() < 4);
+            assertThat(again.isConnected()).as("a reconnect in %s", step).isTrue();
+            admission().forceSteps(OverloadStep.NORMAL, OverloadStep.RELEASE_ONLY, 0);
+            ensemble.run(100);
+            assertThat(reader.answers).hasSize(1);
+            assertThat(fresh.isConnected()).isTrue();
+        }
+    }
+
+    @Test
+    void r80_aForcedStepSlowsTheSessionTimers() {
+        admission().forceSteps(OverloadStep.STRETCH, OverloadStep.STRETCH, MINUTE);
+        TestClient owner = connect("one");
+        owner.create("/e", "", 1);
+        owner.disconnect();
+        pass(1_600);
+        assertThat(operator.get("/e", false).error()).isZero();
+        pass(1_400);
+        assertThat(operator.get("/e", false).error()).isEqualTo(ErrorCode.NO_NODE.code());
     }
 
     @Test

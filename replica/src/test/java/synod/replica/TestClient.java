@@ -166,11 +166,15 @@ final class TestClient {
     }
 
     Answer auth(String scheme, String credentials) {
+        return call(OpCode.AUTH, authBody(scheme, credentials));
+    }
+
+    static ByteWriter authBody(String scheme, String credentials) {
         ByteWriter body = new ByteWriter(64);
         body.writeInt(0);
         text(body, scheme);
         text(body, credentials);
-        return call(OpCode.AUTH, body);
+        return body;
     }
 
     static ByteWriter createBody(String path, String data, int flags) {

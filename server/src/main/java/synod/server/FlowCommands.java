@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.admin.AdminAnswer;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRequest;
@@ -21,6 +23,7 @@ import synod.runtime.NodeHost;
 
 /** HTTP commands for flow control: its figures, and a range for the overload step. */
 final class FlowCommands {
+    private static final Logger LOG = LoggerFactory.getLogger(FlowCommands.class);
     private static final int BAD_REQUEST = 400;
     private static final int MAX_SECONDS = 86_400;
     private static final String DEFAULT_SECONDS = "600";
@@ -47,7 +50,12 @@ final class FlowCommands {
         int highest = number(request, "at_most", Integer.toString(last), last);
         int seconds = number(request, "seconds", DEFAULT_SECONDS, MAX_SECONDS);
         Admission admission = admission();
-        if (lowest < 0 || highest < lowest || seconds < 0 || admission == null) {
+        if (admission == null || !admission.stats().isOn()) {
+            then.accept(new AdminAnswer(
+                    BAD_REQUEST, Map.of("command", request.name()), "flow control is off on this server"));
+            return;
+        }
+        if (lowest < 0 || highest < lowest || seconds < 0) {
             then.accept(new AdminAnswer(
                     BAD_REQUEST,
                     Map.of("command", request.name()),
@@ -55,6 +63,7 @@ final class FlowCommands {
             return;
         }
         admission.forceSteps(OverloadStep.of(lowest), OverloadStep.of(highest), TimeUnit.SECONDS.toNanos(seconds));
+        LOG.info("an operator keeps the overload step between {} and {} for {} s", lowest, highest, seconds);
         then.accept(AdminAnswer.of(fields()));
     }
 

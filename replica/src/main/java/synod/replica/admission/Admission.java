@@ -68,6 +68,7 @@ public final class Admission implements ClientSide {
     private boolean isTurnOpen;
     private boolean isServing;
     private boolean wasBusy;
+    private boolean areLimitsNew;
 
     /** True if requests need not be examined, because none waits and there are no limits. */
     private boolean isDirect = true;
@@ -108,7 +109,7 @@ public final class Admission implements ClientSide {
         this.scannedNanos = now;
         this.notedNanos = now - NOTE_INTERVAL_NANOS;
         this.signedNanos = now;
-        this.paths = new RequestPaths(tree);
+        this.paths = new RequestPaths(tree, clients.watches());
         this.limits = new LimitTable(tree);
         this.flows = new FlowTable(limits);
         this.exchange = new LimitExchange(self, log, peers, flows::budgets, now);
@@ -123,7 +124,8 @@ public final class Admission implements ClientSide {
     }
 
     private void onLimitsChanged() {
-        flows.loadLimits();
+        flows.loadLimits(servers());
+        areLimitsNew = !blocking.isEmpty();
         isDirect &= limits.isEmpty() || !settings.isOn();
     }
 
@@ -242,6 +244,11 @@ public final class Admission implements ClientSide {
         if (first == null) {
             return false;
         }
+        if (!client.flow.principal.equals(client.view.principal())) {
+            // The client has logged in meanwhile.
+            flows.leave(client.flow, true);
+            client.flow = flows.join(client.view.principal(), servers());
+        }
         boolean isPrivileged = client.view.isSuper() && !isEverybodySuper;
         if (!client.isCounted) {
             paths.classify(client, first.frame(), isPrivileged);
@@ -320,6 +327,16 @@ public final class Admission implements ClientSide {
     }
 
     private void releaseBudgets() {
+        if (areLimitsNew) {
+            areLimitsNew = false;
+            List<HeldClient> waiting = new ArrayList<>();
+            for (RateBudget budget : blocking) {
+                waiting.addAll(budget.waiting);
+                budget.waiting.clear();
+            }
+            blocking.clear();
+            waiting.forEach(this::prepare);
+        }
         for (int i = blocking.size() - 1; i >= 0; i--) {
             RateBudget budget = blocking.get(i);
             while (!budget.waiting.isEmpty() && budget.allows(now)) {
@@ -411,16 +428,14 @@ public final class Admission implements ClientSide {
             client.isStopped = false;
             clients.hold(client.id, false);
         }
-        // A client that has logged in meanwhile belongs to another flow.
-        boolean isMoved = !client.flow.principal.equals(client.view.principal());
-        if (limits.isEmpty() || isMoved || client.view.isGone()) {
+        if (limits.isEmpty() || client.view.isGone()) {
             drop(client);
         }
     }
 
     private void drop(HeldClient client) {
         held.remove(client.id);
-        flows.leave(client.flow);
+        flows.leave(client.flow, waitingClients > 0);
     }
 
     /** Drops the waiting requests of a connection that is closed. */
@@ -461,8 +476,7 @@ public final class Admission implements ClientSide {
         if (settings.isOn() && now - scannedNanos >= settings.scanNanos()) {
             scannedNanos = now;
             if (overload.measure(now, isServing)) {
-                clients.stretchSessions(overload.includes(OverloadStep.STRETCH));
-                isDirect &= !overload.includes(OverloadStep.THRIFT);
+                onStepChanged();
             }
             exchange.onTick(now);
             if (waitingClients > 0) {
@@ -475,6 +489,11 @@ public final class Admission implements ClientSide {
             }
             flows.removeIdle(now);
         }
+    }
+
+    private void onStepChanged() {
+        clients.stretchSessions(overload.includes(OverloadStep.STRETCH));
+        isDirect &= !overload.includes(OverloadStep.THRIFT);
     }
 
     /** Sends signs of life to the clients whose requests wait, and closes those that have waited for a whole timeout. */
@@ -538,7 +557,7 @@ public final class Admission implements ClientSide {
      */
     public void forceSteps(OverloadStep lowest, OverloadStep highest, long nanos) {
         overload.force(lowest, highest, now + nanos);
-        isDirect &= !overload.includes(OverloadStep.THRIFT);
+        onStepChanged();
     }
 
     /** Returns the overload step. */

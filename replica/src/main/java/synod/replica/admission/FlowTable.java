@@ -29,9 +29,13 @@ final class FlowTable {
         return flow;
     }
 
-    /** Removes a connection from its flow. */
-    void leave(Flow flow) {
-        if (--flow.clients == 0 && flow.budgets.isEmpty()) {
+    /**
+     * Removes a connection from its flow.
+     *
+     * @param isContended true if other clients wait. The flow then stays for a while, because a new flow would go before them each time
+     */
+    void leave(Flow flow, boolean isContended) {
+        if (--flow.clients == 0 && flow.budgets.isEmpty() && !isContended) {
             flows.remove(flow.principal);
         }
     }
@@ -42,7 +46,8 @@ final class FlowTable {
     }
 
     /** Reads the limits again, and applies them to all flows. */
-    void loadLimits() {
+    void loadLimits(int servers) {
+        limits.share(1.0 / servers);
         limits.load();
         flows.values().forEach(limits::apply);
     }

@@ -23,6 +23,9 @@ final class RateBudget {
     private long toleranceNanos;
     private long fullNanos = Long.MIN_VALUE / 2;
 
+    /** The time of the last request. */
+    private long takenNanos = fullNanos;
+
     /** Connections whose first request waits for this limit. */
     final ArrayDeque<HeldClient> waiting = new ArrayDeque<>(2);
 
@@ -41,8 +44,14 @@ final class RateBudget {
     }
 
     private void update() {
+        long before = intervalNanos;
         intervalNanos = limit.rate() == 0 ? 0 : Math.max(1, Math.round(SECOND / (limit.rate() * share)));
         toleranceNanos = Math.max(TURN_NANOS, (Math.max(1, Math.round(limit.burst() * share)) - 1) * intervalNanos);
+        if (before > 0 && before != intervalNanos && fullNanos > takenNanos) {
+            // The bucket lacks the same number of requests, and fills at the new rate. It cannot be less than empty.
+            long lacking = Math.round((double) (fullNanos - takenNanos) * intervalNanos / before);
+            fullNanos = takenNanos + Math.min(lacking, toleranceNanos + intervalNanos);
+        }
     }
 
     RateLimit limit() {
@@ -106,5 +115,6 @@ final class RateBudget {
             return;
         }
         fullNanos = Math.max(fullNanos, now) + intervalNanos;
+        takenNanos = now;
     }
 }

@@ -6,7 +6,9 @@ import synod.kernel.MalformedBytesException;
 import synod.replica.zookeeper.ClientView;
 import synod.tree.Request;
 import synod.tree.Tree;
+import synod.tree.Watches;
 import synod.tree.Znode;
+import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.RequestDecoder;
 import synod.wire.zookeeper.RequestHeader;
@@ -21,10 +23,14 @@ final class RequestPaths {
 
     private static final int PATH_AT = RequestHeader.LENGTH + Integer.BYTES;
 
+    private static final RequestDecoder READS = new RequestDecoder(false);
+
     private final Tree tree;
+    private final Watches watches;
     private final Znode znode = new Znode();
 
-    RequestPaths(Tree tree) {
+    RequestPaths(Tree tree, Watches watches) {
+        this.watches = watches;
         this.tree = tree;
     }
 
@@ -33,6 +39,9 @@ final class RequestPaths {
         int type = RequestCost.type(frame);
         client.units = RequestCost.of(frame);
         client.lane = isPrivileged ? Lane.VITAL : lane(client.view, type, frame);
+        if (OpCode.isWrite(type) && type != OpCode.MULTI && type != OpCode.SET_ACL && !watches.isEmpty()) {
+            client.units += watches.dataWatchers(path(frame)) / RequestCost.EVENTS_PER_UNIT;
+        }
         boolean isList = type == OpCode.GET_CHILDREN || type == OpCode.GET_CHILDREN2;
         if (isList && tree.find(path(frame), znode)) {
             client.units += znode.numChildren() / NAMES_PER_UNIT;
@@ -79,12 +88,16 @@ final class RequestPaths {
     /** Calls {@code visitor} with each path of a request. */
     static void forEach(Bytes frame, Consumer<Bytes> visitor) {
         int type = RequestCost.type(frame);
-        if (type != OpCode.MULTI) {
+        if (type != OpCode.MULTI && type != OpCode.MULTI_READ) {
             visitor.accept(path(frame));
             return;
         }
         try {
-            if (RequestDecoder.write(type, RequestHeader.body(frame)) instanceof Request.Multi multi) {
+            if (type == OpCode.MULTI_READ) {
+                if (READS.decode(type, RequestHeader.body(frame)) instanceof ClientRequest.MultiRead multi) {
+                    multi.reads().forEach(read -> visitor.accept(read.path()));
+                }
+            } else if (RequestDecoder.write(type, RequestHeader.body(frame)) instanceof Request.Multi multi) {
                 multi.parts().forEach(part -> visitor.accept(path(part)));
             }
         } catch (MalformedBytesException e) {
