@@ -72,7 +72,8 @@ public final class LadderVerb implements Callable<Integer> {
             }
             List<String> lines = isJson ? List.of(client.json("flow")) : FlowReport.step(client.run("flow"));
             lines.forEach(spec.commandLine().getOut()::println);
-            if (!range.isEmpty() && !isJson) {
+            boolean isForced = highest != null || (lowest != null && lowest > 0);
+            if (isForced && !isJson) {
                 spec.commandLine().getOut().println("The load alone decides again in " + seconds + " s.");
             }
             return 0;
