@@ -2,6 +2,7 @@ package synod.snapshot;
 
 import java.nio.ByteBuffer;
 import synod.journal.DiskFile;
+import synod.journal.UnusableFormatException;
 
 /** A snapshot file outside a {@link SnapshotStore}, under any name, such as a backup. */
 public final class SnapshotFile {
@@ -21,6 +22,12 @@ public final class SnapshotFile {
     public static SnapshotInfo read(DiskFile file, String name, BlockSink sink) {
         ByteBuffer beginning = ByteBuffer.allocate(BEGINNING_BYTES);
         file.read(0, beginning);
-        return SnapshotReader.read(file, name, new SnapshotFormat.Name(SnapshotFormat.slot(beginning), 1), sink);
+        try {
+            return SnapshotReader.read(file, name, new SnapshotFormat.Name(SnapshotFormat.slot(beginning), 1), sink);
+        } catch (UnusableFormatException e) {
+            // The usual advice is for a data folder, whose content the other servers have too.
+            throw new UnusableFormatException(
+                    name + " has the format of a newer release of Synod: use that release for this file");
+        }
     }
 }
