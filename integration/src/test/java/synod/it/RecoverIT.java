@@ -46,6 +46,7 @@ class RecoverIT {
         Commands commands = new Commands(scratch, "127.0.0.1:1");
         Path backup = scratch.resolve("saved.backup");
         long seen;
+
         try (Cluster old = Cluster.start(new Shape(Product.SYNOD, 3))) {
             ZooKeeper zk = Clients.connect(old.connectString());
             for (int i = 0; i < WRITES; i++) {
@@ -59,6 +60,8 @@ class RecoverIT {
             assertThat(reader.exists("/n" + (WRITES - 1), false)).isNotNull();
             reader.close();
             zk.close();
+            left.kill();
+            Path found = writeWithoutTheLastServer(old);
             old.servers().forEach(ServerProcess::kill);
 
             Path data = left.folder().resolve("data");
@@ -78,6 +81,14 @@ class RecoverIT {
             Commands.Outcome applied = run(commands, apply, code.group(1));
             assertThat(applied.code()).as(applied.err()).isZero();
             assertThat(files(data)).as("the old folder").isEqualTo(before);
+            List<String> diff =
+                    List.of("recover", "diff", plan + "", "--from", backup + "", "-o", scratch + "/lost", "--data-dir");
+            assertThat(run(commands, diff, data + "").out()).contains("has no changes");
+            assertThat(run(commands, diff, found + "").out())
+                    .isEqualTo("changed  /n1  pzxid, cversion\ncreated  /n1/lost\n");
+            assertThat(commands.run("", "snapshot", "dump", scratch + "/lost", "--path", "/n1/lost")
+                            .out())
+                    .isEqualTo("/n1/lost\tnull\n");
         }
         try (Cluster fresh = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of())) {
             for (ServerProcess server : fresh.servers()) {
@@ -98,5 +109,15 @@ class RecoverIT {
 
     private static Commands.Outcome run(Commands commands, List<String> words, String last) throws Exception {
         return commands.run("", Stream.concat(words.stream(), Stream.of(last)).toArray(String[]::new));
+    }
+
+    /** Returns the data folder of a server that has the write. */
+    private static Path writeWithoutTheLastServer(Cluster old) throws Exception {
+        old.awaitServing();
+        ServerProcess leader = old.awaitLeader();
+        ZooKeeper zk = Clients.connect(leader.address());
+        zk.create("/n1/lost", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        zk.close();
+        return leader.folder().resolve("data");
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -21,6 +22,8 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.persistence.FileSnap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;
+import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
@@ -182,6 +186,63 @@ class TransferIT {
             assertThat(TreeCopy.of(server)).isEqualTo(expected);
             continueSession(server, session, password);
         }
+        if (compression.isEmpty()) {
+            moveThreeServers(backup, expected);
+        }
+    }
+
+    /** Items 84 and 85: three servers of ZooKeeper start from an export, and Synod from their different folders. */
+    private static void moveThreeServers(Path backup, SortedMap<String, String> expected) throws Exception {
+        List<String> settings = List.of("tickTime=" + TICK_MILLIS, "extendedTypesEnabled=true");
+        try (Cluster cluster = Cluster.prepare(new Shape(Product.APACHE, 3), settings)) {
+            for (ServerProcess server : cluster.servers()) {
+                SavedState.read(backup, null).writeZooKeeper(data(server), server.id());
+            }
+            cluster.startAndWait();
+            for (ServerProcess server : cluster.servers()) {
+                assertThat(TreeCopy.of(server)).isEqualTo(expected);
+            }
+            cluster.awaitFollower().kill();
+            ServerProcess leader = cluster.awaitLeader();
+            ZooKeeper zk = Clients.connect(leader.address());
+            zk.create("/tail", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            zk.close();
+            SortedMap<String, String> withTail = TreeCopy.of(leader);
+            for (ServerProcess server : cluster.servers()) {
+                server.kill();
+                server.use(Product.ZAB);
+                server.configure("synod.protocol=zab");
+            }
+            cluster.startAndWait();
+            for (ServerProcess server : cluster.servers()) {
+                assertThat(TreeCopy.of(server)).containsKey("/tail").isEqualTo(withTail);
+            }
+        }
+    }
+
+    /** Item 88. ZooKeeper's own code writes the snapshot, whose znodes share one array. */
+    @Test
+    void dumpOfAGibibyteNeedsASmallHeap() throws Exception {
+        int count = 4_096;
+        byte[] data = new byte[256 << 10];
+        data[0] = -1;
+        DataTree tree = new DataTree();
+        for (int i = 1; i <= count; i++) {
+            tree.createNode("/n" + i, data, Ids.OPEN_ACL_UNSAFE, 0, i, i, 0);
+        }
+        Path file = scratch.resolve("snapshot.1000");
+        new FileSnap(scratch.toFile()).serialize(tree, Map.of(), file.toFile(), false);
+        assertThat(Files.size(file)).isGreaterThan(1L << 30);
+        Process dump = new ProcessBuilder(
+                        JavaCommand.of("-Xmx64m", "synod.cli.Main", "snapshot", "dump", file.toString()))
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(dump.waitFor()).as(output).isZero();
+        assertThat(output.lines()
+                        .filter(line -> line.endsWith("\t(262144 bytes)"))
+                        .count())
+                .isEqualTo(count);
     }
 
     @Test

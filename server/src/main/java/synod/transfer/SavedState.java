@@ -70,7 +70,7 @@ public record SavedState(ZooKeeperState state, String source) {
         }
     }
 
-    private static boolean isOfZooKeeper(Path file) throws TransferException {
+    static boolean isOfZooKeeper(Path file) throws TransferException {
         String name = file.getFileName().toString();
         try (InputStream in = Files.newInputStream(file)) {
             boolean hasMagic = new String(in.readNBytes(4), StandardCharsets.ISO_8859_1).equals("ZKSN");

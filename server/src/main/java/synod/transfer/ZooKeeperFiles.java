@@ -18,7 +18,6 @@ import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
-import synod.replica.transfer.ZooKeeperImport;
 import synod.replica.transfer.ZooKeeperSnapshotWriter;
 import synod.replica.zookeeper.ZooKeeperState;
 import synod.wire.quorum.SnapshotStreamReader;
@@ -62,7 +61,7 @@ final class ZooKeeperFiles {
      *
      * @throws IOException if the file cannot be read, or is damaged; the message says where
      */
-    static void readSnapshot(Path file, ZooKeeperImport to) throws IOException {
+    static void readSnapshot(Path file, SnapshotStreamReader.Sink to) throws IOException {
         try (InputStream in = open(file)) {
             Adler32 checksum = new Adler32();
             byte[] header = in.readNBytes(HEADER_BYTES);

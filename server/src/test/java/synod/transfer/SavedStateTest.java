@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.zip.Adler32;
@@ -24,6 +25,7 @@ import synod.replica.transfer.ZooKeeperImport;
 import synod.replica.zookeeper.ZooKeeperState;
 import synod.tree.Acl;
 import synod.tree.Paths;
+import synod.tree.StoredZnode;
 import synod.tree.Txn;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.OrderedTransaction;
@@ -199,5 +201,24 @@ final class SavedStateTest {
                                 Paths.of("/a/null"),
                                 List.of("data", "mzxid", "mtime", "version"))
                         .toString());
+    }
+
+    @Test
+    void backupAndSnapshotOfZooKeeperShowTheSameZnodes() throws Exception {
+        SavedState saved = new SavedState(state(transactions()), "test");
+        saved.writeBackup(folder.resolve("backup"));
+        saved.writeZooKeeper(folder, null);
+        Path snapshot = folder.resolve("version-2/snapshot.4");
+        List<String> ofBackup = new ArrayList<>();
+        List<String> ofSnapshot = new ArrayList<>();
+        SavedZnodes.visit(folder.resolve("backup"), znode -> ofBackup.add(znode.toString()));
+        SavedZnodes.visit(snapshot, znode -> ofSnapshot.add(znode.toString()));
+        assertThat(ofSnapshot).hasSize(7).isEqualTo(ofBackup);
+
+        byte[] good = Files.readAllBytes(snapshot);
+        Files.write(snapshot, Arrays.copyOf(good, good.length - 100));
+        List<StoredZnode> ofDamaged = new ArrayList<>();
+        assertThatThrownBy(() -> SavedZnodes.visit(snapshot, ofDamaged::add)).hasMessageContaining("it ends at byte");
+        assertThat(ofDamaged).isEmpty();
     }
 }

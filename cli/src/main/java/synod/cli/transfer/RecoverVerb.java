@@ -7,6 +7,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,9 +16,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.multipaxos.Entry;
 import synod.replica.StoppedServer;
+import synod.replica.log.UnusableStateException;
 import synod.replica.transfer.RecoveryPlan;
 import synod.replica.transfer.RecoveryPlan.UnsuitableDisksException;
+import synod.replica.zookeeper.ZooKeeperState;
 import synod.transfer.SavedState;
 import synod.transfer.StoppedFolder;
 import synod.transfer.TransferException;
@@ -38,6 +43,7 @@ import synod.tree.Paths;
             "2. Run plan with all these files. It says what is kept and what is lost.",
             "3. Run apply on the machine that the plan names, with the code of the plan. It",
             "   writes a backup, with which synod seed starts a new ensemble.",
+            "4. If a lost disk is found later, diff lists the changes that only it has.",
             "",
             "Exit codes: 0 success, 1 the files cannot be used, 2 invalid command line.",
             "",
@@ -50,6 +56,7 @@ import synod.tree.Paths;
 public final class RecoverVerb {
     private static final int FAILED = 1;
     private static final int SHOWN = 100;
+    private static final String NOTHING_LOST = "this disk has no changes that the recovery has lost";
 
     // Picocli sets it before a subcommand is called.
     @Spec
@@ -64,7 +71,7 @@ public final class RecoverVerb {
         try {
             action.run(spec.commandLine().getOut());
             return 0;
-        } catch (TransferException | UnsuitableDisksException e) {
+        } catch (TransferException | UnsuitableDisksException | UnusableStateException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return FAILED;
         }
@@ -202,5 +209,61 @@ public final class RecoverVerb {
         if (count[0] > SHOWN) {
             out.println("decided now: " + (count[0] - SHOWN) + " more znodes");
         }
+    }
+
+    @Command(
+            name = "diff",
+            mixinStandardHelpOptions = true,
+            description = "Lists the changes on an old disk that the recovery has lost.",
+            footer = {"", "The data folder is only read. With -o, synod restore can bring znodes back."})
+    int diff(
+            @Parameters(paramLabel = "PLAN", description = "File of synod recover plan.") Path file,
+            @Option(
+                            names = "--from",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "Backup of synod recover apply.")
+                    Path backup,
+            @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "dataDir on the old disk.")
+                    Path folder,
+            @Option(names = "--data-log-dir", paramLabel = "DIR", description = "dataLogDir, if it has one.") @Nullable
+                    Path logDirectory,
+            @Option(
+                            names = "-o",
+                            paramLabel = "FILE",
+                            description = "Saves the disk as a backup, if it has lost changes.")
+                    @Nullable
+                    Path target) {
+        return run(out -> {
+            RecoveryFiles.Plan plan = RecoveryFiles.readPlan(file);
+            ZooKeeperState recovered = SavedState.read(backup, null).state();
+            StoppedFolder old = StoppedFolder.read(folder, logDirectory);
+            StoppedServer disk = old.content();
+            if (disk.ensembleId() != plan.ensemble()) {
+                throw new TransferException(folder + " belongs to ensemble " + Long.toHexString(disk.ensembleId())
+                        + ": name a folder of the old ensemble " + Long.toHexString(plan.ensemble()));
+            }
+            if (disk.lastAccepted() <= plan.chosen()) {
+                out.println(NOTHING_LOST);
+                return;
+            }
+            SortedMap<Long, Entry> later = laterValues(disk, plan);
+            disk.apply(later);
+            if (SnapshotVerb.printDifferences(recovered, disk.zookeeper(), Paths.ROOT, out) == 0) {
+                out.println(NOTHING_LOST);
+            } else if (target != null) {
+                SavedState.writeRecovered(old, later, target);
+            }
+        });
+    }
+
+    /** Returns the values after the chosen slots of a disk: for each slot the one with the highest ballot. */
+    private static SortedMap<Long, Entry> laterValues(StoppedServer disk, RecoveryFiles.Plan plan) {
+        SortedMap<Long, Entry> later = new TreeMap<>(disk.undecided());
+        plan.decided()
+                .tailMap(disk.chosenUpTo() + 1)
+                .forEach((slot, decided) ->
+                        later.merge(slot, decided, (own, other) -> own.ballot().isBelow(other.ballot()) ? other : own));
+        return later;
     }
 }

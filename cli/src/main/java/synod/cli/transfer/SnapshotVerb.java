@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,13 +15,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.shell.JsonText;
 import synod.kernel.Bytes;
+import synod.replica.zookeeper.ZooKeeperState;
 import synod.transfer.SavedState;
+import synod.transfer.SavedZnodes;
 import synod.transfer.TransferException;
 import synod.transfer.TreeDifference;
-import synod.transfer.ZnodeVisit;
 import synod.tree.Paths;
-import synod.tree.Tree;
-import synod.tree.Znode;
+import synod.tree.StoredZnode;
 
 /** Implements {@code synod snapshot}, which works on the files of stopped servers. */
 @Command(
@@ -156,10 +157,9 @@ public final class SnapshotVerb {
             @Option(names = "--json", description = "Prints one JSON object per line.") boolean isJson) {
         return run(out -> {
             Bytes below = Paths.of(path);
-            Tree tree = SavedState.read(file, null).state().tree();
-            Znode node = new Znode();
-            ZnodeVisit.of(tree, visited -> {
-                if (TreeDifference.isBelow(visited, below) && tree.find(visited, node)) {
+            SavedZnodes.visit(file, node -> {
+                Bytes visited = node.path();
+                if (TreeDifference.isBelow(visited, below)) {
                     out.println(isJson ? json(visited, node) : name(visited) + "\t" + data(node));
                 }
             });
@@ -175,12 +175,12 @@ public final class SnapshotVerb {
         return new String(bytes.toArray(), StandardCharsets.UTF_8);
     }
 
-    private static String data(Znode node) {
+    private static String data(StoredZnode node) {
         Bytes data = node.data();
         return data == null ? "null" : JsonText.inline(data.toArray());
     }
 
-    private static String json(Bytes path, Znode node) {
+    private static String json(Bytes path, StoredZnode node) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("path", name(path));
         Bytes data = node.data();
@@ -212,17 +212,20 @@ public final class SnapshotVerb {
             @Option(names = "--path", defaultValue = "/", paramLabel = "PATH", description = "Only this subtree.")
                     String path) {
         return run(out -> {
-            int[] count = new int[1];
             SavedState one = SavedState.read(before, null);
             SavedState other = SavedState.read(after, null);
-            TreeDifference.between(one.state(), other.state(), Paths.of(path), found -> {
-                count[0]++;
-                String fields = found.fields().isEmpty() ? "" : "  " + String.join(", ", found.fields());
-                out.printf(
-                        "%-8s %s%s%n",
-                        found.change().name().toLowerCase(java.util.Locale.ROOT), name(found.path()), fields);
-            });
-            return count[0] == 0 ? 0 : FAILED;
+            return printDifferences(one.state(), other.state(), Paths.of(path), out) == 0 ? 0 : FAILED;
         });
+    }
+
+    /** Prints one line for each znode that differs, and returns their number. */
+    static int printDifferences(ZooKeeperState before, ZooKeeperState after, Bytes below, PrintWriter out) {
+        int[] count = new int[1];
+        TreeDifference.between(before, after, below, found -> {
+            count[0]++;
+            String fields = found.fields().isEmpty() ? "" : "  " + String.join(", ", found.fields());
+            out.printf("%-8s %s%s%n", found.change().name().toLowerCase(Locale.ROOT), name(found.path()), fields);
+        });
+        return count[0];
     }
 }
