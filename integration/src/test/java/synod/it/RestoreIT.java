@@ -2,11 +2,18 @@ package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +24,7 @@ import synod.it.cluster.Ports;
 import synod.it.cluster.Product;
 import synod.it.cluster.Shape;
 
-/** Brings back one subtree from a backup into a running ensemble: item 66. */
+/** Brings back one subtree from a backup or from text into a running ensemble: items 66 and 91. */
 @Tag("full")
 class RestoreIT {
     @TempDir
@@ -57,7 +64,38 @@ class RestoreIT {
             assertThat(zk.getData("/other", false, null)).isNull();
             assertThat(commands.run("", "restore", "/app", "--from", backup).out())
                     .isEqualTo("/app is as in the backup\n");
+            exportAndImport(zk, commands);
             zk.close();
         }
+    }
+
+    private void exportAndImport(ZooKeeper zk, Commands commands) throws Exception {
+        zk.create("/app/binary", new byte[] {0, -1, 10}, Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
+        zk.create("/app/gone-empty", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        zk.create("/app/null", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        zk.setData("/app/set", "gr\u00fcn\r\n\"two\"\n".getBytes(StandardCharsets.UTF_8), -1);
+        String text = commands.run("", "export", "/app").out();
+        assertThat(text).hasLineCount(7).doesNotContain("/app/live");
+        String file = Files.writeString(scratch.resolve("app.json"), text).toString();
+        ZKUtil.deleteRecursive(zk, "/app");
+
+        assertThat(commands.run("", "import", file).out())
+                .startsWith("create /app\n")
+                .hasLineCount(7);
+        assertThat(zk.exists("/app", false)).isNull();
+        assertThat(commands.run("", "import", file, "--apply").code()).isZero();
+        assertThat(zk.getData("/app/binary", false, null)).containsExactly(0, -1, 10);
+        assertThat(zk.getACL("/app/binary", null)).isEqualTo(Ids.READ_ACL_UNSAFE);
+        assertThat(zk.getData("/app/null", false, null)).isNull();
+        zk.create("/app/more", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        assertThat(commands.run("", "import", file, "--apply").out()).isEqualTo("nothing to change in /app\n");
+        assertThat(commands.run("", "import", file, "--delete", "--apply").out())
+                .isEqualTo("delete /app/more\n");
+        assertThat(commands.run("", "export", "/app").out()).isEqualTo(text);
+
+        List<ACL> hidden = new ArrayList<>(Ids.READ_ACL_UNSAFE);
+        hidden.add(new ACL(Perms.ALL, new Id("digest", "bob:hash")));
+        zk.setACL("/app/set", hidden, -1);
+        assertThat(commands.run("", "export", "/app").err()).contains("/app/set needs the permission admin");
     }
 }

@@ -41,6 +41,8 @@ public final class Verbs implements AutoCloseable {
         all.put("watch", WatchVerb::new);
         all.put("multi", MultiVerb::new);
         all.put("restore", RestoreVerb::new);
+        all.put("export", ExportVerb::new);
+        all.put("import", ImportVerb::new);
         all.put("sync", SyncVerb::new);
         all.put("whoami", WhoAmIVerb::new);
         all.put("addauth", AddAuthVerb::new);

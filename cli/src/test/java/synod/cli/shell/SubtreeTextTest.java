@@ -1,0 +1,33 @@
+package synod.cli.shell;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import synod.client.AccessRule;
+
+final class SubtreeTextTest {
+    private static String line(String path) {
+        return SubtreeText.line(path, new byte[] {-1}, AccessRule.OPEN);
+    }
+
+    private static void assertRefused(String second, String reason) {
+        assertThatThrownBy(() -> SubtreeText.parse("app.json", List.of(line("/a"), second)))
+                .isInstanceOf(UsageException.class)
+                .hasMessageStartingWith("app.json, line 2: ")
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void refusalNamesTheLineAndTheReason() {
+        assertRefused(line("/a/b").substring(0, 20), "not JSON");
+        assertRefused("{\"path\":\"/a/b\"}", "needs path, data and acl");
+        assertRefused(line("/other/b"), "the parent of /other/b must be in an earlier line");
+        assertRefused(line("/zookeeper/quota"), "name a znode below the root");
+        assertRefused(line("/a/b").replace("base64", "hex"), "utf-8 or base64");
+        assertRefused(line("/a/b").replace("cdrwa", "xyz"), "are not permissions");
+        assertThatThrownBy(() -> SubtreeText.parse("f", List.of(line("/a"), line("/a/b"), line("/a/b"))))
+                .hasMessageContaining("line 3: /a/b occurs twice");
+        assertThatThrownBy(() -> SubtreeText.parse("f", List.of(""))).hasMessageContaining("is empty");
+    }
+}
