@@ -148,6 +148,7 @@ final class BackupSchedule implements AutoCloseable {
     }
 
     private void prune(BackupName newest) throws TransferException {
+        BackupFolder.deleteUnfinished(settings.folder(), newest);
         long oldest = settings.keepDays() == 0
                 ? Long.MIN_VALUE
                 : newest.timeMillis() - TimeUnit.DAYS.toMillis(settings.keepDays());

@@ -1,6 +1,7 @@
 package synod.transfer;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,5 +61,21 @@ public final class BackupFolder {
             }
         }
         return deleted;
+    }
+
+    /** Deletes the unfinished files of an ensemble that were begun before a complete backup. Killed servers leave them. */
+    public static void deleteUnfinished(Path folder, BackupName complete) throws TransferException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + BackupWriter.UNFINISHED)) {
+            for (Path file : files) {
+                BackupName name = BackupName.parse(file.getFileName().toString().replace(BackupWriter.UNFINISHED, ""));
+                if (name != null
+                        && name.ensemble() == complete.ensemble()
+                        && name.timeMillis() < complete.timeMillis()) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        } catch (IOException e) {
+            throw new TransferException("cannot delete unfinished backups in " + folder + ": " + e);
+        }
     }
 }

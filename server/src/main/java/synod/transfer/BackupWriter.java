@@ -20,7 +20,7 @@ import synod.snapshot.SnapshotFile;
  * file with the final name is always good.
  */
 public final class BackupWriter implements AutoCloseable {
-    private static final String UNFINISHED = ".unfinished";
+    static final String UNFINISHED = ".unfinished";
 
     private final Path target;
     private final Path unfinished;
