@@ -125,8 +125,14 @@ final class AdminCallers {
         if (parts.length > 2 || !caller.isKnown()) {
             return new Decision(refused(request, UNAUTHORIZED, "Not authenticated"), null);
         }
-        String user = parts[0].equals("digest") ? parts[1].replaceFirst(":.*", "") : request.address();
+        String user = parts[0].equals("digest") ? userOf(parts[parts.length - 1]) : request.address();
         return new Decision(caller.isSuper() ? null : refusal(request, needed, caller, replica.tree()), user);
+    }
+
+    /** Returns the name before the colon. Text without a colon may be a password, and must not get into the log. */
+    private static @Nullable String userOf(String credentials) {
+        int colon = credentials.indexOf(':');
+        return colon < 0 ? null : credentials.substring(0, colon);
     }
 
     private static @Nullable AdminAnswer refusal(
