@@ -11,6 +11,7 @@ import synod.kernel.InvariantViolationException;
 import synod.runtime.FrameCutter;
 import synod.runtime.MalformedFrameException;
 import synod.tree.Identity;
+import synod.wire.zookeeper.Xid;
 
 /**
  * Connection of one client. For the event loop only.
@@ -261,7 +262,7 @@ final class ClientConnection implements FrameCutter.Sink {
                 gateway.onNotification();
             } else {
                 stats.onReply(longAt(buffer, at + 8));
-                gateway.counters().onAnswer(frameLength);
+                gateway.counters().onAnswer(frameLength, intAt(buffer, at + 4) == Xid.PING);
                 onAnswered(intAt(buffer, at + 16) == 0);
             }
             at += 4 + frameLength;

@@ -21,12 +21,13 @@ final class GatewayStats {
 
     void onFrame(int length, boolean isConnect) {
         received++;
-        receivedBytes += length;
+        receivedBytes += Integer.BYTES + length;
         connectRequests += isConnect ? 1 : 0;
     }
 
     void onWord() {
         received++;
+        receivedBytes += Integer.BYTES;
     }
 
     /** Counts a sent reply, event or four-letter reply. */
@@ -34,9 +35,13 @@ final class GatewayStats {
         sent++;
     }
 
-    /** @param length the length of the reply without its prefix */
-    void onAnswer(int length) {
-        answerBytes += length;
+    /**
+     * Counts a reply. As in ZooKeeper, the sum of all bytes leaves out pings.
+     *
+     * @param length the length of the reply without its prefix
+     */
+    void onAnswer(int length, boolean isPing) {
+        answerBytes += isPing ? 0 : length;
         lastAnswerBytes = length;
         minAnswerBytes = minAnswerBytes < 0 ? length : Math.min(minAnswerBytes, length);
         maxAnswerBytes = Math.max(maxAnswerBytes, length);
@@ -114,7 +119,7 @@ final class GatewayStats {
         return sent;
     }
 
-    /** Returns the number of received bytes without length prefixes. */
+    /** Returns the number of received bytes with their length prefixes. */
     long receivedBytes() {
         return receivedBytes;
     }

@@ -3,6 +3,7 @@ package synod.gateway;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import synod.runtime.Latencies;
 
 /**
@@ -10,6 +11,9 @@ import synod.runtime.Latencies;
  * too. The type of a value never changes, because many tools then fail to read the whole reply.
  */
 final class MonitorReport {
+    /** The names of quotas contain znode names. Telegraf drops the whole reply if a name has such a character. */
+    private static final Pattern NO_WORD = Pattern.compile("\\W");
+
     private final ClientGateway gateway;
     private final FourLetterData data;
     private final Map<String, Object> metrics = new LinkedHashMap<>();
@@ -24,7 +28,7 @@ final class MonitorReport {
         StringBuilder out = new StringBuilder();
         metrics(gateway, data, true)
                 .forEach((name, value) -> out.append("zk_")
-                        .append(name)
+                        .append(NO_WORD.matcher(name).replaceAll("_"))
                         .append('\t')
                         .append(value)
                         .append('\n'));
