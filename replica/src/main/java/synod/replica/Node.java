@@ -13,6 +13,7 @@ import synod.members.ServerList;
 import synod.replica.admission.Admission;
 import synod.replica.members.MemberChanges;
 import synod.replica.migration.Switcher;
+import synod.replica.zookeeper.ClientMeter;
 import synod.replica.zookeeper.SaslStep;
 import synod.replica.zookeeper.WriteLimit;
 import synod.session.Sessions;
@@ -96,6 +97,12 @@ public interface Node {
 
     /** Returns true if the other servers do not need this one any more. */
     boolean isHandedOver();
+
+    /** Disconnects clients of ZooKeeper until at most this many are left, before a clean stop. */
+    void keepClients(int connections);
+
+    /** Registers the receiver of events for metrics. */
+    void measureWith(ClientMeter meter);
 
     /** Returns the present status. */
     Status status();

@@ -3,6 +3,7 @@ package synod.replica;
 import java.util.List;
 import synod.kernel.Bytes;
 import synod.replica.log.ClientSide;
+import synod.replica.zookeeper.ClientMeter;
 import synod.replica.zookeeper.SaslStep;
 import synod.replica.zookeeper.WriteLimit;
 import synod.replica.zookeeper.ZooKeeperClients;
@@ -13,6 +14,8 @@ import synod.tree.Tree;
 
 /** Node that passes the inputs of ZooKeeper's clients to their service, with either protocol. */
 public abstract class ZooKeeperNode implements Node {
+    private ClientMeter meter = ClientMeter.NONE;
+
     /** Returns the client side of the present state. */
     protected abstract ZooKeeperClients clients();
 
@@ -60,5 +63,21 @@ public abstract class ZooKeeperNode implements Node {
     @Override
     public Sessions sessions() {
         return state().sessions();
+    }
+
+    @Override
+    public void keepClients(int connections) {
+        clients().keepAtMost(connections);
+    }
+
+    @Override
+    public void measureWith(ClientMeter receiver) {
+        meter = receiver;
+        clients().measureWith(receiver);
+    }
+
+    /** Returns the meter for a new client side. */
+    protected final ClientMeter meter() {
+        return meter;
     }
 }

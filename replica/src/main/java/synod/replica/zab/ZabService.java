@@ -69,6 +69,7 @@ abstract class ZabService extends ZooKeeperNode {
         clients.endOfBatch();
         writes.reset(arrived.state().sessions());
         load(arrived);
+        clients.measureWith(meter());
     }
 
     /** Serves clients as long as the core is in sync. */

@@ -20,6 +20,7 @@ import synod.wire.zookeeper.ReplyEncoder;
  */
 final class ClientWatches {
     private final Tree tree;
+    private final ServerContext server;
     private final ClientTable clients;
     private final Replies replies;
     private final Watches watches;
@@ -31,8 +32,9 @@ final class ClientWatches {
      * @param zxid of the present state
      * @param keptChanges the number of changes that are kept for disconnected clients
      */
-    ClientWatches(Tree tree, ClientTable clients, Replies replies, long zxid, int keptChanges) {
+    ClientWatches(Tree tree, ServerContext server, ClientTable clients, Replies replies, long zxid, int keptChanges) {
         this.tree = tree;
+        this.server = server;
         this.clients = clients;
         this.watches = clients.watches();
         this.replies = replies;
@@ -49,6 +51,7 @@ final class ClientWatches {
             past.add(changes);
             if (!watches.isEmpty()) {
                 watches.trigger(changes, filter, sink);
+                server.meter.endWatchEvents();
             }
         }
     }
@@ -68,6 +71,7 @@ final class ClientWatches {
         if (connection != null) {
             ReplyEncoder.event(replies.forEvent(connection), type, path, zxid);
             replies.handOutIfMany();
+            server.meter.onWatchEvent(type);
         }
     }
 

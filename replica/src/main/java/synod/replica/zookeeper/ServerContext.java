@@ -14,6 +14,8 @@ final class ServerContext {
     long epochStart;
 
     ServingMode mode = ServingMode.NONE;
+    boolean isLeading;
+    ClientMeter meter = ClientMeter.NONE;
 
     /** Returns true if new clients of all kinds are taken. */
     boolean isServing() {
@@ -23,5 +25,12 @@ final class ServerContext {
     /** Returns true if only clients are taken that accept a read-only server. */
     boolean isReadOnly() {
         return mode == ServingMode.READ_ONLY;
+    }
+
+    /** Counts an applied transaction, unless the server replays its journal or catches up. */
+    void countTransaction() {
+        if (isServing()) {
+            meter.onTransaction(isLeading);
+        }
     }
 }

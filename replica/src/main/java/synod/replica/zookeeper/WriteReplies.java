@@ -83,6 +83,7 @@ final class WriteReplies implements WriteResults {
 
     @Override
     public void onOperation(int xid, int type, long zxid, Reply reply, Changes changes) {
+        server.countTransaction();
         watches.onChanges(changes);
         ClientState connection = waiter();
         if (connection != null) {
@@ -144,12 +145,14 @@ final class WriteReplies implements WriteResults {
 
     @Override
     public void onSessionCreated(long session, int timeoutMillis, long attachment) {
+        server.countTransaction();
         expiry.onActive(session, timeoutMillis, server.now);
         handshake.onJoined(waiter(), session, timeoutMillis, attachment);
     }
 
     @Override
     public void onSessionAttached(long session, int timeoutMillis, long attachment) {
+        server.meter.onSessionContinued(waiter() != null, server.isLeading);
         clients.closeOlder(session);
         expiry.onActive(session, timeoutMillis, server.now);
         handshake.onJoined(waiter(), session, timeoutMillis, attachment);
@@ -162,6 +165,7 @@ final class WriteReplies implements WriteResults {
 
     @Override
     public void onSessionUpgraded(long session, int timeoutMillis, long attachment) {
+        server.countTransaction();
         expiry.onActive(session, timeoutMillis, server.now);
         handshake.onUpgraded(waiter(), session, attachment);
     }
@@ -173,6 +177,7 @@ final class WriteReplies implements WriteResults {
 
     @Override
     public void onSessionClosed(int xid, long session, boolean expired, long zxid, Changes changes) {
+        server.countTransaction();
         watches.onChanges(changes);
         expiry.onEnded(session);
         long atMillis = log.turn().timeMillis();

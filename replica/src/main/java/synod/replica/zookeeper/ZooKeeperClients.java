@@ -79,6 +79,7 @@ public final class ZooKeeperClients implements ClientSide {
         this.logins = new Logins(settings.rules(), port, authentication, replies, backpressure, clients::close);
         ClientWatches watches = new ClientWatches(
                 state.tree(),
+                server,
                 clients,
                 replies,
                 state.zxid(),
@@ -119,6 +120,16 @@ public final class ZooKeeperClients implements ClientSide {
     /** Registers the receiver of the sessions whose clients were heard; it passes them on to the leader. */
     public void reportTouched(Consumer<long[]> receiver) {
         touched = receiver;
+    }
+
+    /** Registers the receiver of events for metrics. */
+    public void measureWith(ClientMeter meter) {
+        server.meter = meter;
+    }
+
+    /** Closes connections until at most this many are left. */
+    public void keepAtMost(int connections) {
+        clients.closeAbove(connections, CloseReason.NOT_SERVING);
     }
 
     /** Accepts clients that have seen the start of an epoch of ZAB. Leaders of Apache ZooKeeper show it as their last zxid. */
@@ -245,6 +256,7 @@ public final class ZooKeeperClients implements ClientSide {
 
     @Override
     public void onLeading(boolean isLeading) {
+        server.isLeading = isLeading;
         if (isLeading) {
             duties.onElected(server.now);
         } else {
