@@ -206,6 +206,8 @@ final class EnsembleVerb implements Callable<Integer> {
         text.append("dataDir=").append(home.toString().replace("\\", "\\\\")).append('\n');
         // Only one of the servers could use the admin port.
         text.append("admin.enableServer=false\n");
+        // The servers stop together, so none has to wait for the others.
+        text.append("synod.stop.patienceMillis=0\n");
         if (lines.stream().noneMatch(line -> line.startsWith(WHITELIST))) {
             // synod status needs mntr to show which servers vote.
             text.append(WHITELIST).append("=srvr,sess,mntr\n");

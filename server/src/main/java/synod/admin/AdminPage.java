@@ -1,5 +1,6 @@
 package synod.admin;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Page with a fixed path. The thread of the HTTP server writes it, so it must not wait for the event loop. */
@@ -10,7 +11,12 @@ public interface AdminPage {
      * @param status the HTTP status
      * @param type the content type
      */
-    record Text(int status, String type, String text) {}
+    record Text(int status, String type, String text) {
+        /** Returns a successful answer with a JSON object. */
+        public static Text ofJson(Map<String, ?> object) {
+            return new Text(200, "application/json", Json.text(object));
+        }
+    }
 
     /**
      * Writes the page.

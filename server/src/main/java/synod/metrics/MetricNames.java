@@ -103,13 +103,21 @@ public final class MetricNames {
 
     private static void zookeeperCounters() {
         counter("bytes_received_count", "Bytes of all requests");
-        counter("response_bytes", "Bytes of all replies");
+        counter("response_bytes", "Bytes of all replies, except those to pings");
         counter("connection_request_count", "Requests to open or continue a session");
         counter("connection_rejected", "Connections refused because of a limit");
         counter("connection_drop_count", "Connections that ended without a request to close the session");
         counter("auth_failed_count", "Failed authentications");
         counter("sessionless_connections_expired", "Connections closed because they opened no session in time");
         counter("stale_sessions_expired", "Sessions that this server ended because the client was silent");
+        counter("commit_count", "Transactions that this server has applied while it served clients");
+        counter("proposal_count", "Transactions that this server has applied as the leader");
+        counter("learner_commit_received_count", "Transactions that this server has applied as a follower or observer");
+        counter("learner_proposal_received_count", "The same as learner_commit_received_count");
+        counter("connection_revalidate_count", "Sessions that clients continued on a new connection to this server");
+        counter("revalidate_count", "Sessions that clients continued at other servers while this server led");
+        counter("diff_count", "Connections on which this server sent missed log entries; missing with ZAB");
+        counter("snap_count", "Snapshots that this server sent to other servers; missing with ZAB");
         counter("looking_count", "Times that this server has lost its leader");
         counter("quit_leading_due_to_disloyal_voter", "Times that this leader lost a voter to another server");
         counter("digest_mismatches_count", "Times that the data of this server differed from that of another server");
@@ -138,6 +146,11 @@ public final class MetricNames {
         summary("sync_processor_queue_flush_time_ms", "The same as fsynctime");
         summary("sync_processor_batch_size", "Journal records that were written to disk together");
         summary("snapshottime", "Time to write a snapshot, in milliseconds");
+        summary("dbinittime", "Time to read the snapshot and the journal, in milliseconds");
+        summary("node_created_watch_count", "Events NodeCreated of one transaction, if it has any");
+        summary("node_deleted_watch_count", "Events NodeDeleted of one transaction, if it has any");
+        summary("node_changed_watch_count", "Events NodeDataChanged of one transaction, if it has any");
+        summary("node_children_watch_count", "Events NodeChildrenChanged of one transaction, if it has any");
         summary("election_time", "Time without a leader, in milliseconds");
         summary("unavailable_time", "Time without service for clients, in milliseconds");
         summary("leader_unavailable_time", "The same until this server served as the leader, in milliseconds");
@@ -180,6 +193,9 @@ public final class MetricNames {
         own("failures_tolerated", "Number of further voters that may fail now; only on the leader");
         own("leader_changes_total", "Elections that this server has seen");
         own("peer_linked", "1 if there is a connection to this server");
+        own("peer_behind_slots", "Slots that a connected server lacks, as of its last report");
+        own("peer_behind_seconds", "Age of the oldest slot that a connected server lacks");
+        own("certificate_expiry_seconds", "Time until the first certificate of a key store expires");
         own("chosen_slot", "Position in the log up to which everything is chosen");
         own("applied_slot", "Position in the log up to which everything is applied");
         own("feature_level", "Feature level of the ensemble");
@@ -195,6 +211,7 @@ public final class MetricNames {
         own("requests_total", "Answered requests");
         add(Metric.Type.HISTOGRAM, "synod_request_seconds", "Time from the arrival of a request to its answer");
         own("refused_total", "Connections and requests refused because of a limit");
+        own("watch_events_total", "Watch events that changes have triggered");
         own("session_ends_total", "Ended sessions; silent ones only at the server that ended them");
         own("connections_closed_total", "Closed client connections with a session");
     }

@@ -229,6 +229,7 @@ public final class NodeHost {
     }
 
     private synchronized void restore() {
+        long began = System.nanoTime();
         ReplicaFiles opened = protocol.open(
                 settings.withReplica(settings.replica().withMembers(file)),
                 settings.journal().withIdentity(random.nextLong()));
@@ -244,6 +245,7 @@ public final class NodeHost {
         sockets.loop()
                 .submit(() -> {
                     protocol.install(opened, journalThread, snapshotThread);
+                    stats().onLoaded(System.nanoTime() - began);
                     applyLimits();
                     useMembers();
                 })
@@ -555,6 +557,11 @@ public final class NodeHost {
                 return;
             }
         }
+    }
+
+    /** Disconnects clients until at most this many are left. Any thread may call it. */
+    public void keepClients(int connections) {
+        loop.onLoop("keep clients", connections, node -> node.keepClients(connections));
     }
 
     private boolean isHandedOver() {

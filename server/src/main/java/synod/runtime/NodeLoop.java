@@ -132,6 +132,7 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
             openTurn();
             N node = start.start(now, wallMillis, coins.nextLong());
             installed = node;
+            node.measureWith(nodeEvents.stats().clients());
             node.advance(now, wallMillis);
             onInstalled();
             node.onTick(coins.nextLong());

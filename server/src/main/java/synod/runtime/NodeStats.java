@@ -47,6 +47,9 @@ public final class NodeStats {
     private final Latencies outages = new Latencies();
     private final Latencies leaderOutages = new Latencies();
     private final Latencies snapshots = new Latencies();
+    private final Latencies loads = new Latencies();
+    private final ClientCounts clients = new ClientCounts();
+    private final PeerProgress peers = new PeerProgress();
     private Ballot lastElection = Ballot.ZERO;
     private boolean leads;
     private long leaderlessSince = NOT_NOW;
@@ -94,6 +97,20 @@ public final class NodeStats {
         } else if (note instanceof ClientNote.EnsembleNamed named) {
             countEnsembleName(named.outcome());
         }
+    }
+
+    ClientCounts clients() {
+        return clients;
+    }
+
+    /** Returns the progress of the other servers. It is valid only with Multi-Paxos. */
+    public PeerProgress peers() {
+        return peers;
+    }
+
+    /** Adds the time to read the snapshot and the journal. */
+    void onLoaded(long nanos) {
+        loads.add(nanos);
     }
 
     /** Counts a session that its client has closed now. */
@@ -191,6 +208,8 @@ public final class NodeStats {
         write(text, "snapshottime", snapshots, now);
         text.begin(MetricNames.of("synod_leader_changes_total"));
         text.sample("", elections.summary().count());
+        write(text, "dbinittime", loads, now);
+        clients.write(text, now);
         sessionEnds.write(text);
         connectionEnds.write(text);
     }
@@ -207,6 +226,8 @@ public final class NodeStats {
         outages.putInto(metrics, "unavailable_time");
         leaderOutages.putInto(metrics, "leader_unavailable_time");
         snapshots.putInto(metrics, "snapshottime");
+        loads.putInto(metrics, "dbinittime");
+        clients.putInto(metrics);
         metrics.put("looking_count", leaderLosses);
         metrics.put("quit_leading_due_to_disloyal_voter", disloyalVoters);
         metrics.put("stale_sessions_expired", expiredSessions);

@@ -11,6 +11,7 @@ import synod.wire.peer.PeerMessage;
 
 /** Event loop of a node that uses Multi-Paxos. It adds the messages between the servers. */
 final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
+    private final PeerProgress progress = nodeEvents.stats().peers();
     private @Nullable PeerLinks peers;
     private @Nullable ServiceClients services;
 
@@ -43,11 +44,13 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
 
     @Override
     public void onLinkUp(NodeId peer, LevelRange supported) {
+        progress.forget(peer);
         take("link up", peer.value(), node -> node.onLinkUp(peer, supported));
     }
 
     @Override
     public void onLinkDown(NodeId peer) {
+        progress.forget(peer);
         take("link down", peer.value(), node -> node.onLinkDown(peer));
     }
 
@@ -58,6 +61,9 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
             return;
         }
         record("received", kind(message), from.value());
+        if (message instanceof PeerMessage.Progress report) {
+            progress.onReport(now, from, report, node.appliedSlot());
+        }
         try {
             node.onPeerMessage(from, message);
         } catch (Throwable e) {
@@ -84,6 +90,7 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
     public void send(NodeId to, PeerMessage message) {
         record("send", kind(message), to.value());
         if (peers != null) {
+            progress.onSent(to, message);
             peers.send(to, message);
         }
     }

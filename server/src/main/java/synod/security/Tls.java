@@ -15,8 +15,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import javax.net.ssl.KeyManagerFactory;
@@ -49,7 +52,7 @@ public final class Tls {
             ApplicationProtocolNames.HTTP_2);
 
     /** Contexts with the certificates from the last successful load. */
-    private record Contexts(SslContext accepting, SslContext dialling, SslContext http2) {}
+    private record Contexts(SslContext accepting, SslContext dialling, SslContext http2, long expiryMillis) {}
 
     private final TlsSettings settings;
     private final Executor handshakes;
@@ -75,6 +78,11 @@ public final class Tls {
 
     public TlsSettings settings() {
         return settings;
+    }
+
+    /** Returns the time at which the first certificate of the key store expires, in milliseconds since 1970. */
+    public long expiryMillis() {
+        return contexts.expiryMillis();
     }
 
     /** Returns the handler for an accepted connection. */
@@ -206,11 +214,25 @@ public final class Tls {
                     .clientAuth(clientAuth(settings.clientCertificate()))
                     .applicationProtocolConfig(HTTP2)
                     .build();
-            return new Contexts(accepting, dialling, http2);
+            return new Contexts(accepting, dialling, http2, firstExpiryMillis(opened.store()));
         } catch (GeneralSecurityException | SSLException e) {
             throw new TlsConfigurationException(keys.label() + " cannot be used: " + reason(e)
                     + ". Check that the key has the same password as the store");
         }
+    }
+
+    private static long firstExpiryMillis(KeyStore store) throws GeneralSecurityException {
+        long first = Long.MAX_VALUE;
+        for (String alias : Collections.list(store.aliases())) {
+            Certificate[] chain = store.getCertificateChain(alias);
+            for (int i = 0; chain != null && i < chain.length; i++) {
+                if (chain[i] instanceof X509Certificate certificate) {
+                    first = Math.min(
+                            first, certificate.getNotAfter().toInstant().toEpochMilli());
+                }
+            }
+        }
+        return first;
     }
 
     private static SslContextBuilder common(SslContextBuilder builder, TlsSettings settings, TrustManager trust) {

@@ -6,6 +6,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminPage;
 import synod.replica.Status;
+import synod.runtime.PeerProgress;
+import synod.wire.quorum.ServerProtocol;
 
 /**
  * Pages below {@code /health} for probes and load balancers. They use the published state of the server, so they also
@@ -25,9 +27,15 @@ final class HealthPages {
     private static final Problem HANGS = new Problem("hangs", "the event loop has not turned for 10 seconds");
 
     private final Supplier<PublishedState> state;
+    private volatile boolean isStopping;
 
     HealthPages(Supplier<PublishedState> state) {
         this.state = state;
+    }
+
+    /** Makes the readiness check fail from now on. */
+    void onStopping() {
+        isStopping = true;
     }
 
     /** Returns the pages by path. */
@@ -53,10 +61,17 @@ final class HealthPages {
         return hangs ? HANGS : null;
     }
 
-    private static @Nullable Problem ready(PublishedState latest) {
+    private @Nullable Problem ready(PublishedState latest) {
+        if (isStopping) {
+            return new Problem("stopping", "this server was asked to stop");
+        }
         if (latest.members().isRemoved()) {
             return new Problem(
                     "no-member", "this server was removed, or has not been added yet: see bin/synod member list");
+        }
+        if (isJoining(latest)) {
+            return new Problem(
+                    "joining", "this server has no data yet. If it is new, add it with bin/synod member add");
         }
         Problem quorum = quorum(latest);
         Status status = latest.status();
@@ -64,6 +79,13 @@ final class HealthPages {
             return quorum;
         }
         return new Problem("behind", "this server has not caught up with the leader");
+    }
+
+    /** Returns true for an empty server without a vote, if most of the other servers in its list vote. */
+    private static boolean isJoining(PublishedState latest) {
+        Status status = latest.status();
+        long voting = latest.lags().stream().filter(PeerProgress.Lag::isVoting).count();
+        return status != null && !status.voting() && status.appliedSlot() == 0 && voting > (status.voters() - 1) / 2;
     }
 
     private static @Nullable Problem quorum(PublishedState latest) {
@@ -75,7 +97,12 @@ final class HealthPages {
             return HANGS;
         }
         boolean leads = status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE;
-        if (leads ? status.serving() : status.leader() != null && !status.readOnly()) {
+        // A leader gives up only after a timeout, but closed connections show the loss at once.
+        // With ZAB, these are the connections for elections, which a leader does not need.
+        boolean isCutOff = latest.protocol() == ServerProtocol.PAXOS
+                && latest.servers().groups().isEmpty()
+                && 2 * latest.silentVoters().size() >= status.voters();
+        if (leads ? status.serving() && !isCutOff : status.leader() != null && !status.readOnly()) {
             return null;
         }
         String silent = latest.silentVoters().stream()

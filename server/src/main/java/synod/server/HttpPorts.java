@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import synod.admin.AdminPage;
 import synod.admin.AdminServer;
 import synod.admin.AdminSettings;
-import synod.admin.AdminTls;
 import synod.admin.TokenFile;
 import synod.audit.AuditLog;
 import synod.gateway.ClientGateway;
@@ -31,6 +30,8 @@ final class HttpPorts implements AutoCloseable {
     private final Sockets http;
     private final StatePublisher state;
     private final TokenFile tokens;
+    private final TlsContexts tls;
+    private final HealthPages health;
     private final Background background;
     private final PauseMeter pauses = new PauseMeter();
     private final @Nullable AdminServer admin;
@@ -45,19 +46,26 @@ final class HttpPorts implements AutoCloseable {
             ServerFourLetterData data,
             Sockets sockets,
             Background background,
-            @Nullable AdminTls tls,
+            TlsContexts tls,
             @Nullable AuditLog audit,
             Upkeep upkeep) {
         this.background = background;
+        this.tls = tls;
         this.tokens = new TokenFile(configuration.access().tokenFile());
         this.http = Sockets.open(configuration.transport(), "synod-http");
         GatewayReport report = gateway.report(data);
         this.state = new StatePublisher(sockets, node, report);
-        Map<String, AdminPage> pages = new HashMap<>(new HealthPages(state::latest).all());
+        this.health = new HealthPages(state::latest);
+        Map<String, AdminPage> pages = new HashMap<>(health.all());
         AdminPage figures = metrics(node, gateway, upkeep, audit, true);
         pages.put(METRICS, configuration.access().isOpen() ? figures : withLogin(figures));
         AdminCallers callers = new AdminCallers(configuration, node, sockets, tokens, background, audit);
         AdminSettings commands = configuration.admin();
+        if (commands != null) {
+            AdminPage routes = (accept, authorization) -> RouteDescriptions.page(
+                    commands.root(), configuration.access().isOpen());
+            pages.put(RouteDescriptions.PATH, configuration.access().isOpen() ? routes : withLogin(routes));
+        }
         this.admin = commands == null
                 ? null
                 : new AdminServer(
@@ -68,7 +76,7 @@ final class HttpPorts implements AutoCloseable {
                         AdminCommands.of(configuration, node, data, report, sockets, callers),
                         () -> node.clientEvents().isServing()
                                 || node.clientEvents().isReadOnly(),
-                        tls);
+                        tls.admin());
         MetricsSettings more = configuration.metrics();
         this.metrics = more == null
                 ? null
@@ -88,7 +96,7 @@ final class HttpPorts implements AutoCloseable {
 
     private AdminPage metrics(
             NodeHost node, ClientGateway gateway, Upkeep upkeep, @Nullable AuditLog audit, boolean withJvm) {
-        return new MetricsPage(node, state::latest, gateway.times(), upkeep, pauses, audit, withJvm);
+        return new MetricsPage(node, state::latest, gateway.times(), upkeep, tls, pauses, audit, withJvm);
     }
 
     /** Creates the ports without opening them; returns null if the configuration has none. */
@@ -99,7 +107,7 @@ final class HttpPorts implements AutoCloseable {
             ServerFourLetterData data,
             Sockets sockets,
             Background background,
-            @Nullable AdminTls tls,
+            TlsContexts tls,
             @Nullable AuditLog audit,
             Upkeep upkeep) {
         return configuration.admin() == null && configuration.metrics() == null
@@ -115,6 +123,11 @@ final class HttpPorts implements AutoCloseable {
     /** Returns the separate port for metrics; -1 if it is not open. */
     int metricsPort() {
         return metricsPort;
+    }
+
+    /** Reports this server as not ready from now on. */
+    void onStopping() {
+        health.onStopping();
     }
 
     /** Opens the ports. Not for an event loop. */

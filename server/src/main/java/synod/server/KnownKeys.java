@@ -77,6 +77,7 @@ final class KnownKeys {
                 Scope.BARE,
                 "synod.protocol synod.reads synod.heartbeatMillis synod.electionTimeoutMillis synod.net.transport"
                         + " synod.membership synod.reconfig.patienceMillis synod.promote.steadyMillis synod.drain.millis"
+                        + " synod.stop.patienceMillis"
                         + " synod.keptChanges synod.upgrade.autoFinishHours synod.admin.tokens synod.admin.open synod.audit.file"
                         + " synod.audit.format synod.audit.onFull synod.backup.dir synod.backup.everyMinutes"
                         + " synod.backup.keep synod.backup.keepDays synod.import synod.flow synod.locks.port"

@@ -74,7 +74,7 @@ public final class Main {
                 server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))));
             }
             StopSignal.onStop(() -> {
-                server.close();
+                server.stopPolitely();
                 log.info("stopped");
                 Logs.flush();
             });

@@ -1,5 +1,6 @@
 package synod.server;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -19,6 +20,7 @@ import synod.metrics.MetricsText;
 import synod.metrics.PauseMeter;
 import synod.replica.Status;
 import synod.runtime.NodeHost;
+import synod.runtime.PeerProgress;
 
 /**
  * Page {@code /metrics}. It reads the published state of the server and counters that every thread can read, so a
@@ -42,6 +44,7 @@ final class MetricsPage implements AdminPage {
     private final Supplier<PublishedState> state;
     private final RequestTimes requests;
     private final Upkeep upkeep;
+    private final TlsContexts tls;
     private final PauseMeter pauses;
     private final @Nullable AuditLog audit;
     private final boolean withJvm;
@@ -53,6 +56,7 @@ final class MetricsPage implements AdminPage {
             Supplier<PublishedState> state,
             RequestTimes requests,
             Upkeep upkeep,
+            TlsContexts tls,
             PauseMeter pauses,
             @Nullable AuditLog audit,
             boolean withJvm) {
@@ -61,6 +65,7 @@ final class MetricsPage implements AdminPage {
         this.state = state;
         this.requests = requests;
         this.upkeep = upkeep;
+        this.tls = tls;
         this.pauses = pauses;
         this.withJvm = withJvm;
     }
@@ -83,6 +88,7 @@ final class MetricsPage implements AdminPage {
         node.stats().write(text, now);
         node.journalTimes().write(text, now);
         upkeep.write(text);
+        tls.write(text);
         if (audit != null) {
             one(text, "synod_audit_dropped_total", audit.dropped());
         }
@@ -167,11 +173,21 @@ final class MetricsPage implements AdminPage {
                 text.sample("", latest.linked().contains(id) ? 1 : 0, "peer", Integer.toString(id.value()));
             }
         }
+        ofLags(text, latest.lags());
         // With groups of voters, the number depends on which of them fail.
         if (status.role() == Status.Role.LEADER && servers.groups().isEmpty()) {
             int running = status.voters() - latest.silentVoters().size();
             one(text, "synod_failures_tolerated", Math.max(0, running - (status.voters() / 2 + 1)));
         }
+    }
+
+    private static void ofLags(MetricsText text, List<PeerProgress.Lag> lags) {
+        text.begin(MetricNames.of("synod_peer_behind_slots"));
+        lags.forEach(lag ->
+                text.sample("", lag.slots(), "peer", Integer.toString(lag.peer().value())));
+        text.begin(MetricNames.of("synod_peer_behind_seconds"));
+        lags.forEach(lag -> text.sample(
+                "", lag.nanos() / 1e9, "peer", Integer.toString(lag.peer().value())));
     }
 
     private static void one(MetricsText text, String name, long value) {

@@ -90,7 +90,7 @@ public final class Server implements AutoCloseable {
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
         this.upkeep = new Upkeep(configuration.backups(), folder, node, sockets, background);
-        this.http = HttpPorts.of(configuration, node, gateway, data, sockets, background, tls.admin(), audit, upkeep);
+        this.http = HttpPorts.of(configuration, node, gateway, data, sockets, background, tls, audit, upkeep);
         boolean isStarted = false;
         try {
             // Open the HTTP ports first: probes need an answer while the server loads its data.
@@ -367,6 +367,15 @@ public final class Server implements AutoCloseable {
         }
         return PeerSettings.of(ensemble.self(), ensemble.listenForPeers(), others)
                 .withTls(tls);
+    }
+
+    /** Stops with the least harm to the ensemble and its clients, see {@link PoliteStop}. */
+    void stopPolitely() {
+        if (http != null) {
+            http.onStopping();
+        }
+        new PoliteStop(configuration, node, sockets).run();
+        close();
     }
 
     /** Hands leadership over, writes the remaining records to disk and closes everything. */

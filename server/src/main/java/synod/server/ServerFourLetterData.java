@@ -21,6 +21,7 @@ import synod.gateway.OpenPorts;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.members.ServerLine;
+import synod.replica.Node;
 import synod.replica.ReplicaStats;
 import synod.replica.Status;
 import synod.replica.zookeeper.DigestHistory;
@@ -29,6 +30,7 @@ import synod.runtime.JournalThread;
 import synod.runtime.NodeHost;
 import synod.tree.QuotaFigures;
 import synod.tree.Watches;
+import synod.wire.quorum.ServerProtocol;
 
 /** Data of this server for the four-letter commands. */
 final class ServerFourLetterData implements FourLetterData {
@@ -197,6 +199,9 @@ final class ServerFourLetterData implements FourLetterData {
     @Override
     public Map<String, Number> metrics() {
         Map<String, Number> figures = new LinkedHashMap<>(node.stats().metrics());
+        if (node.protocol() == ServerProtocol.PAXOS) {
+            node.stats().peers().putInto(figures);
+        }
         JournalThread journal = node.journal();
         if (journal != null) {
             long fsyncs = journal.fsyncs();

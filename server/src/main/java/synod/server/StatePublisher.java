@@ -3,18 +3,17 @@ package synod.server;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.gateway.GatewayReport;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
-import synod.members.ServerList;
 import synod.replica.Node;
 import synod.replica.admission.Admission;
 import synod.replica.admission.LoadSignal;
 import synod.runtime.NodeHost;
 import synod.runtime.Sockets;
+import synod.wire.quorum.ServerProtocol;
 
 /** Task of the event loop that publishes the state of the server every second, for the threads that report it. */
 final class StatePublisher implements AutoCloseable {
@@ -24,17 +23,7 @@ final class StatePublisher implements AutoCloseable {
     private final NodeHost node;
     private final GatewayReport report;
     private final HeapMeter heap = new HeapMeter();
-    private volatile PublishedState latest = new PublishedState(
-            System.nanoTime(),
-            null,
-            Map.of(),
-            FeatureLevel.NONE,
-            ServerList.EMPTY,
-            MemberFigures.NONE,
-            List.of(),
-            List.of(),
-            null,
-            0);
+    private volatile PublishedState latest = PublishedState.loading(System.nanoTime());
     private @Nullable ScheduledFuture<?> task;
 
     StatePublisher(Sockets sockets, NodeHost node, GatewayReport report) {
@@ -60,12 +49,14 @@ final class StatePublisher implements AutoCloseable {
         latest = new PublishedState(
                 System.nanoTime(),
                 node.status(),
+                node.protocol(),
                 report.quickMetrics(),
                 replica == null ? FeatureLevel.NONE : replica.featureLevel(),
                 node.servers(),
                 MemberFigures.of(replica == null ? null : replica.members(), node.self()),
                 linked,
                 node.disconnectedVoters(),
+                node.protocol() == ServerProtocol.PAXOS ? node.stats().peers().lags(System.nanoTime()) : List.of(),
                 admission == null ? null : admission.stats(),
                 node.lastSnapshot().wallMillis());
     }

@@ -8,11 +8,20 @@ package synod.server;
  * @param maxSessionMillis the maximum session timeout
  * @param heartbeatMillis the interval between a leader's heartbeats
  * @param electionTimeoutMillis the minimum time without a heartbeat before a follower starts an election
+ * @param stopPatienceMillis the maximum duration of a {@link PoliteStop}
  */
 record Timing(
-        int tickMillis, int minSessionMillis, int maxSessionMillis, int heartbeatMillis, int electionTimeoutMillis) {
+        int tickMillis,
+        int minSessionMillis,
+        int maxSessionMillis,
+        int heartbeatMillis,
+        int electionTimeoutMillis,
+        int stopPatienceMillis) {
     static final int DEFAULT_HEARTBEAT_MILLIS = 50;
     static final int DEFAULT_ELECTION_TIMEOUT_MILLIS = 300;
+
+    /** Kubernetes kills a process 30 seconds after the signal. */
+    static final int DEFAULT_STOP_PATIENCE_MILLIS = 20_000;
 
     Timing {
         check(tickMillis >= 1, "tickTime must be at least 1 ms, not " + tickMillis);

@@ -5,6 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminTls;
 import synod.gateway.SecurePort;
+import synod.metrics.MetricNames;
+import synod.metrics.MetricsText;
 import synod.runtime.Background;
 import synod.runtime.Sockets;
 import synod.security.PeerTls;
@@ -68,6 +70,20 @@ final class TlsContexts implements AutoCloseable {
     @Nullable
     AdminTls admin() {
         return admin;
+    }
+
+    /** Writes the remaining validity of the certificates. Any thread may call it. */
+    void write(MetricsText text) {
+        text.begin(MetricNames.of("synod_certificate_expiry_seconds"));
+        write(text, "client", clients == null ? null : clients.tls());
+        write(text, "quorum", peers == null ? null : peers.tls());
+        write(text, "admin", admin == null ? null : admin.tls());
+    }
+
+    private static void write(MetricsText text, String store, @Nullable Tls tls) {
+        if (tls != null) {
+            text.sample("", (tls.expiryMillis() - System.currentTimeMillis()) / 1_000, "store", store);
+        }
     }
 
     /** Starts to check the files for changes, on a background thread. */

@@ -284,15 +284,17 @@ final class ZooConfig {
                 Math.max(Timing.DEFAULT_ELECTION_TIMEOUT_MILLIS, 6 * heartbeat),
                 1,
                 Integer.MAX_VALUE / 4);
+        int patience =
+                values.number("synod.stop.patienceMillis", Timing.DEFAULT_STOP_PATIENCE_MILLIS, 0, Integer.MAX_VALUE);
         min = min == -1 ? 2 * tick : Math.max(1, min);
         max = max == -1 ? 20 * tick : max;
         values.showEffective("minSessionTimeout", Integer.toString(min));
         values.showEffective("maxSessionTimeout", Integer.toString(max));
         try {
-            return new Timing(tick, min, max, heartbeat, election);
+            return new Timing(tick, min, max, heartbeat, election, patience);
         } catch (ConfigurationException e) {
             values.problem(String.valueOf(e.getMessage()));
-            return new Timing(DEFAULT_TICK_MILLIS, 2, 2, 1, 3);
+            return new Timing(DEFAULT_TICK_MILLIS, 2, 2, 1, 3, 0);
         }
     }
 

@@ -328,6 +328,8 @@ public final class RunningEnsemble implements AutoCloseable {
         text.append("dataDir=").append(member.data()).append('\n');
         text.append("clientPortAddress=127.0.0.1\n");
         text.append("admin.enableServer=false\n");
+        // The servers stop together, so none has to wait for the others.
+        text.append("synod.stop.patienceMillis=0\n");
         text.append("clientPort=").append(member.client.getPort()).append('\n');
         text.append("maxClientCnxns=0\n");
         text.append("4lw.commands.whitelist=srvr,mntr\n");

@@ -342,6 +342,8 @@ public final class Cluster implements AutoCloseable {
                     "clientPort=" + server.clientPort(),
                     "maxClientCnxns=0",
                     "admin.enableServer=false",
+                    // Tests stop a majority on purpose.
+                    "synod.stop.patienceMillis=0",
                     "4lw.commands.whitelist=*"));
             lines.addAll(settings);
             if (shape.size() > 1) {

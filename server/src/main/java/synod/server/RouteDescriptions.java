@@ -1,0 +1,121 @@
+package synod.server;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import synod.admin.AdminPage;
+
+/** Description of the HTTP port in the format of OpenAPI 3.0. A test compares it with the routes of a server. */
+final class RouteDescriptions {
+    static final String PATH = "/api/v1/openapi.json";
+
+    private static final String NO_ROLE = "none";
+
+    /** One route per line: the page or command with an example of each argument, the role, and the purpose. */
+    private static final String ROUTES = """
+            /api/v1/openapi.json | viewer | Returns this description
+            /health/live | none | Checks that the process works
+            /health/quorum | none | Checks that the ensemble has a leader
+            /health/ready | none | Checks that the server serves all clients
+            /health/started | none | Checks that the server has loaded its data
+            /metrics | viewer | Returns the metrics for Prometheus
+            /ready | none | Checks that the server serves all clients
+            configuration | viewer | Returns the main settings
+            connection_stat_reset | viewer | Resets the counters of all connections
+            connections | viewer | Lists the client connections
+            dirs | viewer | Returns the sizes of the data folders
+            dump | viewer | Lists the sessions and their ephemeral znodes
+            environment | viewer | Describes Java and the machine
+            flow | viewer | Returns the load and the use of limits
+            flow_steps at_least=0 at_most=3 seconds=1 | operator | Keeps the overload step within a range
+            get_trace_mask | viewer | Returns the trace mask
+            hash | viewer | Lists digests of recent states
+            initial_configuration | viewer | Returns all settings, without secrets
+            is_read_only | viewer | Returns true if the server serves only read-only clients
+            last_snapshot | viewer | Returns the zxid and the time of the last snapshot
+            leader | viewer | Names the leader
+            member_change joining=server.4=127.0.0.1:2884:3884 leaving=3 version=0 seconds=60 | admin | Changes the members
+            member_transfer to=1 | operator | Moves leadership to a voter
+            members | viewer | Lists the members and the open change
+            migration drop=locks | viewer | Returns the protocol and the obstacle to a switch
+            migration_finish | admin | Ends a migration, and with it the way back
+            migration_switch to=paxos drop=locks | admin | Switches the protocol to paxos or zab
+            monitor | viewer | Returns the metrics of mntr
+            observer_connection_stat_reset | viewer | Has no effect; exists for scripts
+            observers | viewer | Lists the observers
+            restore | operator | Always returns 503: use synod seed
+            ruok | viewer | Returns an error if the server serves no clients
+            server_stats | viewer | Returns the counters of the server
+            set_trace_mask traceMask=306 | viewer | Sets the trace mask
+            snapshot streaming=false | operator | Takes a backup, and returns it unless streaming is false
+            stat_reset | viewer | Resets the counters of the server
+            stats | viewer | Returns the counters of the server and its connections
+            system_properties | viewer | Returns the properties of Java, without secrets
+            upgrade | viewer | Returns the feature levels of the members
+            upgrade_finish | operator | Raises the feature level
+            voting_view | viewer | Lists the voters
+            watch_summary | viewer | Counts the watches
+            watches | viewer | Lists the watches by session
+            watches_by_path | viewer | Lists the watches by path
+            zabstate | viewer | Returns the phase of the server in the terms of ZooKeeper
+            """;
+
+    private RouteDescriptions() {}
+
+    /**
+     * Returns the description.
+     *
+     * @param root the path of the commands
+     * @param isOpen true if the routes for viewers need no login
+     */
+    static AdminPage.Text page(String root, boolean isOpen) {
+        Map<String, Object> paths = new LinkedHashMap<>();
+        ROUTES.lines().forEach(line -> {
+            String[] columns = line.split(" \\| ", -1);
+            List<String> words = List.of(columns[0].split(" ", -1));
+            String path = line.startsWith("/") ? words.get(0) : root + "/" + words.get(0);
+            String role = isOpen && columns[1].equals("viewer") ? NO_ROLE : columns[1];
+            paths.put(path, Map.of("get", operation(columns[2], role, words.subList(1, words.size()))));
+        });
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("openapi", "3.0.3");
+        all.put(
+                "info",
+                new TreeMap<>(
+                        Map.of("title", "Synod", "version", Release.current().version())));
+        all.put("paths", paths);
+        Map<String, String> token = new TreeMap<>(Map.of("type", "http", "scheme", "bearer"));
+        all.put("components", Map.of("securitySchemes", Map.of("token", token)));
+        return AdminPage.Text.ofJson(all);
+    }
+
+    private static Map<String, Object> operation(String summary, String role, List<String> arguments) {
+        Map<String, Object> responses = new TreeMap<>();
+        responses.put("200", Map.of("description", "The answer. A command has failed if its field error is not null"));
+        responses.put("default", Map.of("description", "The check has failed, or the server refuses the request"));
+        Map<String, Object> operation = new LinkedHashMap<>();
+        operation.put("summary", summary);
+        operation.put("x-role", role);
+        if (!role.equals(NO_ROLE)) {
+            operation.put("security", List.of(Map.of("token", List.of())));
+            responses.put("401", Map.of("description", "The login is missing or wrong"));
+            responses.put("403", Map.of("description", "The login does not have the role " + role));
+        }
+        operation.put(
+                "parameters",
+                arguments.stream().map(RouteDescriptions::parameter).toList());
+        operation.put("responses", responses);
+        return operation;
+    }
+
+    private static Map<String, Object> parameter(String example) {
+        String[] parts = example.split("=", 2);
+        Map<String, Object> parameter = new LinkedHashMap<>();
+        parameter.put("name", parts[0]);
+        parameter.put("example", parts[1]);
+        parameter.put("in", "query");
+        parameter.put("schema", Map.of("type", "string"));
+        return parameter;
+    }
+}
