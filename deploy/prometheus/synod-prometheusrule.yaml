@@ -36,7 +36,8 @@ spec:
             summary: The servers of {{ $labels.job }} belong to different ensembles
             runbook_url: docs/alerts.md#twoensembles
         - alert: LeaderChanges
-          expr: max by (job) (increase(synod_leader_changes_total[15m])) > 3
+          # Each restart of a rolling upgrade may move the leader once.
+          expr: (max by (job) (increase(synod_leader_changes_total[15m])) - sum by (job) (resets(uptime[15m]))) > 3
           for: 5m
           labels: {severity: warning}
           annotations:
@@ -71,11 +72,13 @@ spec:
             summary: The disk of {{ $labels.instance }} is full. If most servers lack space, clients can only read and delete
             runbook_url: docs/alerts.md#writesrefused
         - alert: BackupOld
-          expr: time() - max by (job) (synod_backup_last_success_seconds) > 93600
+          expr: >-
+            time() - max by (job) (synod_backup_last_success_seconds) > 93600
+            or (sum by (job) (synod_backup_failures_total) > 0 unless on (job) synod_backup_last_success_seconds)
           for: 0m
           labels: {severity: warning}
           annotations:
-            summary: The last backup of {{ $labels.job }} is older than 26 hours
+            summary: The last backup of {{ $labels.job }} is older than 26 hours, or the first one has failed
             runbook_url: docs/alerts.md#backupold
         - alert: DigestMismatch
           expr: digest_mismatches_count > 0
@@ -137,3 +140,24 @@ spec:
           annotations:
             summary: "The edited server lines of {{ $labels.instance }} are not in force"
             runbook_url: docs/alerts.md#listsdiffer
+        - alert: Behind
+          expr: max by (job, peer) (synod_peer_behind_seconds) > 30
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: Server {{ $labels.peer }} of {{ $labels.job }} is more than 30 s behind
+            runbook_url: docs/alerts.md#behind
+        - alert: CertificateEnds
+          expr: synod_certificate_expiry_seconds < 14 * 86400
+          for: 1h
+          labels: {severity: warning}
+          annotations:
+            summary: The {{ $labels.store }} certificate of {{ $labels.instance }} expires within 14 days
+            runbook_url: docs/alerts.md#certificateends
+        - alert: CertificateEndsSoon
+          expr: synod_certificate_expiry_seconds < 3 * 86400
+          for: 1h
+          labels: {severity: critical}
+          annotations:
+            summary: The {{ $labels.store }} certificate of {{ $labels.instance }} expires within 3 days
+            runbook_url: docs/alerts.md#certificateends

@@ -124,9 +124,12 @@ final class AdminAccessTest {
         int port = start("");
         List<String> commands = commands(port);
         assertThat(commands).containsAll(PROTECTED.keySet()).hasSizeGreaterThan(20);
+        String described = ask(port, RouteDescriptions.PATH, null);
         for (String command : commands) {
             AdminRole needed = PROTECTED.get(command);
             String path = "/commands/" + command;
+            assertThat(described)
+                    .containsPattern(path + "\" : [^}]*\"x-role\" : \"" + (needed == null ? "none" : needed) + "\"");
             assertThat(status(ask(port, path, null))).as(command).isEqualTo(needed == null ? 200 : 401);
             if (needed != null) {
                 assertThat(status(ask(port, path, "Bearer wrong"))).as(command).isEqualTo(401);
@@ -207,7 +210,7 @@ final class AdminAccessTest {
     void onlyHealthIsOpenIfConfigured() throws IOException {
         String viewer = tokens().get(AdminRole.VIEWER);
         int port = start("synod.admin.open=health\n");
-        for (String path : List.of("/metrics", "/commands/monitor", "/commands/stat_reset")) {
+        for (String path : List.of("/metrics", RouteDescriptions.PATH, "/commands/monitor", "/commands/stat_reset")) {
             assertThat(status(ask(port, path, null))).as(path).isEqualTo(401);
             assertThat(status(ask(port, path, viewer))).as(path).isEqualTo(200);
         }

@@ -1,122 +1,41 @@
 package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import synod.client.tls.StoreType;
 import synod.gateway.Wire;
 import synod.metrics.Metric;
 import synod.metrics.MetricNames;
-import synod.runtime.Endings;
-import synod.runtime.HostEnvironment;
+import synod.security.SelfMade;
 
-/** Tests of {@code /metrics} and {@code /health} against running servers. */
-@Timeout(180)
-final class MetricsTest {
+/** Tests of {@code /metrics} against running servers. */
+final class MetricsTest extends ServersTestCase {
     private static final String OPEN_METRICS =
             "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5";
     private static final Pattern SAMPLE = Pattern.compile(
             "([a-z_0-9]+)(\\{[a-z_]+=\"[^\"\\n]*\"(,[a-z_]+=\"[^\"\\n]*\")*\\})? (NaN|[+-]Inf|-?[0-9.]+(E-?[0-9]+)?)");
-
-    @TempDir
-    Path folder;
-
-    private final Endings endings = new Endings();
-    private final List<Server> servers = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        for (Server server : servers) {
-            server.close();
-        }
-        assertThat(endings.isEmpty()).isTrue();
-    }
-
-    private Server start(String text) throws IOException {
-        ServerConfiguration configuration = ZooConfig.parse(
-                "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\nadmin.serverAddress=127.0.0.1\n" + text,
-                "test",
-                new TreeMap<>(),
-                DataFolder::readMyId);
-        Server server = Server.start(configuration, endings, HostEnvironment.real());
-        servers.add(server);
-        return server;
-    }
-
-    private Server alone(String more) throws IOException {
-        Server server = start("dataDir=" + folder + "\n" + more);
-        await(server::isServing);
-        return server;
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long until = System.nanoTime() + 60_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(until);
-            Thread.onSpinWait();
-        }
-    }
-
-    private static String get(int port, String path, String accept) {
-        try (Wire wire = new Wire(port)) {
-            wire.send(("GET " + path + " HTTP/1.1\r\nHost: here\r\nAccept: " + accept + "\r\n\r\n")
-                    .getBytes(StandardCharsets.US_ASCII));
-            return wire.rest();
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException("no answer from port " + port, e);
-        }
-    }
-
-    private static HttpPorts ports(Server server) {
-        HttpPorts ports = server.http();
-        if (ports == null) {
-            throw new AssertionError("the server has no HTTP port");
-        }
-        return ports;
-    }
-
-    private static String scrape(Server server) {
-        HttpPorts ports = ports(server);
-        String answer = get(ports.adminPort(), "/metrics", "*/*");
-        assertThat(answer).startsWith("HTTP/1.1 200 OK");
-        return answer.substring(answer.indexOf("\r\n\r\n") + 4);
-    }
-
-    /** Waits until a scrape has this text. */
-    private static void awaitLine(Server server, String part) {
-        long until = System.nanoTime() + 60_000_000_000L;
-        String text = scrape(server);
-        while (!text.contains(part)) {
-            if (System.nanoTime() - until > 0) {
-                assertThat(text).contains(part);
-            }
-            text = scrape(server);
-        }
-    }
 
     /** Returns the names of all samples. */
     private static Set<String> samples(String text) {
@@ -141,41 +60,18 @@ final class MetricsTest {
         return names;
     }
 
-    /** Starts three servers and waits until they serve clients and have published that. */
-    private List<Server> ensemble() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        StringBuilder lines = new StringBuilder("synod.heartbeatMillis=300\nsynod.electionTimeoutMillis=3000\n");
-        for (int number = 1; number <= 3; number++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            lines.append("server." + number + "=127.0.0.1:" + socket.getLocalPort() + ":1\n");
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        List<Server> three = new ArrayList<>();
-        for (int number = 1; number <= 3; number++) {
-            Path home = Files.createDirectories(folder.resolve(Integer.toString(number)));
-            Files.writeString(home.resolve("myid"), Integer.toString(number));
-            three.add(start("audit.enable=true\nsynod.audit.file=" + home + "/audit\nsynod.backup.dir=" + home
-                    + "/backups\nsnapCount=20\ndataDir=" + home + "\n" + lines));
-        }
-        for (Server server : three) {
-            awaitLine(server, "\nsynod_ready 1\n");
-        }
-        return three;
+    /** Starts three servers with all features that have metrics. */
+    private List<Server> ensembleWithEverything() throws IOException, GeneralSecurityException {
+        Path keys = SelfMade.of("CN=server").writeKeys(folder.resolve("keys.p12"), StoreType.PKCS12);
+        return ensemble("audit.enable=true\nsynod.audit.file=HOME/audit\nsynod.backup.dir=HOME/backups\nsnapCount=20\n"
+                + "client.portUnification=true\nssl.clientAuth=none\nssl.keyStore.location=" + keys
+                + "\nssl.keyStore.password=" + SelfMade.SECRET + "\n");
     }
 
     /** Opens a session and creates a znode with a quota, so that every metric has a reason to exist. */
     private static void useAll(Server server) throws IOException {
-        try (Wire wire = new Wire(server.clientPort())) {
-            wire.frame(ByteBuffer.allocate(45).putInt(12, 10_000).array());
-            wire.frame();
-            String quota = "/zookeeper/quota/app";
-            for (String path : List.of("/app", quota, quota + "/zookeeper_limits", quota + "/zookeeper_stats")) {
-                wire.frame(create(path, "count=10,bytes=1000"));
-                assertThat(ByteBuffer.wrap(wire.frame()).getInt(12)).as(path).isZero();
-            }
+        try (Wire wire = session(server)) {
+            writeWithQuota(wire, "/app");
             for (int i = 0; i < 100; i++) {
                 wire.frame(create("/n" + i, ""));
                 wire.frame();
@@ -183,24 +79,14 @@ final class MetricsTest {
         }
     }
 
-    private static byte[] create(String path, String data) {
-        byte[] name = path.getBytes(StandardCharsets.US_ASCII);
-        byte[] content = data.getBytes(StandardCharsets.US_ASCII);
-        ByteBuffer out = ByteBuffer.allocate(49 + name.length + content.length);
-        out.putInt(1).putInt(1).putInt(name.length).put(name);
-        out.putInt(content.length).put(content);
-        out.putInt(1).putInt(31).putInt(5).put("world".getBytes(StandardCharsets.US_ASCII));
-        out.putInt(6).put("anyone".getBytes(StandardCharsets.US_ASCII)).putInt(0);
-        return out.array();
-    }
-
     /** Item 34: all names exist, and figures of a leader only there. Item 40: rules and dashboard use no others. */
     @Test
-    void ensembleExposesEveryMetricOfTableRulesAndDashboard() throws IOException {
-        List<Server> three = ensemble();
+    void ensembleExposesEveryMetricOfTableRulesAndDashboard() throws Exception {
+        List<Server> three = ensembleWithEverything();
         useAll(three.get(0));
         for (Server server : three) {
             awaitLine(server, "synod_snapshot_age_seconds ");
+            awaitLine(server, "synod_peer_behind_seconds{");
             awaitLine(server, "synod_backup_last_success_seconds ");
             awaitLine(server, "quota_count_usage_per_namespace{key=\"app\"} 1\n");
         }
@@ -222,13 +108,37 @@ final class MetricsTest {
             }
         }
         assertThat(leaders).isEqualTo(1);
+        assertPublicNamesExistOrAreListed(metrics);
+        assertThat(scrape(three.get(0)))
+                .as("the certificate is valid for one day")
+                .containsPattern("synod_certificate_expiry_seconds\\{store=\"client\"} 8\\d{4}\n");
         assertThat(backups()).as("item 65: all servers know of the backup").isPositive();
         assertThat(metrics)
                 .containsExactlyInAnyOrderElementsOf(
                         MetricNames.all().stream().map(Metric::name).toList());
         assertThat(samples)
-                .containsAll(used("deploy/prometheus/synod-rules.yaml", "(?m)^ *(?:expr:|and|/|>|sum|hist).*$"));
+                .containsAll(used("deploy/prometheus/synod-rules.yaml", "(?m)^ *(?:expr:|and|or|/|>|sum|hist).*$"));
         assertThat(samples).containsAll(used("deploy/grafana/synod.json", "\"(?:expr|definition)\": \".*\""));
+    }
+
+    /** Item 39: the documentation lists exactly those names of public dashboards and rules that find no data. */
+    private static void assertPublicNamesExistOrAreListed(Set<String> metrics) throws IOException {
+        String page = read("docs/metrics.md");
+        String listed = page.substring(page.indexOf("These metrics of ZooKeeper do not exist"), page.indexOf("\n## "));
+        String absent = Pattern.compile("`([^`]+)`")
+                .matcher(listed)
+                .results()
+                .map(name -> name.group(1).replace("...", ".*"))
+                .collect(Collectors.joining("|"));
+        List<String> asked = read("server/src/test/resources/public-metric-names.txt")
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .flatMap(line -> Stream.of(line.split(" ", -1)))
+                .toList();
+        assertThat(asked)
+                .hasSizeGreaterThan(100)
+                .filteredOn(name -> metrics.contains(name) == name.matches(absent))
+                .isEmpty();
     }
 
     private int backups() throws IOException {
@@ -308,8 +218,7 @@ final class MetricsTest {
     /** Items 36 and 40, with the tool of Prometheus. */
     @Test
     void promtoolAcceptsMetricsAndRules() throws IOException, InterruptedException {
-        Path tool = Path.of(System.getProperty("synod.promtool", "/usr/bin/promtool"));
-        assumeThat(tool).as("install the package prometheus").isExecutable();
+        Path tool = Promtool.assumeInstalled();
         Server server = alone("");
         Path text = folder.resolve("metrics.txt");
         Files.writeString(text, scrape(server));
@@ -329,29 +238,6 @@ final class MetricsTest {
                 .start()
                 .waitFor();
         assertThat(code).as(Files.readString(output)).isZero();
-    }
-
-    /** Items 47 and 48: without a quorum a server is alive, but not ready. */
-    @Test
-    @Tag("full")
-    void healthShowsLossOfTheQuorum() throws IOException {
-        List<Server> three = ensemble();
-        int port = ports(three.get(0)).adminPort();
-        for (String path : List.of("/health/live", "/health/started", "/health/ready", "/ready", "/health/quorum")) {
-            assertThat(get(port, path, "*/*"))
-                    .as(path)
-                    .startsWith("HTTP/1.1 200 ")
-                    .contains("pass");
-        }
-        for (int i = 1; i < 3; i++) {
-            three.get(i).close();
-            servers.remove(three.get(i));
-        }
-        await(() -> get(port, "/health/ready", "*/*").startsWith("HTTP/1.1 503 "));
-        await(() -> get(port, "/health/quorum", "*/*").contains("2 of 3 voters are silent: 2, 3"));
-        assertThat(get(port, "/ready", "*/*")).startsWith("HTTP/1.1 503 ").contains("\"no-quorum\"");
-        assertThat(get(port, "/health/live", "*/*")).startsWith("HTTP/1.1 200 ");
-        assertThat(get(port, "/health/started", "*/*")).startsWith("HTTP/1.1 200 ");
     }
 
     /** Item 38. */
@@ -415,5 +301,59 @@ final class MetricsTest {
         }
         assertThat(sum).as(thread).isPositive();
         return sum;
+    }
+
+    /** Items 42 and 44. */
+    @Test
+    @Tag("full")
+    void manySessionsAndPathsNeedFewSeries() throws IOException {
+        Server server = alone("tickTime=60000\nmaxClientCnxns=0\nsynod.flow=off\nsnapCount=10000000\n");
+        try (Wire wire = session(server)) {
+            for (int top = 0; top < 100; top++) {
+                writeWithQuota(wire, "/quota" + top);
+            }
+            for (int top = 0; top < 1_000; top++) {
+                wire.frame(createThousand("/top" + top));
+                wire.frame();
+            }
+        }
+        for (int round = 0; round < 100; round++) {
+            openHundredSessions(server);
+        }
+        awaitLine(server, "\nglobal_sessions 10001\n");
+        String text = scrape(server);
+        assertThat(text).contains("\nznode_count 1000405\n");
+        List<String> series = text.lines().filter(line -> !line.startsWith("#")).toList();
+        assertThat(series.size()).isLessThanOrEqualTo(2_000);
+        assertThat(series).noneMatch(line -> line.contains("/") || line.contains("127.0.0.1") || line.contains("leaf"));
+        assertThat(series)
+                .filteredOn(line -> line.startsWith("quota_count_limit_per_namespace{key=\"quota"))
+                .hasSize(64);
+    }
+
+    /** Returns a multi request for a znode and 999 children. */
+    private static byte[] createThousand(String top) {
+        ByteBuffer out = ByteBuffer.allocate(100_000).putInt(1).putInt(14);
+        for (int i = 0; i < 1_000; i++) {
+            byte[] one = create(i == 0 ? top : top + "/leaf" + i, "");
+            out.putInt(1).put((byte) 0).putInt(-1).put(one, 8, one.length - 8);
+        }
+        out.putInt(-1).put((byte) 1).putInt(-1);
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    private static void openHundredSessions(Server server) throws IOException {
+        List<Wire> wires = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort());
+            // A reset frees the port at once.
+            socket.setSoLinger(true, 0);
+            wires.add(new Wire(socket));
+            wires.get(i).frame(greeting());
+        }
+        for (Wire wire : wires) {
+            wire.frame();
+            wire.close();
+        }
     }
 }

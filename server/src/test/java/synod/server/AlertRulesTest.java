@@ -1,0 +1,222 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Item 41: each alert fires for its cause, and none during a rolling restart. */
+@Tag("full")
+final class AlertRulesTest extends ServersTestCase {
+    /** Paragraphs with the expected alerts and the series of their cause. A+BxN begins at A and adds B for N minutes. */
+    private static final String CAUSES = """
+            NoLeader
+            synod_role{role="leader"} 0+0x70
+
+            NoFailureTolerated
+            synod_failures_tolerated 0+0x70
+            quorum_size 3+0x70
+
+            ServerDown
+            up 0+0x70
+
+            TwoEnsembles
+            synod_info{ensemble="a"} 1+0x70
+            synod_info{ensemble="b"} 1+0x70
+
+            LeaderChanges
+            synod_leader_changes_total 0+1x70
+            uptime 0+60000x70
+
+            DiskSlow
+            synod_journal_fsync_seconds_bucket{le="0.5"} 0+0x70
+            synod_journal_fsync_seconds_bucket{le="1.0"} 0+9x70
+            synod_journal_fsync_seconds_bucket{le="+Inf"} 0+9x70
+
+            DiskSlow DiskVerySlow
+            synod_journal_fsync_seconds_bucket{le="1.0"} 0+0x70
+            synod_journal_fsync_seconds_bucket{le="10.0"} 0+9x70
+            synod_journal_fsync_seconds_bucket{le="+Inf"} 0+9x70
+
+            DiskFilling
+            synod_disk_free_bytes{folder="data"} 900-1x70
+            synod_disk_size_bytes{folder="data"} 1000+0x70
+
+            WritesRefused
+            synod_disk_state{state="reserve"} 1+0x70
+
+            BackupOld
+            synod_backup_last_success_seconds -93000+0x70
+
+            BackupOld
+            synod_backup_failures_total 0+1x70
+
+            DigestMismatch
+            digest_mismatches_count 0 0 1
+
+            SessionsExpiring
+            synod_session_ends_total{cause="silent"} 0 0 10+0x68
+            global_sessions 100+0x70
+
+            WritesSlow
+            synod_request_seconds_bucket{op="write",le="0.5"} 0+0x70
+            synod_request_seconds_bucket{op="write",le="1.0"} 0+9x70
+            synod_request_seconds_bucket{op="write",le="+Inf"} 0+9x70
+
+            RequestsRefused
+            synod_refused_total{why="connections"} 0+1x70
+
+            MemoryTight
+            jvm_memory_pool_collection_used_bytes{pool="Tenured"} 90+0x70
+            jvm_memory_bytes_max{area="heap"} 100+0x70
+
+            FilesRunningOut
+            open_file_descriptor_count 90+0x70
+            max_file_descriptor_count 100+0x70
+
+            ChangeStuck
+            synod_membership_change_age_seconds 0+60x70
+
+            ListsDiffer
+            synod_member_list_differs 1+0x70
+
+            Behind
+            synod_peer_behind_seconds{peer="2"} 0+10x70
+
+            CertificateEnds
+            synod_certificate_expiry_seconds{store="client"} 1000000-60x70
+
+            CertificateEnds CertificateEndsSoon
+            synod_certificate_expiry_seconds{store="client"} 100000-60x70
+            """;
+
+    /** The series that depend on the machine of the test. */
+    private static final Pattern OF_MACHINE = Pattern.compile("^(jvm|synod_disk)_|_bucket|quantile|file_descriptor");
+
+    /** The minute of the last restart, by the index of the server. The uptime must follow these minutes. */
+    private final Map<Integer, Integer> starts = new HashMap<>();
+
+    /** The samples of each minute. */
+    private final List<Map<String, String>> minutes = new ArrayList<>();
+
+    @Test
+    void eachAlertFiresForItsCauseAlone() throws Exception {
+        Promtool tool = new Promtool();
+        Set<String> covered = new TreeSet<>();
+        for (String cause : CAUSES.split("\n\n", -1)) {
+            List<String> alerts =
+                    List.of(cause.substring(0, cause.indexOf('\n')).split(" ", -1));
+            Map<String, String> series = new TreeMap<>();
+            cause.lines()
+                    .skip(1)
+                    .map(line -> line.split(" ", 2))
+                    .forEach(parts -> series.put(Promtool.ofServer(parts[0], 1), parts[1]));
+            tool.expect(series, 70, alerts);
+            covered.addAll(alerts);
+        }
+        assertThat(Pattern.compile("- alert: (\\w+)")
+                        .matcher(Files.readString(Promtool.RULES))
+                        .results()
+                        .map(alert -> alert.group(1)))
+                .containsExactlyInAnyOrderElementsOf(covered);
+        tool.run(folder);
+    }
+
+    /** Each of five servers leads when it stops. After its start, it counts the leader that it finds. */
+    @Test
+    void restartsInTheWorstOrderFireNothing() throws Exception {
+        List<String> changes = List.of(
+                "5+0x20 stale 1 2 3 4+0x20",
+                "5+0x20 6 stale 1 2 3+0x20",
+                "5+0x20 6 7 stale 1 2+0x20",
+                "5+0x20 6 7 8 stale 1+0x20",
+                "5+0x20 6 7 8 9 stale 1+0x19");
+        Map<String, String> series = new TreeMap<>();
+        for (int i = 0; i < changes.size(); i++) {
+            series.put(Promtool.ofServer("synod_leader_changes_total", i + 1), changes.get(i));
+            series.put(Promtool.ofServer("uptime", i + 1), "0+60000x" + (20 + i) + " stale 0+60000x25");
+        }
+        Promtool tool = new Promtool();
+        tool.expect(series, 45, List.of());
+        tool.run(folder);
+    }
+
+    @Test
+    void rollingRestartFiresNothingButLostServersDo() throws Exception {
+        Promtool.assumeInstalled();
+        Promtool tool = new Promtool();
+        List<Server> three = ensemble("");
+        record(three, 20);
+        for (int step = 0; step < 3; step++) {
+            int index = three.indexOf(awaitLeader());
+            close(three.get(index));
+            awaitLine(awaitLeader(), "\nsynod_failures_tolerated 0\n");
+            record(three, 1);
+            three.set(index, member(index + 1, ""));
+            starts.put(index, minutes.size());
+            awaitReady(three.get(index));
+            awaitLine(awaitLeader(), "\nsynod_failures_tolerated 1\n");
+            record(three, 1);
+        }
+        record(three, 20);
+        tool.expect(series(), minutes.size() - 1, List.of());
+
+        minutes.clear();
+        Server leader = awaitLeader();
+        List<Server> followers =
+                three.stream().filter(server -> server != leader).toList();
+        close(followers.get(0));
+        awaitLine(leader, "\nsynod_failures_tolerated 0\n");
+        record(three, 7);
+        tool.expect(series(), minutes.size() - 1, List.of("NoFailureTolerated", "ServerDown"));
+
+        minutes.clear();
+        close(leader);
+        awaitLine(followers.get(1), "synod_role{role=\"leader\"} 0\n");
+        record(three, 3);
+        tool.expect(series(), minutes.size() - 1, List.of("NoLeader"));
+        tool.run(folder);
+    }
+
+    /** Scrapes the running servers once, and lets the result stand for some minutes. */
+    private void record(List<Server> three, int duration) {
+        Map<String, String> samples = new HashMap<>();
+        for (int i = 0; i < three.size(); i++) {
+            boolean isUp = servers.contains(three.get(i));
+            for (String line :
+                    (isUp ? scrape(three.get(i)) + "up 1" : "up 0").lines().toList()) {
+                if (!line.startsWith("#") && !OF_MACHINE.matcher(line).find()) {
+                    int blank = line.lastIndexOf(' ');
+                    samples.put(Promtool.ofServer(line.substring(0, blank), i + 1), line.substring(blank + 1));
+                }
+            }
+            String uptime = Long.toString(60_000L * (minutes.size() + duration - starts.getOrDefault(i, 0)));
+            samples.replace(Promtool.ofServer("uptime", i + 1), uptime);
+        }
+        minutes.addAll(Collections.nCopies(duration, samples));
+    }
+
+    private Map<String, String> series() {
+        return minutes.stream()
+                .flatMap(minute -> minute.keySet().stream())
+                .distinct()
+                .collect(Collectors.toMap(name -> name, this::values));
+    }
+
+    private String values(String name) {
+        return minutes.stream()
+                .map(minute -> minute.getOrDefault(name, "stale"))
+                .collect(Collectors.joining(" "));
+    }
+}
