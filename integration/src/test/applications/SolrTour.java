@@ -1,3 +1,5 @@
+import java.net.URI;
+import java.io.InputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -88,7 +90,8 @@ public final class SolrTour {
         TestControl.await(
                 "two nodes live",
                 () -> client.getClusterStateProvider().getLiveNodes().size() == 2);
-        TestControl.done("two nodes");
+        checkStatusPage();
+TestControl.done("two nodes");
 
         create("books");
         add("books", 100);
@@ -201,4 +204,12 @@ public final class SolrTour {
                                     client.getClusterStateProvider().getLiveNodes()));
         });
     }
+
+/** Solr's page about the ensemble sends ruok, conf and mntr to each server. */
+private void checkStatusPage() throws Exception {
+ try (InputStream in = URI.create(nodes.get(0).getBaseUrl() + "/admin/zookeeper/status").toURL().openStream()) {
+  String page = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+  TestControl.check("a green page: " + page, true, page.contains("\"status\":\"green\""));
+ }
+}
 }

@@ -2,6 +2,7 @@ package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -9,8 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.audit.Load;
+import synod.it.cluster.Backup;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.ClusterLogs;
+import synod.it.cluster.Ports;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
@@ -96,7 +99,8 @@ class DiskFaultsIT {
     /** Only the server with the full disk stops writing. It continues when there is free space. */
     @Test
     void aServerWithAFullDiskWaitsForSpace() throws Exception {
-        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of("snapCount=400"));
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        try (Cluster cluster = startWithHttp(ports);
                 Load load = Load.start(cluster, 13)) {
             for (int i = 0; i < 2; i++) {
                 load.awaitAcknowledged(BEFORE);
@@ -123,10 +127,24 @@ class DiskFaultsIT {
                 }
                 return full >= 2;
             });
+            for (int port : ports) {
+                assertThat(URI.create("http://127.0.0.1:" + port + "/health/live")
+                                .toURL()
+                                .openStream())
+                        .hasContent("{\"status\":\"pass\"}\n");
+            }
             cluster.servers().forEach(server -> server.inject("room"));
             cluster.awaitServing();
             load.awaitAcknowledged(AFTER);
             load.audit();
         }
+    }
+
+    private static Cluster startWithHttp(List<Integer> ports) {
+        Cluster cluster = Cluster.prepare(THREE, List.of("tickTime=" + TICK_MILLIS, "snapCount=400"));
+        for (ServerProcess server : cluster.servers()) {
+            Backup.settings(ports.get(server.id() - 1)).forEach(server::configure);
+        }
+        return cluster.startAndWait();
     }
 }

@@ -1,0 +1,45 @@
+package synod.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import synod.it.audit.Load;
+import synod.it.cluster.Cluster;
+import synod.it.cluster.ClusterLogs;
+import synod.it.cluster.Product;
+import synod.it.cluster.ServerProcess;
+import synod.it.cluster.Shape;
+
+/** Restarts each server as soon as the previous one answers {@code ruok}: item 62 of the operations. */
+@Tag("full")
+@ExtendWith(ClusterLogs.class)
+class PoliteStopIT {
+    @Test
+    void hastyRollingRestartKeepsTheQuorum() throws Exception {
+        try (Cluster cluster =
+                        Cluster.start(new Shape(Product.SYNOD, 3), 1_000, List.of("synod.stop.patienceMillis=600000"));
+                Load load = Load.start(cluster, 62)) {
+            load.awaitAcknowledged(100);
+            for (ServerProcess server : cluster.servers()) {
+                assertThat(server.stop()).isZero();
+                // The other two must write alone. After a lost disk, they can only if this server has waited for the
+                // recovery.
+                load.awaitAcknowledged(100);
+                server.wipe();
+                server.start();
+                Awaitility.await("imok")
+                        .atMost(Cluster.MAX_WAIT)
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(() -> server.ask("ruok").orElse("").equals("imok"));
+            }
+            cluster.awaitServing();
+            load.assertIdleSessionsLive();
+            load.audit();
+        }
+    }
+}
