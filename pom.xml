@@ -76,6 +76,7 @@
     <synod.worlds>100</synod.worlds>
     <synod.seeds>100</synod.seeds>
     <synod.it.kills>1</synod.it.kills>
+    <synod.it.processes>1</synod.it.processes>
     <synod.it.conformance>synod</synod.it.conformance>
   </properties>
 
@@ -88,6 +89,8 @@
         <synod.worlds>1000</synod.worlds>
         <synod.seeds>1000</synod.seeds>
         <synod.it.kills>20</synod.it.kills>
+        <!-- Tests with real processes wait for timeouts much of the time. -->
+        <synod.it.processes>2</synod.it.processes>
         <synod.it.conformance>apache,synod</synod.it.conformance>
       </properties>
     </profile>
@@ -369,7 +372,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel}</argLine>
+            <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel} -Dsynod.it.process=${surefire.forkNumber}</argLine>
+            <forkCount>${synod.it.processes}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>

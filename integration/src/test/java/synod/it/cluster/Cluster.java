@@ -161,8 +161,8 @@ public final class Cluster implements AutoCloseable {
 
     private static Cluster create(
             Shape shape, int tickMillis, List<String> settings, List<String> javaOptions, boolean hasNet) {
-        Path folder = Path.of("target", "it", NUMBER.incrementAndGet() + "-" + shape.product() + "-" + shape.size())
-                .toAbsolutePath();
+        Path folder =
+                TestProcess.folder("it").resolve(NUMBER.incrementAndGet() + "-" + shape.product() + "-" + shape.size());
         Cluster cluster = new Cluster(shape, folder);
         ClusterLogs.opened(cluster);
         try {

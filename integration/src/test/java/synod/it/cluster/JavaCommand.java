@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * bin/synod}. A server then needs a third of the processor time to start, and the tests start hundreds of processes.
  */
 public final class JavaCommand {
-    private static final Path FOLDER = Path.of("target", "class-archive").toAbsolutePath();
+    private static final Path FOLDER = TestProcess.folder("class-archive");
     private static final File LOG = FOLDER.resolve("log").toFile();
     private static final List<String> ENTRIES =
             List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));

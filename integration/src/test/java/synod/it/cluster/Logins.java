@@ -44,7 +44,7 @@ public final class Logins {
     /** Returns JVM options of a server with the users bob, alice and super. Each password is {@code NAME-secret}. */
     public static List<String> serverOptions() {
         try {
-            Path folder = Files.createDirectories(Path.of("target", "logins").toAbsolutePath());
+            Path folder = Files.createDirectories(TestProcess.folder("logins"));
             Path file = Files.writeString(folder.resolve("server.conf"), SERVER_FILE);
             return List.of(
                     "-Djava.security.auth.login.config=" + file,

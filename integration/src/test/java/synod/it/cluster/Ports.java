@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * that a restarted server finds its port free.
  */
 public final class Ports {
-    private static final int FIRST = 12_000;
-    private static final int COUNT = 16_000;
+    private static final int COUNT = 4_000;
+    private static final int FIRST = 12_000 + COUNT * (TestProcess.NUMBER % 4);
 
     /** Starts at a position that depends on the process id, so that parallel test runs use different ports. */
     private static final AtomicInteger NEXT =
