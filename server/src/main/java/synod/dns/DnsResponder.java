@@ -110,7 +110,8 @@ public final class DnsResponder implements AutoCloseable {
             // Drop the queries of a client that does not read the responses.
             if (context.channel().isWritable()) {
                 DnsResponse response = query instanceof DatagramDnsQuery datagram
-                        ? new DatagramDnsResponse(/* sender= */ datagram.recipient(), /* recipient= */ datagram.sender(), query.id())
+                        ? new DatagramDnsResponse(
+                                /* sender= */ datagram.recipient(), /* recipient= */ datagram.sender(), query.id())
                         : new DefaultDnsResponse(query.id());
                 new CellZone(cell, servers.get())
                         .answer(query, response, query instanceof DatagramDnsQuery ? UDP_BYTES : TCP_BYTES);
