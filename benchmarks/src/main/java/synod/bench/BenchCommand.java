@@ -83,8 +83,9 @@ public final class BenchCommand {
                       --rounds N         interleaved pairs (10)
                       Also --seconds, --warm-up, --payload, --java-options and --folder.
             locks     compare (default): latency, fairness and late writes of the lock service, Curator and etcd. It needs etcd
-                      on the PATH. fail-over: kills the master of many sessions. Each takes about 4 minutes.
+                      on the PATH. fail-over: kills the master of many sessions. They take 6 and 2 minutes.
                       --sessions N       sessions of the fail-over (10000)
+                      --unary            one gRPC call per KeepAlive, instead of one stream per connection
                       Also --rounds, --seconds (at most 30), --warm-up, --java-options and --folder.
             micro     Runs the JMH benchmarks, with the allocated bytes per operation. PATTERN selects some of them.
 
@@ -197,7 +198,7 @@ public final class BenchCommand {
         Options options = Options.parse(
                 words,
                 Set.of("--rounds", "--seconds", "--warm-up", "--sessions", "--java-options", "--folder", "--home"),
-                Set.of());
+                Set.of("--unary"));
         String part = options.words().isEmpty() ? "compare" : String.join(" ", options.words());
         Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
         synod.checkBuilt();
@@ -208,13 +209,13 @@ public final class BenchCommand {
                         .strip()
                         .split("\\s+", -1)),
                 options.count("--rounds", 5),
-                options.count("--warm-up", 40),
+                options.count("--warm-up", part.equals("compare") ? 100 : 10),
                 options.count("--seconds", 3),
                 out);
         try {
             switch (part) {
                 case "compare" -> bench.compare();
-                case "fail-over" -> bench.failOver(options.count("--sessions", 10_000));
+                case "fail-over" -> bench.failOver(options.count("--sessions", 10_000), !options.has("--unary"));
                 default -> throw new IllegalArgumentException("locks takes compare or fail-over, not \"" + part + "\"");
             }
             return OK;

@@ -44,6 +44,8 @@ public final class GrpcGateway implements ServiceGateway {
                 .workerEventLoopGroup(opened.loop())
                 .channelType(opened.listener())
                 .directExecutor()
+                // A fixed window needs no pings that measure the connection.
+                .flowControlWindow(2 * MAX_MESSAGE_BYTES)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .permitKeepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)

@@ -2,6 +2,7 @@ package synod.lockgateway;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -57,6 +58,8 @@ import synod.locks.v1.SetAccessReply;
 import synod.locks.v1.SetAccessRequest;
 import synod.locks.v1.SetContentReply;
 import synod.locks.v1.SetContentRequest;
+import synod.locks.v1.StreamCall;
+import synod.locks.v1.StreamResult;
 import synod.replica.lock.LockOperation;
 import synod.replica.lock.LockReply;
 import synod.replica.lock.LockRequest;
@@ -412,5 +415,10 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
                 LockRequest.number(request.getAfter()),
                 observer,
                 reply -> Messages.locks(reply.readLocks()));
+    }
+
+    @Override
+    public StreamObserver<StreamCall> calls(StreamObserver<StreamResult> results) {
+        return new StreamedCalls(this, (ServerCallStreamObserver<StreamResult>) results);
     }
 }

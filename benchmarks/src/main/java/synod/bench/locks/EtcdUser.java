@@ -34,6 +34,7 @@ final class EtcdUser implements LockUser {
                 .usePlaintext()
                 .directExecutor()
                 .disableRetry()
+                .flowControlWindow(1 << 20)
                 .build();
         this.leaseSeconds = leaseSeconds;
     }

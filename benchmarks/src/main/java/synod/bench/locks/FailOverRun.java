@@ -10,11 +10,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import synod.bench.system.RunningEnsemble;
@@ -24,6 +28,8 @@ import synod.locks.v1.KeepAliveRequest;
 import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.OpenSessionRequest;
 import synod.locks.v1.Session;
+import synod.locks.v1.StreamCall;
+import synod.locks.v1.StreamResult;
 
 /**
  * Kills the master of many sessions. The sessions share a few connections and one search for the master, so that a small machine can
@@ -41,6 +47,48 @@ final class FailOverRun implements AutoCloseable {
     private final Collection<Session> sessions = new ConcurrentLinkedQueue<>();
     private final AtomicInteger lost = new AtomicInteger();
 
+    private final List<Sender> senders = new ArrayList<>();
+    private final boolean usesStreams;
+
+    /** Sends the KeepAlives of one connection. */
+    private interface Sender {
+        void send(KeepAliveRequest request, Runnable onReply, Runnable onFailure);
+    }
+
+    /** @param usesStreams true for one stream per connection, false for one gRPC call per KeepAlive */
+    FailOverRun(boolean usesStreams) {
+        this.usesStreams = usesStreams;
+    }
+
+    private Sender sender(LocksGrpc.LocksStub stub) {
+        if (!usesStreams) {
+            return (request, onReply, onFailure) ->
+                    stub.keepAlive(request, observer(reply -> onReply.run(), onFailure));
+        }
+        Map<Long, StreamObserver<StreamResult>> waiting = new ConcurrentHashMap<>();
+        StreamObserver<StreamCall> stream = stub.calls(observer(
+                result -> {
+                    StreamObserver<StreamResult> call = Objects.requireNonNull(waiting.remove(result.getNumber()));
+                    if (result.getCode() == 0) {
+                        call.onNext(result);
+                    } else {
+                        call.onError(Status.fromCodeValue(result.getCode()).asException());
+                    }
+                },
+                () -> {}));
+        return (request, onReply, onFailure) -> {
+            long number = request.getSession().getId();
+            waiting.put(number, observer(reply -> onReply.run(), onFailure));
+            synchronized (stream) {
+                stream.onNext(StreamCall.newBuilder()
+                        .setNumber(number)
+                        .setMethod("KeepAlive")
+                        .setRequest(request.toByteString())
+                        .build());
+            }
+        };
+    }
+
     private static ManagedChannel channel(String server) {
         return NettyChannelBuilder.forTarget(server)
                 .usePlaintext()
@@ -53,6 +101,7 @@ final class FailOverRun implements AutoCloseable {
         close();
         for (int i = 0; i < CONNECTIONS; i++) {
             channels.add(channel(server));
+            senders.add(sender(stub(i)));
         }
     }
 
@@ -66,16 +115,19 @@ final class FailOverRun implements AutoCloseable {
         Semaphore room = new Semaphore(OPENING);
         for (int i = 0; i < count; i++) {
             room.acquire();
-            LocksGrpc.LocksStub stub = stub(i);
-            stub.openSession(
-                    OpenSessionRequest.getDefaultInstance(),
-                    observer(
-                            reply -> {
-                                sessions.add(reply.getSession());
-                                keepAlive(stub, KeepAliveRequest.newBuilder().setSession(reply.getSession()), () -> {});
-                                room.release();
-                            },
-                            room::release));
+            Sender sender = senders.get(i % CONNECTIONS);
+            stub(i).openSession(
+                            OpenSessionRequest.getDefaultInstance(),
+                            observer(
+                                    reply -> {
+                                        sessions.add(reply.getSession());
+                                        keepAlive(
+                                                sender,
+                                                KeepAliveRequest.newBuilder().setSession(reply.getSession()),
+                                                () -> {});
+                                        room.release();
+                                    },
+                                    room::release));
         }
         room.acquire(OPENING);
         if (sessions.size() < count) {
@@ -84,15 +136,14 @@ final class FailOverRun implements AutoCloseable {
     }
 
     /** Sends KeepAlives until one fails. */
-    private void keepAlive(LocksGrpc.LocksStub stub, KeepAliveRequest.Builder request, Runnable onFirst) {
-        stub.keepAlive(
+    private void keepAlive(Sender sender, KeepAliveRequest.Builder request, Runnable onFirst) {
+        sender.send(
                 request.build(),
-                observer(
-                        reply -> {
-                            onFirst.run();
-                            keepAlive(stub, request.setNow(false), () -> {});
-                        },
-                        onFirst));
+                () -> {
+                    onFirst.run();
+                    keepAlive(sender, request.setNow(false), () -> {});
+                },
+                onFirst);
     }
 
     private <R> StreamObserver<R> observer(Consumer<R> onReply, Runnable onLost) {
@@ -117,6 +168,12 @@ final class FailOverRun implements AutoCloseable {
 
     /** Kills the master, and moves all sessions to the next one. */
     Result failOver(RunningEnsemble ensemble, List<String> servers) throws Exception {
+        for (String server : servers) {
+            // In a cell with many clients, each server has been asked for the master, and has loaded the classes of
+            // gRPC.
+            LockClient.connect(LockClientSettings.of(server + "," + servers.get(ensemble.leader())))
+                    .close();
+        }
         try (LockClient probe = LockClient.connect(LockClientSettings.of(String.join(",", servers)))) {
             probe.acquire("probe").close();
             long killed = System.nanoTime();
@@ -131,7 +188,7 @@ final class FailOverRun implements AutoCloseable {
             CountDownLatch answered = new CountDownLatch(sessions.size());
             for (Session session : sessions) {
                 keepAlive(
-                        stub(session.getId()),
+                        senders.get((int) (session.getId() % CONNECTIONS)),
                         KeepAliveRequest.newBuilder()
                                 .setSession(session.toBuilder().setEpoch(epoch))
                                 .setLastEvent(1)
@@ -141,7 +198,9 @@ final class FailOverRun implements AutoCloseable {
                             answered.countDown();
                         });
             }
-            answered.await();
+            if (!answered.await(1, TimeUnit.MINUTES)) {
+                throw new IOException(answered.getCount() + " sessions have no answer after a minute");
+            }
             return new Result(first.get(), millisSince(killed), serving.get(), lost.getAndSet(0));
         }
     }
@@ -182,5 +241,6 @@ final class FailOverRun implements AutoCloseable {
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
         channels.clear();
+        senders.clear();
     }
 }

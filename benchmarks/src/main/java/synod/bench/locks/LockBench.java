@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import synod.bench.load.Spread;
 import synod.bench.system.Contender;
@@ -39,6 +40,7 @@ public record LockBench(
 
     private static final int SERVERS = 3;
     private static final int CONTENDERS = 8;
+    private static final int WARM_UP_LOCKS = 16;
     private static final Pattern PORT = Pattern.compile("locks on port (\\d+)");
 
     /** The results of one system in one round. Fairness is the lowest number of turns of a client, divided by the highest. */
@@ -77,10 +79,11 @@ public record LockBench(
                     "127.0.0.1:" + ensemble.address(ensemble.leader()).getPort(),
                     ofEtcd);
             Map<LockSystem, List<Round>> results = new EnumMap<>(LockSystem.class);
-            for (int passed = 0; passed < warmUpSeconds; passed += 2 * seconds) {
+            for (int passed = 0; passed < warmUpSeconds; passed += seconds) {
                 out.println("warming up the Java processes, " + (warmUpSeconds - passed) + " s left for each client");
-                measure(LockSystem.SYNOD, leaders);
-                measure(LockSystem.CURATOR, leaders);
+                // Separate locks give the compiler many more calls in the same time.
+                takeTurns(LockSystem.SYNOD, leaders, 1, WARM_UP_LOCKS);
+                takeTurns(LockSystem.CURATOR, leaders, 1, WARM_UP_LOCKS);
             }
             for (int round = 1; round <= rounds; round++) {
                 for (int index : Contender.order(LockSystem.values().length, round)) {
@@ -107,8 +110,8 @@ public record LockBench(
     }
 
     private Round measure(LockSystem system, LockSystem.Leaders leaders) throws Exception {
-        Histogram alone = takeTurns(system, leaders, 1).get(0);
-        LongSummaryStatistics turns = takeTurns(system, leaders, CONTENDERS).stream()
+        Histogram alone = takeTurns(system, leaders, 1, 1).get(0);
+        LongSummaryStatistics turns = takeTurns(system, leaders, CONTENDERS, 1).stream()
                 .mapToLong(Histogram::getTotalCount)
                 .summaryStatistics();
         return new Round(
@@ -118,19 +121,21 @@ public record LockBench(
                 (double) turns.getMin() / turns.getMax());
     }
 
-    /** Lets clients acquire and release one lock. Returns the nanoseconds of each client's turns. */
-    private List<Histogram> takeTurns(LockSystem system, LockSystem.Leaders leaders, int clients) throws Exception {
+    /** Lets clients acquire and release locks, with a thread for each pair. Returns the nanoseconds of each thread's turns. */
+    private List<Histogram> takeTurns(LockSystem system, LockSystem.Leaders leaders, int clients, int locks)
+            throws Exception {
         List<LockUser> users = new ArrayList<>();
-        ExecutorService threads = Executors.newFixedThreadPool(clients);
+        ExecutorService threads = Executors.newCachedThreadPool();
         try {
             for (int i = 0; i < clients; i++) {
                 users.add(system.connect(leaders, LEASE_SECONDS));
-                users.get(i).acquire("turns").release();
+                users.get(i).acquire("turns0").release();
             }
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             List<Histogram> times = new ArrayList<>();
             for (Future<Histogram> client : users.stream()
-                    .map(user -> threads.submit(() -> takeTurns(user, end)))
+                    .flatMap(user -> IntStream.range(0, locks)
+                            .mapToObj(lock -> threads.submit(() -> takeTurns(user, "turns" + lock, end))))
                     .toList()) {
                 times.add(client.get());
             }
@@ -141,20 +146,20 @@ public record LockBench(
         }
     }
 
-    private static Histogram takeTurns(LockUser user, long end) throws Exception {
+    private static Histogram takeTurns(LockUser user, String lock, long end) throws Exception {
         Histogram times = new Histogram(3);
         for (long began = System.nanoTime(); began - end < 0; began = System.nanoTime()) {
-            user.acquire("turns").release();
+            user.acquire(lock).release();
             times.recordValue(System.nanoTime() - began);
         }
         return times;
     }
 
     /** Kills the master once in each round, and prints a table. */
-    public void failOver(int sessions) throws Exception {
+    public void failOver(int sessions, boolean usesStreams) throws Exception {
         List<FailOverRun.Result> all = new ArrayList<>();
         try (RunningEnsemble ensemble = start();
-                FailOverRun run = new FailOverRun()) {
+                FailOverRun run = new FailOverRun(usesStreams)) {
             TimeUnit.SECONDS.sleep(1);
             run.open(lockPorts(ensemble).get(ensemble.leader()), sessions);
             for (int round = 1; round <= rounds; round++) {

@@ -24,7 +24,10 @@ final class MasterChannels implements AutoCloseable {
     private static final int CONNECT_MILLIS = 1_000;
     private static final int PING_SECONDS = 10;
     private static final int PING_TIMEOUT_SECONDS = 3;
-    private static final int MAX_MESSAGE_BYTES = 8 * 1024 * 1024;
+    private static final int WINDOW_BYTES = 1 << 20;
+
+    /** The list of a directory can be as long as the quota of the cell. */
+    private static final int MAX_MESSAGE_BYTES = 128 << 20;
 
     private final LockClientSettings settings;
 
@@ -35,7 +38,7 @@ final class MasterChannels implements AutoCloseable {
     private Locator.Target target;
     private Locator.Target master;
     private volatile ManagedChannel keepAlives;
-    private volatile ManagedChannel calls;
+    private volatile CallStream calls;
     private boolean isClosed;
 
     /** @throws LockServiceException if no server has an address */
@@ -44,7 +47,7 @@ final class MasterChannels implements AutoCloseable {
         target = nextTarget(null);
         master = target;
         keepAlives = open(target, settings.tls());
-        calls = open(target, settings.tls());
+        calls = new CallStream(open(target, settings.tls()));
     }
 
     private Locator.Target nextTarget(@Nullable String hint) {
@@ -75,6 +78,7 @@ final class MasterChannels implements AutoCloseable {
                 .overrideAuthority(server.name().toString())
                 .directExecutor()
                 .disableRetry()
+                .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
@@ -99,7 +103,7 @@ final class MasterChannels implements AutoCloseable {
         }
     }
 
-    ManagedChannel forCalls() {
+    CallStream forCalls() {
         return calls;
     }
 
@@ -131,10 +135,12 @@ final class MasterChannels implements AutoCloseable {
     synchronized void onFound() {
         untried.clear();
         known.stream().filter(server -> !server.equals(target)).forEach(untried::add);
-        if (!isClosed && (!target.equals(master) || calls.getState(false) == ConnectivityState.TRANSIENT_FAILURE)) {
-            ManagedChannel former = calls;
+        if (!isClosed
+                && (!target.equals(master)
+                        || calls.connection.getState(false) == ConnectivityState.TRANSIENT_FAILURE)) {
+            ManagedChannel former = calls.connection;
             master = target;
-            calls = open(target, settings.tls());
+            calls = new CallStream(open(target, settings.tls()));
             former.shutdownNow();
         }
     }
@@ -142,7 +148,7 @@ final class MasterChannels implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        calls.shutdownNow();
+        calls.connection.shutdownNow();
         keepAlives.shutdownNow();
     }
 }
