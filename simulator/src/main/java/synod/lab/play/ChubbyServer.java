@@ -168,9 +168,7 @@ final class ChubbyServer implements ChubbyProcess, Ports {
         if (reply.status() != LockStatus.OK) {
             return new ChubbyMessage.Frame(
                     "Error",
-                    reply.status() == LockStatus.OTHER_LEADERSHIP
-                            ? "epoch " + reply.epoch()
-                            : words(reply.status()),
+                    reply.status() == LockStatus.OTHER_LEADERSHIP ? "epoch " + reply.epoch() : words(reply.status()),
                     bytes);
         }
         return switch (call) {
@@ -182,8 +180,7 @@ final class ChubbyServer implements ChubbyProcess, Ports {
                                 .collect(Collectors.joining(", ")),
                         bytes);
             case "Acquire" -> new ChubbyMessage.Frame("Granted", Long.toString(reply.value()), bytes);
-            case "Read" ->
-                new ChubbyMessage.Frame("Content", reply.readNode().mayCache() ? "" : "do not cache", bytes);
+            case "Read" -> new ChubbyMessage.Frame("Content", reply.readNode().mayCache() ? "" : "do not cache", bytes);
             default -> new ChubbyMessage.Frame("Done", "", bytes);
         };
     }
