@@ -15,6 +15,7 @@ import synod.tree.Tree;
 /** Node that passes the inputs of ZooKeeper's clients to their service, with either protocol. */
 public abstract class ZooKeeperNode implements Node {
     private ClientMeter meter = ClientMeter.NONE;
+    private WriteLimit writeLimit = WriteLimit.NONE;
 
     /** Returns the client side of the present state. */
     protected abstract ZooKeeperClients clients();
@@ -47,6 +48,7 @@ public abstract class ZooKeeperNode implements Node {
 
     @Override
     public void limitWrites(WriteLimit limit) {
+        writeLimit = limit;
         clients().limitWrites(limit);
     }
 
@@ -76,8 +78,9 @@ public abstract class ZooKeeperNode implements Node {
         clients().measureWith(receiver);
     }
 
-    /** Returns the meter for a new client side. */
-    protected final ClientMeter meter() {
-        return meter;
+    /** Passes the meter and the limit for writes to a new client side. */
+    protected final void onClientsReplaced() {
+        clients().measureWith(meter);
+        clients().limitWrites(writeLimit);
     }
 }

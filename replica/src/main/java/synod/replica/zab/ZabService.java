@@ -69,7 +69,7 @@ abstract class ZabService extends ZooKeeperNode {
         clients.endOfBatch();
         writes.reset(arrived.state().sessions());
         load(arrived);
-        clients.measureWith(meter());
+        onClientsReplaced();
     }
 
     /** Serves clients as long as the core is in sync. */
