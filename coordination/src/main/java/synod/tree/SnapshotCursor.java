@@ -75,6 +75,9 @@ public final class SnapshotCursor {
     SnapshotCursor(Tree tree) {
         this.tree = tree;
         zxid = tree.lastZxid();
+        if (tree.newestZxid() > zxid) {
+            throw new InvariantViolationException("a snapshot would miss the znodes that are newer than their tree");
+        }
         out.putInt(MAGIC);
         out.putInt(VERSION);
         out.putLong(zxid);

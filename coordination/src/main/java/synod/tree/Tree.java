@@ -31,6 +31,7 @@ public final class Tree {
 
     private @Nullable SnapshotCursor cursor;
     private long lastZxid;
+    long importedZxid;
     private long digest = Hash64.SEED;
     private int nodes = 1;
     private long dataSize = ROOT_SIZE;
@@ -512,6 +513,11 @@ public final class Tree {
     /** Returns the zxid of the last applied transaction; 0 before the first. */
     public long lastZxid() {
         return lastZxid;
+    }
+
+    /** Returns the newest zxid in the tree. It is above {@link #lastZxid} after a fuzzy snapshot of ZooKeeper. */
+    public long newestZxid() {
+        return Math.max(lastZxid, importedZxid);
     }
 
     /** Returns 64 bits that depend on every applied transaction and on their order. */

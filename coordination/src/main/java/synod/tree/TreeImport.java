@@ -28,6 +28,7 @@ public final class TreeImport {
         figures.mtime = node.mtime();
         figures.version = node.version();
         figures.pzxid = node.pzxid();
+        tree.importedZxid = Math.max(Math.max(tree.importedZxid, node.czxid()), Math.max(node.mzxid(), node.pzxid()));
         figures.creates = node.creates();
         figures.aversion = node.aversion();
         figures.owner = node.lifetime();

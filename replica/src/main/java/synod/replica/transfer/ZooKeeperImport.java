@@ -148,6 +148,12 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
          * @param timeMillis the time of the import, in milliseconds since 1970
          */
         public ZooKeeperState finish(long timeMillis) {
+            if (state.tree().newestZxid() > state.tree().lastZxid()) {
+                // The snapshot has changes that the log lacks. New changes must have higher zxids than those.
+                long zxid = Math.max(state.tree().newestZxid(), state.zxid() + 1);
+                transactions.apply(new OrderedTransaction(
+                        0, 0, zxid, timeMillis, OpCode.MULTI, 0, new Txn.Multi(zxid, timeMillis, List.of())));
+            }
             for (long owner : state.tree().ephemeralOwners()) {
                 if (!state.sessions().contains(owner)) {
                     long zxid = state.zxid() + 1;

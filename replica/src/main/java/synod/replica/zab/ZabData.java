@@ -13,6 +13,7 @@ import synod.replica.zookeeper.ZooKeeperState;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
 import synod.snapshot.Writer;
+import synod.wire.quorum.SnapshotStreamWriter;
 import synod.wire.quorum.ZabRecordCodec;
 import synod.zab.Record;
 import synod.zab.Transaction;
@@ -41,12 +42,20 @@ public record ZabData(@Nullable ZooKeeperState snapshot, List<Transaction> log, 
      */
     public void write(Disk journalDisk, Disk snapshotDisk, JournalSettings settings) {
         if (snapshot != null) {
-            Bytes header = new ZabSnapshotHeader(ZabSnapshotHeader.Format.OWN, snapshot.zxid()).encode();
+            // Synod's own format cannot contain changes after its zxid.
+            boolean isFuzzy = snapshot.tree().newestZxid() > snapshot.tree().lastZxid();
+            Bytes header = new ZabSnapshotHeader(
+                            isFuzzy ? ZabSnapshotHeader.Format.IMPORTED : ZabSnapshotHeader.Format.OWN, snapshot.zxid())
+                    .encode();
             Writer writer = SnapshotStore.open(snapshotDisk).begin(SnapshotInfo.of(1, 1, header));
-            SnapshotSection section = new ZooKeeperCommands(snapshot).snapshot();
-            boolean isComplete = false;
-            while (!isComplete) {
-                isComplete = section.write(SLICE, writer::write);
+            if (isFuzzy) {
+                SnapshotStreamWriter.write(snapshot.sessions(), snapshot.tree(), writer::write);
+            } else {
+                SnapshotSection section = new ZooKeeperCommands(snapshot).snapshot();
+                boolean isComplete = false;
+                while (!isComplete) {
+                    isComplete = section.write(SLICE, writer::write);
+                }
             }
             writer.commit();
         }

@@ -429,7 +429,7 @@ public final class ZabReplica extends ZabService {
         if (leadership != null && !switcher.holdsProposals()) {
             leadership.run(wallMillis);
         }
-        if (isServing && storage.isDue() && !switcher.hasLeft()) {
+        if (isServing && storage.isDue() && !switcher.hasLeft() && tree().newestZxid() == tree().lastZxid()) {
             storage.begin(state().zxid(), commands.snapshot());
         }
         storage.advance();

@@ -16,7 +16,7 @@ import synod.replica.snapshot.SnapshotHeader;
  * <p>The first byte differs from those of snapshots with Multi-Paxos.
  *
  * @param format the format of the blocks
- * @param zxid the last transaction in the snapshot. One that a leader has sent can contain later ones
+ * @param zxid the last transaction in the snapshot. A received or imported one can contain later ones
  */
 record ZabSnapshotHeader(Format format, long zxid) {
     /** The format of the blocks of a snapshot. The codes are part of the files. */
@@ -24,7 +24,9 @@ record ZabSnapshotHeader(Format format, long zxid) {
         /** The bytes that the leader has sent after a SNAP packet. */
         RECEIVED(0),
         /** The section of the ZooKeeper service, as in snapshots with Multi-Paxos. */
-        OWN(1);
+        OWN(1),
+        /** A state from the folder of Apache ZooKeeper that contains later changes, in the layout of {@link #RECEIVED}. */
+        IMPORTED(2);
 
         private final int code;
 

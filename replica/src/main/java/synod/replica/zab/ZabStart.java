@@ -86,7 +86,7 @@ public final class ZabStart implements DiskReader {
     @Override
     public void block(Bytes block) {
         try {
-            if (stream != null && header != null && header.format() == ZabSnapshotHeader.Format.RECEIVED) {
+            if (stream != null && header != null && header.format() != ZabSnapshotHeader.Format.OWN) {
                 stream.accept(block);
             } else {
                 own.accept(block);
@@ -234,8 +234,8 @@ public final class ZabStart implements DiskReader {
             if (snapshot == null) {
                 return empty();
             }
-            boolean isReceived = header != null && header.format() == ZabSnapshotHeader.Format.RECEIVED;
-            return isReceived && received != null ? received.finish() : own.finish();
+            boolean isStream = header != null && header.format() != ZabSnapshotHeader.Format.OWN;
+            return isStream && received != null ? received.finish() : own.finish();
         } catch (MalformedBytesException e) {
             throw unreadable("the snapshot", e);
         }
