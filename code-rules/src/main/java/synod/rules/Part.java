@@ -13,7 +13,8 @@ public enum Part {
     CONSENSUS(List.of("synod.paxos", "synod.multipaxos", "synod.zab"), Set.of("KERNEL")),
     /** Replicated state machines, which do not depend on a protocol. */
     COORDINATION(
-            List.of("synod.tree", "synod.session", "synod.members", "synod.lock", "synod.registry"), Set.of("KERNEL")),
+            List.of("synod.tree", "synod.session", "synod.members", "synod.lock", "synod.changes", "synod.registry"),
+            Set.of("KERNEL")),
     /** Journal and snapshot files behind the disk port. */
     STORAGE(List.of("synod.journal", "synod.snapshot"), Set.of("KERNEL", "CONSENSUS", "COORDINATION")),
     /** Bytes of messages and records. */
@@ -47,6 +48,7 @@ public enum Part {
                     "synod.gateway",
                     "synod.admin",
                     "synod.dns",
+                    "synod.mirror",
                     "synod.server"),
             Set.of("KERNEL", "CONSENSUS", "COORDINATION", "STORAGE", "WIRE", "REPLICA", "CLIENT")),
     /** The gRPC port of the lock service, in an optional library. */

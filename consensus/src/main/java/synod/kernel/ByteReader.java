@@ -3,6 +3,9 @@ package synod.kernel;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Reads big-endian values one after the other and never beyond the end: what is missing is {@link MalformedBytesException}. Slices are
@@ -102,6 +105,40 @@ public final class ByteReader {
             throw new MalformedBytesException("a count of " + count + " with " + remaining() + " bytes left");
         }
         return count;
+    }
+
+    /** Reads the bytes of {@link ByteWriter#writeText}. */
+    public String readText() throws MalformedBytesException {
+        Bytes text = readSized();
+        return new String(text.array(), text.offset(), text.length(), StandardCharsets.UTF_8);
+    }
+
+    /** Reads the byte of {@link ByteWriter#writeConstant}. {@code all} lists the constants in their order. */
+    public <T> T readConstant(List<T> all) throws MalformedBytesException {
+        int index = readByte();
+        if (index >= all.size()) {
+            throw new MalformedBytesException("number " + index + " is none of " + all);
+        }
+        return all.get(index);
+    }
+
+    /**
+     * Reader of one element of a list. It must read at least one byte.
+     *
+     * @param <T> the element
+     */
+    public interface Element<T> {
+        /** Reads the element. */
+        T read(ByteReader in) throws MalformedBytesException;
+    }
+
+    /** Reads the bytes of {@link ByteWriter#writeList}. The list is immutable. */
+    public <T> List<T> readList(Element<T> element) throws MalformedBytesException {
+        List<T> list = new ArrayList<>();
+        for (int left = readCount(1); left > 0; left--) {
+            list.add(element.read(this));
+        }
+        return List.copyOf(list);
     }
 
     /** Passes over {@code count} bytes. */

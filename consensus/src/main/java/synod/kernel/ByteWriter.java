@@ -3,7 +3,10 @@ package synod.kernel;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * Writes big-endian values to an array that grows. {@link #reset} keeps the array, so that the writer can be reused.
@@ -94,6 +97,25 @@ public final class ByteWriter {
     public void writeSized(Bytes bytes) {
         writeInt(bytes.length());
         write(bytes);
+    }
+
+    /** Writes a text as UTF-8, after its length. */
+    public void writeText(String text) {
+        writeSized(Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Writes the place of a constant in its enum as one byte. New constants of that enum must be added at the end. */
+    @SuppressWarnings("EnumOrdinal") // The order is part of the format.
+    public void writeConstant(Enum<?> constant) {
+        writeByte(constant.ordinal());
+    }
+
+    /** Writes the number of elements, and then each of them. */
+    public <T> void writeList(List<T> list, BiConsumer<T, ByteWriter> element) {
+        writeInt(list.size());
+        for (int i = 0; i < list.size(); i++) {
+            element.accept(list.get(i), this);
+        }
     }
 
     /** Reserves space for an int and returns its position, for {@link #setInt}. */

@@ -127,6 +127,12 @@ public final class LocalSessions {
         temporary.clear();
     }
 
+    /** Ends all sessions. */
+    public void endAll() {
+        timers.eachByDeadline((id, leftNanos) -> temporary.add(id));
+        endTemporary();
+    }
+
     /** Returns the number of local sessions. */
     public int size() {
         return timeouts.size();

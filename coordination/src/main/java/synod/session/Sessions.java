@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.tree.Hash64;
@@ -236,6 +238,64 @@ public final class Sessions {
         return new Snapshot(this);
     }
 
+    /** Returns all sessions, for a mirror. */
+    public SessionRows rows() {
+        return new SessionRows(
+                true, created, key, Arrays.stream(ids()).mapToObj(this::item).toList());
+    }
+
+    /** Returns a session that has begun or ended, for a mirror. */
+    public SessionRows rows(long id) {
+        return new SessionRows(false, created, Bytes.EMPTY, List.of(item(id)));
+    }
+
+    private SessionRows.Item item(long id) {
+        int slot = slots.find(id);
+        return new SessionRows.Item(id, Math.max(0, timeoutMillis(id)), slot >= 0 && (timeouts[slot] & IMPORTED) != 0);
+    }
+
+    /**
+     * Takes the sessions of a source. None of them is attached to a connection.
+     *
+     * @param ended receives the sessions that do not exist any more
+     */
+    public void copy(SessionRows rows, LongConsumer ended) {
+        if (!rows.isComplete() && rows.items().isEmpty()) {
+            return;
+        }
+        long[] replaced = rows.isComplete()
+                ? ids()
+                : rows.items().stream()
+                        .mapToLong(SessionRows.Item::id)
+                        .filter(this::contains)
+                        .toArray();
+        for (long id : replaced) {
+            close(id, 0);
+        }
+        if (rows.isComplete()) {
+            useKey(rows.key());
+        }
+        created = Math.max(created, rows.created());
+        for (SessionRows.Item item : rows.items()) {
+            if (item.timeoutMillis() > 0 && item.id() != 0) {
+                restoreSession(item.id(), item.timeoutMillis() | (item.isImported() ? IMPORTED : 0), 0);
+                fold(6, created, item.id(), item.timeoutMillis(), 0);
+            }
+        }
+        created = Math.max(created, size());
+        Arrays.stream(replaced).filter(id -> !contains(id)).forEach(ended);
+    }
+
+    /** Leaves out this many ids. A lost source may have given them to clients, with the same passwords. */
+    public void skipIds(long count) {
+        created += count;
+    }
+
+    /** Returns true if {@link #create} has passed this id. Its session is open, or it has ended. */
+    public boolean wasGiven(long id) {
+        return id > firstId && id <= firstId + created;
+    }
+
     /** Sets the counters of a snapshot, for a loader. */
     void restore(long restoredCreated, long restoredDigest) {
         created = restoredCreated;
@@ -244,10 +304,8 @@ public final class Sessions {
 
     /** Adds a session of a snapshot, for a loader. Returns false if it exists or if its id was never given. */
     boolean restoreSession(long id, int timeoutMillis, long attachment) {
-        boolean isPossible = isZooKeeper
-                || (timeoutMillis & IMPORTED) != 0
-                || LocalSessions.isLocalId(id)
-                || (id > firstId && id <= firstId + created);
+        boolean isPossible =
+                isZooKeeper || (timeoutMillis & IMPORTED) != 0 || LocalSessions.isLocalId(id) || wasGiven(id);
         if (!isPossible || slots.find(id) >= 0) {
             return false;
         }

@@ -157,7 +157,7 @@ final class AclTable {
                 : Hash64.fold(digest, bytes.array(), bytes.offset(), bytes.length());
     }
 
-    private static boolean isOpen(List<Acl> list) {
+    static boolean isOpen(List<Acl> list) {
         return list == Acl.OPEN || list.equals(Acl.OPEN);
     }
 

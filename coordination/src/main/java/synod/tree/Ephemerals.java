@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import synod.kernel.Bytes;
 
 /**
@@ -14,6 +15,9 @@ import synod.kernel.Bytes;
 final class Ephemerals {
     private final TreeMap<Long, TreeSet<byte[]>> bySession = new TreeMap<>();
     private int count;
+
+    /** Tells the paths whose owners are sessions of another ensemble. */
+    Predicate<Bytes> isForeign = path -> false;
 
     void add(long session, Bytes path) {
         bySession
@@ -67,6 +71,7 @@ final class Ephemerals {
             }
             found.add(Bytes.wrap(path));
         }
+        found.removeIf(isForeign);
         return found;
     }
 }

@@ -99,4 +99,21 @@ public final class FencePaths {
         }
         return tree.execute(new Request.Multi(parts), WRITER, zxid, timeMillis, changes);
     }
+
+    /** Marks all locks as free, with versions that are at least {@code distance} higher. The distance must be even. */
+    public static void leap(Tree tree, int distance, Changes changes) {
+        for (Bytes path : tree.rows().paths(ROOT)) {
+            ZnodeRow fence = tree.rows().find(path);
+            if (fence != null && !path.equals(ROOT)) {
+                tree.rows()
+                        .put(
+                                fence.withCounters(
+                                                next(fence.version() + distance, false),
+                                                fence.creates(),
+                                                fence.lifetime())
+                                        .withZxids(fence.czxid(), tree.lastZxid(), fence.pzxid()),
+                                changes);
+            }
+        }
+    }
 }

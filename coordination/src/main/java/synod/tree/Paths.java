@@ -2,7 +2,9 @@ package synod.tree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
 
 /** Rules for paths, checked on their UTF-8 bytes, and the hash of a name. */
 public final class Paths {
@@ -163,8 +165,45 @@ public final class Paths {
                         subtree.offset() + length);
     }
 
+    /** Returns true if a path is {@code subtree} or below it. The subtree can be the root. */
+    public static boolean contains(Bytes subtree, Bytes path) {
+        return subtree.length() == 1 || isWithin(path, subtree);
+    }
+
+    /** Returns a path as text. */
+    public static String text(Bytes path) {
+        return new String(path.array(), path.offset(), path.length(), StandardCharsets.UTF_8);
+    }
+
+    /** Reads a length and a valid path, as a slice. */
+    public static Bytes read(ByteReader in) throws MalformedBytesException {
+        Bytes path = in.readSized();
+        if (!isValid(path)) {
+            throw new MalformedBytesException("an invalid path: " + path);
+        }
+        return path;
+    }
+
+    /** Compares valid paths in the order of {@link TreeRows#next}: a znode, then its descendants, then its next sibling. */
+    public static int compare(Bytes one, Bytes other) {
+        int start = 1;
+        while (start < one.length() && start < other.length()) {
+            int a = one.offset() + start;
+            int b = other.offset() + start;
+            int aEnd = endOfName(one.array(), a, one.offset() + one.length());
+            int bEnd = endOfName(other.array(), b, other.offset() + other.length());
+            int byName = Arrays.compareUnsigned(one.array(), a, aEnd, other.array(), b, bEnd);
+            if (byName != 0) {
+                int byHash = Integer.compare(hash(one.array(), a, aEnd - a), hash(other.array(), b, bEnd - b));
+                return byHash != 0 ? byHash : byName;
+            }
+            start += aEnd - a + 1;
+        }
+        return Integer.compare(one.length(), other.length());
+    }
+
     /** Returns true for the four znodes that cannot be deleted. */
-    static boolean isReserved(Bytes path) {
+    public static boolean isReserved(Bytes path) {
         return path.length() <= CONFIG.length()
                 && (path.equals(ROOT) || path.equals(ZOOKEEPER) || path.equals(QUOTA) || path.equals(CONFIG));
     }

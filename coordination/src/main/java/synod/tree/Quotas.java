@@ -69,11 +69,16 @@ final class Quotas {
 
     /** Updates the quotas after a znode was deleted. */
     void deleted(Bytes path, int dataLength) {
+        unloaded(path);
+        changed(path, -1, -dataLength);
+    }
+
+    /** Updates only the index after a znode was deleted. */
+    void unloaded(Bytes path) {
         Bytes unlimited = subject(path, LIMITS);
         if (unlimited != null) {
             limited.remove(unlimited);
         }
-        changed(path, -1, -dataLength);
     }
 
     /** Updates the index after a loader has added a znode. */

@@ -100,7 +100,8 @@ public final class RecentChanges {
         }
     }
 
-    private void clear(long newFloor) {
+    /** Removes all changes. The list is complete again after this zxid. */
+    public void clear(long newFloor) {
         Arrays.fill(acls, Acl.OPEN);
         Arrays.fill(parentAcls, null);
         oldest = 0;

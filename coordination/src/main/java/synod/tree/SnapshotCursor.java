@@ -1,5 +1,6 @@
 package synod.tree;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -72,6 +73,9 @@ public final class SnapshotCursor {
     private boolean isComplete;
     private boolean isAborted;
 
+    /** Blocks that were completed early, and wait for {@link #advance}. */
+    private final ArrayDeque<Bytes> early = new ArrayDeque<>();
+
     SnapshotCursor(Tree tree) {
         this.tree = tree;
         zxid = tree.lastZxid();
@@ -99,7 +103,10 @@ public final class SnapshotCursor {
             throw new InvariantViolationException("the snapshot was aborted");
         }
         if (isComplete) {
-            return true;
+            if (!early.isEmpty()) {
+                sink.accept(early.removeFirst());
+            }
+            return early.isEmpty();
         }
         resume();
         int left = limit;
@@ -119,6 +126,24 @@ public final class SnapshotCursor {
             out.flushFull(sink);
         }
         return isComplete;
+    }
+
+    /** Visits all remaining znodes now, and keeps their blocks in memory. The tree can then change in any way. */
+    void finishInMemory() {
+        advance(Integer.MAX_VALUE, early::addLast);
+    }
+
+    /** Saves what the snapshot needs before a row of another tree replaces a znode. The row can have any zxids. */
+    void beforeReplace(byte[] record, ZnodeRow row) {
+        if (row.czxid() != ZnodeRecord.czxid(record)
+                || row.mzxid() < ZnodeRecord.mzxid(record)
+                || row.pzxid() < ZnodeRecord.pzxid(record)) {
+            finishInMemory();
+        } else if ((row.kind() == ZnodeRow.Kind.CHILDREN ? row.pzxid() : row.newestZxid()) > zxid) {
+            putAside(row.path(), record);
+        } else {
+            putAsideUncounted(row.path(), record);
+        }
     }
 
     /** Takes back a block that has been read, to reuse its array. */

@@ -20,16 +20,20 @@ public final class Tree {
 
     final Directory root;
     final AclTable acls = new AclTable();
-    private final Ephemerals ephemerals = new Ephemerals();
+    final Ephemerals ephemerals = new Ephemerals();
     private final ExpiringZnodes lapsing = new ExpiringZnodes();
-    private final Quotas quotas;
+    final Quotas quotas;
     final Guards guards;
     final PathCursor walk;
     private final RequestValidator rules;
+    private final TxnBuilder transactions;
+    private final TreeRows rows;
     private final OutstandingChanges nothingPending = new OutstandingChanges(this);
     private final ZnodeRecord.Figures figures = new ZnodeRecord.Figures();
 
-    private @Nullable SnapshotCursor cursor;
+    @Nullable
+    SnapshotCursor cursor;
+
     private long lastZxid;
     long importedZxid;
     private long digest = Hash64.SEED;
@@ -55,6 +59,8 @@ public final class Tree {
         quotas = new Quotas(this, root);
         guards = new Guards(root);
         rules = new RequestValidator(this, walk, quotas);
+        transactions = new TxnBuilder(rules);
+        rows = new TreeRows(this, root);
     }
 
     private void addReserved(Bytes path, List<Acl> acl, int aversion) {
@@ -80,77 +86,7 @@ public final class Tree {
      * @param nowMillis the time of the leader's clock, in milliseconds since 1970
      */
     public Txn prepare(OutstandingChanges pending, Request request, Caller caller, long zxid, long nowMillis) {
-        return switch (request.kind()) {
-            case CREATE, DELETE, SET_DATA, SET_ACL -> preparePart(pending, request, caller, zxid, nowMillis);
-            case CHECK -> new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
-            case MULTI -> prepareMulti(pending, (Request.Multi) request, caller, zxid, nowMillis);
-        };
-    }
-
-    private Txn preparePart(OutstandingChanges pending, Request request, Caller caller, long zxid, long nowMillis) {
-        return switch (request.kind()) {
-            case CREATE -> {
-                Request.Create create = (Request.Create) request;
-                ErrorCode code = rules.create(create, caller, pending);
-                yield code == ErrorCode.OK
-                        ? new Txn.Create(
-                                zxid,
-                                nowMillis,
-                                rules.path,
-                                create.data(),
-                                rules.fixedAcl,
-                                Lifetime.of(create.mode(), caller.session(), create.ttlMillis()),
-                                rules.newCreates,
-                                create.withStat())
-                        : new Txn.Failed(zxid, nowMillis, code);
-            }
-            case DELETE -> {
-                Request.Delete delete = (Request.Delete) request;
-                ErrorCode code = rules.delete(delete, caller, pending);
-                yield code == ErrorCode.OK
-                        ? new Txn.Delete(zxid, nowMillis, delete.path())
-                        : new Txn.Failed(zxid, nowMillis, code);
-            }
-            case SET_DATA -> {
-                Request.SetData set = (Request.SetData) request;
-                ErrorCode code = rules.setData(set, caller, pending);
-                yield code == ErrorCode.OK
-                        ? new Txn.SetData(zxid, nowMillis, set.path(), set.data(), rules.newVersion)
-                        : new Txn.Failed(zxid, nowMillis, code);
-            }
-            case SET_ACL -> {
-                Request.SetAcl set = (Request.SetAcl) request;
-                ErrorCode code = rules.setAcl(set, caller, pending);
-                yield code == ErrorCode.OK
-                        ? new Txn.SetAcl(zxid, nowMillis, set.path(), rules.fixedAcl, rules.newVersion)
-                        : new Txn.Failed(zxid, nowMillis, code);
-            }
-            case CHECK -> {
-                Request.Check check = (Request.Check) request;
-                ErrorCode code = rules.check(check, caller, pending);
-                yield code == ErrorCode.OK
-                        ? new Txn.Check(zxid, nowMillis, check.path())
-                        : new Txn.Failed(zxid, nowMillis, code);
-            }
-            // A multi cannot contain another multi.
-            case MULTI -> new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
-        };
-    }
-
-    private Txn prepareMulti(
-            OutstandingChanges pending, Request.Multi multi, Caller caller, long zxid, long nowMillis) {
-        OutstandingChanges fork = pending.fork(multi.parts());
-        List<Txn> parts = new ArrayList<>(multi.parts().size());
-        for (Request part : multi.parts()) {
-            Txn txn = preparePart(fork, part, caller, zxid, nowMillis);
-            if (txn instanceof Txn.Failed failed) {
-                int count = multi.parts().size();
-                return new Txn.MultiFailed(zxid, nowMillis, parts.size(), count, failed.code());
-            }
-            fork.push(txn);
-            parts.add(txn);
-        }
-        return new Txn.Multi(zxid, nowMillis, List.copyOf(parts));
+        return transactions.prepare(pending, request, caller, zxid, nowMillis);
     }
 
     /** Returns the transaction that deletes the ephemerals of an ended session, in the order of their paths. */
@@ -329,6 +265,7 @@ public final class Tree {
         parent.descendants++;
         walk.countBelowAncestors(1);
         parent.record = ZnodeRecord.withChild(parent.record, zxid, parentCreates, figures);
+        rows.recordChild(ZnodeRow.Kind.CREATE, path, record, parent);
         index(lifetime, path);
         nodes++;
         dataSize += path.length() + ZnodeRecord.dataLength(record);
@@ -360,21 +297,14 @@ public final class Tree {
         walk.countBelowAncestors(-1);
         parent.record = ZnodeRecord.withChild(parent.record, zxid, ZnodeRecord.creates(parent.record), figures);
         List<Acl> acl = acl(record);
-        acls.release(ZnodeRecord.acl(record));
-        long lifetime = ZnodeRecord.owner(record);
-        if (Lifetime.isLapsing(lifetime)) {
-            lapsing.remove(path);
-        } else if (lifetime != Lifetime.STAYS) {
-            ephemerals.remove(lifetime, path);
-        }
-        nodes--;
-        dataSize -= path.length() + ZnodeRecord.dataLength(record);
+        rows.recordChild(ZnodeRow.Kind.DELETE, path, record, parent);
+        uncount(path, record);
         foldPath(ChangeKind.DELETE, path);
         changes.add(EventType.DELETED, path, zxid, acl, acl(parent.record));
         if (parent.count() == 0) {
             walk.becomeLeaf();
         }
-        guards.deleted(path);
+
         quotas.deleted(path, ZnodeRecord.dataLength(record));
         return Reply.Deleted.INSTANCE;
     }
@@ -391,6 +321,7 @@ public final class Tree {
                 ZnodeRecord.pack(figures, before, ZnodeRecord.nameAt(before), ZnodeRecord.nameLength(before), data);
         walk.replaceRecord(after);
         dataSize += ZnodeRecord.dataLength(after) - ZnodeRecord.dataLength(before);
+        rows.record(ZnodeRow.Kind.DATA, path, after, walk.childCount());
         foldPath(ChangeKind.SET_DATA, path);
         foldData(data);
         digest = Hash64.fold(digest, version);
@@ -431,6 +362,7 @@ public final class Tree {
         }
         figures.read(before);
         replaceData(at, data);
+        rows.record(ZnodeRow.Kind.PUT, path, at.record(), at.childCount());
     }
 
     /** Replaces the data and uses the values in {@code figures}. */
@@ -463,6 +395,7 @@ public final class Tree {
         figures.aversion = aversion;
         byte[] after = ZnodeRecord.repack(before, figures);
         walk.replaceRecord(after);
+        rows.record(ZnodeRow.Kind.ACL, path, after, walk.childCount());
         foldPath(ChangeKind.SET_ACL, path);
         digest = Hash64.fold(Hash64.fold(digest, aclId), aversion);
         return new Reply.AclSet(ZnodeRecord.stat(after, walk.childCount()));
@@ -494,7 +427,7 @@ public final class Tree {
                 : Hash64.fold(digest, data.array(), data.offset(), data.length());
     }
 
-    private static void require(boolean holds, String what, Bytes path) {
+    static void require(boolean holds, String what, Bytes path) {
         if (!holds) {
             throw new InvariantViolationException(
                     "a transaction does not fit the tree: cannot " + what + " " + Znode.text(path));
@@ -508,6 +441,11 @@ public final class Tree {
         }
         node.show(this, walk.record(), walk.directory());
         return true;
+    }
+
+    /** Returns the znodes as rows, for mirrors. */
+    public TreeRows rows() {
+        return rows;
     }
 
     /** Returns the zxid of the last applied transaction; 0 before the first. */
@@ -596,5 +534,22 @@ public final class Tree {
         index(ZnodeRecord.owner(record), path);
         quotas.loaded(path);
         guards.added(path, record);
+    }
+
+    /** Removes a znode from the counters and indexes, except those of quotas. */
+    void uncount(Bytes path, byte[] record) {
+        acls.release(ZnodeRecord.acl(record));
+        long lifetime = ZnodeRecord.owner(record);
+        if (Lifetime.isLapsing(lifetime)) {
+            lapsing.remove(path);
+        } else if (lifetime != Lifetime.STAYS) {
+            ephemerals.remove(lifetime, path);
+        }
+        if (path.length() > 1) {
+            nodes--;
+            dataSize -= path.length();
+        }
+        dataSize -= ZnodeRecord.dataLength(record);
+        guards.deleted(path);
     }
 }
