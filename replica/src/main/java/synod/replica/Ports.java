@@ -1,8 +1,10 @@
 package synod.replica;
 
+import org.jspecify.annotations.Nullable;
 import synod.replica.log.ClientPort;
 import synod.replica.log.JournalPort;
 import synod.replica.log.PeerPort;
+import synod.replica.mirror.MirrorPort;
 import synod.replica.snapshot.SnapshotPort;
 
 /**
@@ -17,5 +19,10 @@ public interface Ports extends PeerPort, JournalPort, SnapshotPort, ClientPort {
      */
     default ClientPort clientsOf(int service) {
         return this;
+    }
+
+    /** Returns the network and the disks for mirrors; null if the host has none. Each replica asks once, when it starts. */
+    default @Nullable MirrorPort mirrors() {
+        return null;
     }
 }

@@ -13,7 +13,6 @@ import synod.replica.log.ClientSide;
 import synod.replica.log.ClientSides;
 import synod.replica.log.CommandLog;
 import synod.replica.log.DigestComparison;
-import synod.replica.log.HostedService;
 import synod.replica.log.LevelSchedule;
 import synod.replica.log.LogApplier;
 import synod.replica.log.LogNote;
@@ -29,6 +28,7 @@ import synod.replica.members.MemberChanges;
 import synod.replica.migration.LogSwitcher;
 import synod.replica.migration.Switcher;
 import synod.replica.migration.WayBack;
+import synod.replica.mirror.MirrorTasks;
 import synod.replica.snapshot.SnapshotFetch;
 import synod.replica.snapshot.SnapshotSchedule;
 import synod.replica.zookeeper.ZooKeeperClients;
@@ -97,12 +97,10 @@ public final class Replica extends ZooKeeperNode {
         this.barriers = new ReadBarriers(self, ports, log, applier::appliedSlot);
         this.digests = new DigestComparison(self, settings.log(), ports, ports::note);
         this.clients = services.startZooKeeper(commandLog(Service.ZOOKEEPER), ports, start);
-        clients.reportTouched(this::onTouched);
+        clients.reportTouched(heard -> toLeader(() -> clients.onTouched(heard), new PeerMessage.Touches(heard)));
         this.admission = AdmissionStart.start(settings, zookeeper, clients, outgoing, log, applier, ports, now);
         sides.add(Service.ZOOKEEPER, admission);
-        for (HostedService<?> service : services.others()) {
-            sides.add(service.id(), service.clientSide(commandLog(service.id()), ports.clientsOf(service.id()), start));
-        }
+        services.startOthers(sides, clients, log, this::commandLog, ports, start);
         this.snapshots = new SnapshotSchedule(
                 settings.snapshots(), ports, ports::note, log, applier, zookeeper::zxid, start.coin());
         this.fetch = new SnapshotFetch(settings.snapshots(), ports, ports, ports::note);
@@ -378,7 +376,12 @@ public final class Replica extends ZooKeeperNode {
 
     /** Returns the client side of the service with this id. */
     public ClientSide clientSide(int service) {
-        return sides.of(service);
+        return (ClientSide) sides.of(service);
+    }
+
+    /** Returns the tasks of mirrors. The host must have a port for them. */
+    public MirrorTasks mirrors() {
+        return (MirrorTasks) sides.of(MirrorTasks.ID);
     }
 
     @Override
@@ -485,11 +488,6 @@ public final class Replica extends ZooKeeperNode {
             log.propose(now, proposals.nextCommand(wallMillis));
             releaseReads();
         }
-    }
-
-    /** Clients of these sessions were heard here; the leader counts their time. */
-    private void onTouched(long[] sessions) {
-        toLeader(() -> clients.onTouched(sessions), new PeerMessage.Touches(sessions));
     }
 
     /** Does something here if this server leads, and otherwise asks the leader for it. */

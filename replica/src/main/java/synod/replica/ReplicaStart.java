@@ -101,6 +101,9 @@ public final class ReplicaStart implements DiskReader {
     public Replica start(OpenedJournal opened, Ports ports, long now, long wallMillis, long coin) {
         LogApplier loaded = state.finish();
         long seed = state.isSeed() ? loaded.identity() : 0;
+        if (state.isSeed()) {
+            services.zookeeper().shipping().onRestored(services.zookeeper().zxid());
+        }
         PaxosLog paxos = log.start(
                 opened,
                 state.slot(),

@@ -3,13 +3,18 @@ package synod.replica;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import synod.lock.LockTable;
 import synod.replica.lock.LockService;
 import synod.replica.log.ClientPort;
+import synod.replica.log.ClientSides;
 import synod.replica.log.CommandLog;
 import synod.replica.log.HostedService;
+import synod.replica.log.OrderedLog;
 import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
+import synod.replica.mirror.MirrorPort;
+import synod.replica.mirror.MirrorTasks;
 import synod.replica.zookeeper.ZooKeeperClients;
 import synod.replica.zookeeper.ZooKeeperCommands;
 import synod.replica.zookeeper.ZooKeeperService;
@@ -59,9 +64,23 @@ public final class Services {
         return service.clientSide(zookeeper.state(), log, port, start);
     }
 
-    /** Returns the other services, in ascending order of their ids. */
-    List<HostedService<?>> others() {
-        return hosted().subList(1, all.size());
+    /** Adds the client sides of the other services and the tasks of mirrors, when the state is loaded. */
+    void startOthers(
+            ClientSides sides,
+            ZooKeeperClients clients,
+            OrderedLog log,
+            IntFunction<CommandLog> logs,
+            Ports ports,
+            ServerStart start) {
+        for (HostedService<?> other : all.subList(1, all.size())) {
+            sides.add(other.id(), other.clientSide(logs.apply(other.id()), ports.clientsOf(other.id()), start));
+        }
+        MirrorPort mirrors = ports.mirrors();
+        if (mirrors != null) {
+            sides.add(
+                    MirrorTasks.ID,
+                    new MirrorTasks(zookeeper.state(), clients, log, logs, mirrors, ports::note, start));
+        }
     }
 
     /** Returns all services, in ascending order of their ids. */

@@ -16,6 +16,7 @@ import synod.replica.admission.AdmissionNote;
 import synod.replica.log.LogNote;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MembersNote;
+import synod.replica.mirror.MirrorNote;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.zab.ZabReplicaNote;
 import synod.replica.zookeeper.ClientNote;
@@ -66,6 +67,8 @@ final class OperatorLog {
             zab.onNote(zabNote);
         } else if (note instanceof ZabReplicaNote zabNote) {
             zab.onNote(zabNote, now);
+        } else if (note instanceof MirrorNote mirror) {
+            (mirror.isWarning() ? log.atWarn() : log.atInfo()).log("{}", mirror.text());
         } else {
             log.info("{}", note);
         }

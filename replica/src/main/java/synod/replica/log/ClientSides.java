@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The client sides of all services. What concerns the whole server is passed on to each of them. */
+/** The client sides of all services, and the tasks of mirrors. What concerns the whole server is passed on to each of them. */
 public final class ClientSides {
-    private final List<ClientSide> all = new ArrayList<>();
-    private final @Nullable ClientSide[] byService = new @Nullable ClientSide[Service.LAST_ID + 1];
+    private final List<ServerTask> all = new ArrayList<>();
+    private final @Nullable ServerTask[] byService = new @Nullable ServerTask[Service.LAST_ID + 1];
 
     /** Adds the client side of a service. */
-    public void add(int service, ClientSide side) {
+    public void add(int service, ServerTask side) {
         all.add(side);
         byService[service] = side;
     }
@@ -20,15 +20,15 @@ public final class ClientSides {
      *
      * @throws IllegalArgumentException if there is no service with this id
      */
-    public ClientSide of(int service) {
-        ClientSide side = byService[service];
+    public ServerTask of(int service) {
+        ServerTask side = byService[service];
         if (side == null) {
             throw new IllegalArgumentException("there is no service " + service);
         }
         return side;
     }
 
-    /** Sets the time, see {@link ClientSide#advance}. */
+    /** Sets the time, see {@link ServerTask#advance}. */
     public void advance(long now, long wallMillis) {
         for (int i = 0; i < all.size(); i++) {
             all.get(i).advance(now, wallMillis);

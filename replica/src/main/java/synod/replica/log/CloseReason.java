@@ -30,6 +30,10 @@ public enum CloseReason {
     SESSION_UNKNOWN_HERE("this server is in read-only mode and does not know the session"),
     /** There is a leader again, so the client can have a session that writes. */
     READ_ONLY_ENDED("this server can write again"),
+    /** The ensemble is a mirror or a fenced source that does not accept the client, or this has just changed. */
+    MIRROR("the ensemble is a mirror or fenced, or its role has changed"),
+    /** A {@code sync} at a mirror has waited too long for the source. */
+    SOURCE_UNREACHABLE("sync: this mirror did not catch up with its source in time"),
     /** This server cannot find out any more whether the requests of the connection took effect. */
     OUTCOME_UNKNOWN("this server does not know the outcome of the requests");
 

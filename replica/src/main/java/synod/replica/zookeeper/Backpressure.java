@@ -55,6 +55,7 @@ final class Backpressure {
                     && connection.state != ClientState.State.JOINING
                     && connection.state != ClientState.State.LOGGING_IN
                     && connection.state != ClientState.State.CHANGING_MEMBERS
+                    && connection.state != ClientState.State.SYNCING
                     && connection.outstanding() * 2 <= settings.connectionRequests()
                     && (room || connection.outstanding() == 0);
             if (goesOn) {

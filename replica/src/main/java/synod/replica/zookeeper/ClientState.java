@@ -28,6 +28,8 @@ final class ClientState implements ClientView {
         LOGGING_IN,
         /** The members of the ensemble are changing at its request. */
         CHANGING_MEMBERS,
+        /** Its {@code sync} waits for the source of a mirror. */
+        SYNCING,
         /** It will be closed. Further requests are ignored. */
         CLOSING
     }
@@ -72,6 +74,9 @@ final class ClientState implements ClientView {
     /** True if the client was told that this server can only read. */
     boolean isReadOnly;
 
+    /** True if the client has said that it accepts a read-only server. */
+    boolean acceptsReadOnly;
+
     /** The timeout of the session; 0 if there is none yet. */
     int timeoutMillis;
 
@@ -87,7 +92,7 @@ final class ClientState implements ClientView {
     /** True if the connection is closed. Nothing is sent to it any more. */
     boolean gone;
 
-    /** Set in the states {@link State#JOINING}, {@link State#LOGGING_IN} and {@link State#CHANGING_MEMBERS}. */
+    /** Set in the states in which the connection waits. */
     @Nullable
     Paused paused;
 

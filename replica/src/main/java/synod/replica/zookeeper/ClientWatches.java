@@ -66,6 +66,11 @@ final class ClientWatches {
         watches.rearm(tree, connection.id, set.relativeZxid(), set.lists(), missed);
     }
 
+    /** Forgets the kept changes, because the state has jumped to this zxid. */
+    void forgetChanges(long zxid) {
+        past.clear(zxid);
+    }
+
     private void tell(long id, EventType type, Bytes path, long zxid) {
         ClientState connection = clients.find(id);
         if (connection != null) {

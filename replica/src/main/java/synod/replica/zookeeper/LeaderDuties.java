@@ -42,13 +42,15 @@ final class LeaderDuties {
         });
         if (isLeaseValid) {
             znodes.onTick(now, wallMillis, (path, mzxid, pzxid) -> {
-                RequestWriter.removeLapsed(log.begin(), path, mzxid, pzxid);
-                log.submit(0);
+                if (!state.shipping().isClosed(path)) {
+                    RequestWriter.removeLapsed(log.begin(), path, mzxid, pzxid);
+                    log.submit(0);
+                }
             });
         }
     }
 
     long deadline(long now) {
-        return Math.min(sessions.deadline(), znodes.deadline(now));
+        return state.shipping().isReadOnly() ? Long.MAX_VALUE : Math.min(sessions.deadline(), znodes.deadline(now));
     }
 }

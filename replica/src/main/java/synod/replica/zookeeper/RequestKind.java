@@ -21,7 +21,9 @@ enum RequestKind {
     /** Makes a local session a session of the ensemble. */
     UPGRADE_SESSION(8),
     /** The operator gives up the way back to ZAB. */
-    FINISH_MIGRATION(9);
+    FINISH_MIGRATION(9),
+    /** A command of log shipping. */
+    SHIPPING(10);
 
     private static final RequestKind[] BY_CODE = byCode();
 

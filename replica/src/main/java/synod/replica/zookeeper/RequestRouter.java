@@ -1,5 +1,8 @@
 package synod.replica.zookeeper;
 
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
@@ -9,9 +12,11 @@ import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.CommandLog;
 import synod.replica.log.ReadBarrier;
+import synod.replica.shipping.MirrorState;
 import synod.session.LocalSessions;
 import synod.tree.Caller;
 import synod.tree.ErrorCode;
+import synod.tree.Paths;
 import synod.tree.Reply;
 import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
@@ -54,6 +59,8 @@ final class RequestRouter {
     private final RequestReader reader;
     private final BiConsumer<ClientState, Bytes> upgrade;
     private final ClientPort port;
+    private SourceSyncs sources = (mirror, then) -> then.accept(false);
+    private SessionHandshake.PausedFrames pausedFrames = (connection, frames) -> {};
     private WriteLimit limit = WriteLimit.NONE;
     private WriteLimit growth = WriteLimit.NONE;
 
@@ -144,13 +151,13 @@ final class RequestRouter {
                     GET_ALL_CHILDREN_NUMBER,
                     GET_EPHEMERALS,
                     MULTI_READ,
-                    SYNC,
                     PING,
                     SET_WATCHES,
                     ADD_WATCH,
                     CHECK_WATCHES,
                     REMOVE_WATCHES,
                     WHO_AM_I -> defer(connection, header.xid(), request);
+            case SYNC -> sync(connection, header.xid(), (ClientRequest.Sync) request);
             case RECONFIG -> {
                 if (reconfigure == null) {
                     submitOperation(connection, header, body);
@@ -160,6 +167,38 @@ final class RequestRouter {
             }
         }
         backpressure.limit(connection);
+    }
+
+    /** Sets the way to the sources of mirrors, and the receiver of the frames that arrive during a wait for them. */
+    void syncWith(SourceSyncs syncs, SessionHandshake.PausedFrames frames) {
+        sources = syncs;
+        pausedFrames = frames;
+    }
+
+    private void sync(ClientState connection, int xid, ClientRequest.Sync request) {
+        Bytes path = Objects.requireNonNullElse(request.path(), Paths.ROOT);
+        List<MirrorState> mirrors = state.shipping().mirrorsOf(root -> Paths.contains(root, path));
+        if (mirrors.isEmpty() && state.shipping().isFrozen()) {
+            // The successor of a fenced source has newer data.
+            defer(connection, xid, new ClientRequest.Refused(Reply.Failed.of(ErrorCode.NOT_READ_ONLY)));
+        } else if (mirrors.isEmpty()) {
+            defer(connection, xid, request);
+        } else {
+            ArrayDeque<Bytes> early = new ArrayDeque<>(0);
+            connection.state = ClientState.State.SYNCING;
+            connection.paused = new ClientState.Paused(null, xid, early);
+            backpressure.stop(connection);
+            sources.await(mirrors.get(0), isFresh -> {
+                if (!isFresh || connection.gone) {
+                    clients.close(connection, CloseReason.SOURCE_UNREACHABLE);
+                    return;
+                }
+                connection.paused = null;
+                connection.state = ClientState.State.OPEN;
+                defer(connection, xid, request);
+                pausedFrames.take(connection, early);
+            });
+        }
     }
 
     private void closeSession(ClientState connection, int xid, ClientRequest request) {
@@ -177,6 +216,12 @@ final class RequestRouter {
     /** Submits a write; returns false if it was refused, or waits for an upgrade of its session. */
     private boolean write(
             ClientState connection, Bytes frame, RequestHeader header, Bytes body, ClientRequest.Write write) {
+        if (state.shipping().refuses(write.request())) {
+            Reply refused = Reply.Failed.of(connection.acceptsReadOnly ? ErrorCode.NOT_READ_ONLY : ErrorCode.NO_AUTH);
+            audit(connection, write.request(), refused);
+            defer(connection, header.xid(), new ClientRequest.Refused(refused));
+            return true;
+        }
         if (connection.isLocal && settings.sessions().upgradesLocal() && RequestReader.makesEphemeral(write)) {
             upgrade.accept(connection, frame);
             return false;

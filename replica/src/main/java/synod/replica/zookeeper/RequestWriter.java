@@ -16,6 +16,7 @@ import synod.kernel.Bytes;
  * bounded        = 7:1  as operation
  * upgrade        = 8:1  session:8  timeoutMillis:4
  * finish         = 9:1 key:sized
+ * shipping       = 10:1 coin:8 kind:1 fields, see ShippingCommand
  * sized          = length:4  bytes:length
  * </pre>
  *

@@ -17,6 +17,12 @@ final class ServerContext {
     boolean isLeading;
     ClientMeter meter = ClientMeter.NONE;
 
+    final HeldReplies held;
+
+    ServerContext(HeldReplies held) {
+        this.held = held;
+    }
+
     /** Returns true if new clients of all kinds are taken. */
     boolean isServing() {
         return mode == ServingMode.ALL;

@@ -6,6 +6,7 @@ import synod.kernel.Bytes;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.CommandLog;
+import synod.replica.shipping.MirrorConfig;
 import synod.session.LocalSessions;
 import synod.wire.zookeeper.ConnectRequest;
 import synod.wire.zookeeper.ReplyEncoder;
@@ -65,6 +66,11 @@ final class SessionHandshake {
             clients.close(connection, CloseReason.NOT_SERVING);
             return;
         }
+        MirrorConfig.Serve serve = state.shipping().serve();
+        if (serve == MirrorConfig.Serve.NONE || (serve == MirrorConfig.Serve.READONLY && !request.readOnly())) {
+            clients.close(connection, CloseReason.MIRROR);
+            return;
+        }
         if (request.lastZxidSeen() > Math.max(state.zxid(), server.epochStart)) {
             port.note(new ClientNote.ClientAhead(connection.address(), request.lastZxidSeen(), state.zxid()));
             clients.close(connection, CloseReason.CLIENT_AHEAD);
@@ -74,10 +80,14 @@ final class SessionHandshake {
                 settings.minSessionTimeoutMillis(),
                 Math.min(settings.maxSessionTimeoutMillis(), request.timeoutMillis()));
         long session = request.sessionId();
-        if (session == 0 ? isReadOnly || settings.sessions().local() : locals.contains(session)) {
+        if (session == 0
+                ? isReadOnly || settings.sessions().local() || state.shipping().isReadOnly()
+                : locals.contains(session)) {
             joinLocal(connection, request, timeoutMillis, isReadOnly);
         } else if (isReadOnly) {
             joinReadOnly(connection, request, timeoutMillis);
+        } else if (state.shipping().isReadOnly()) {
+            joinMirror(connection, request, timeoutMillis);
         } else {
             join(connection, request, timeoutMillis);
         }
@@ -135,9 +145,25 @@ final class SessionHandshake {
         }
     }
 
+    /** Lets a client of the source read here. Only the source keeps its session alive, and it may know sessions that have not arrived. */
+    private void joinMirror(ClientState connection, ConnectRequest request, int timeoutMillis) {
+        long session = request.sessionId();
+        if (state.sessions().contains(session) && state.sessions().isPassword(session, passwordOf(request))) {
+            clients.closeOlder(session);
+            connection.isLocal = true;
+            open(connection, request, session, timeoutMillis, false);
+        } else if (LocalSessions.isLocalId(session) || state.sessions().wasGiven(session)) {
+            ReplyEncoder.refusedSession(replies.to(connection), request);
+            clients.close(connection, CloseReason.SESSION_REFUSED);
+        } else {
+            clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
+        }
+    }
+
     private void open(
             ClientState connection, ConnectRequest request, long session, int timeoutMillis, boolean isReadOnly) {
         connection.isReadOnly = isReadOnly;
+        connection.acceptsReadOnly = request.readOnly();
         connection.timeoutMillis = timeoutMillis;
         connection.acceptsRefusals = request.acceptsRefusals();
         if (connection.state != ClientState.State.JOINING) {

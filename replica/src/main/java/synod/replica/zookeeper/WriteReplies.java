@@ -27,6 +27,7 @@ final class WriteReplies implements WriteResults {
     private final ClientPort port;
     private final boolean isAudited;
     private Runnable limitsChanged = () -> {};
+    private Runnable accessChanged = () -> {};
 
     /** The request of the next result, if writes are audited. */
     private @Nullable Request decoded;
@@ -87,6 +88,7 @@ final class WriteReplies implements WriteResults {
         watches.onChanges(changes);
         ClientState connection = waiter();
         if (connection != null) {
+            server.held.onWrite(connection.id, zxid);
             if (reply instanceof Reply.Configured) {
                 answerWithMembers(connection, xid, zxid);
             } else {
@@ -196,6 +198,36 @@ final class WriteReplies implements WriteResults {
         }
         if (connection != null) {
             clients.close(connection, expired ? CloseReason.SESSION_EXPIRED : CloseReason.SESSION_CLOSED);
+        }
+    }
+
+    /** Registers an action that runs when the ensemble has become read-only or writable. */
+    void whenAccessChanges(Runnable action) {
+        accessChanged = action;
+    }
+
+    @Override
+    public void onAccessChanged() {
+        accessChanged.run();
+    }
+
+    @Override
+    public void onMirrored(Changes changes, boolean isJump) {
+        server.countTransaction();
+        watches.onChanges(changes);
+        if (isJump) {
+            watches.forgetChanges(state.zxid());
+        }
+        if (LimitPaths.areIn(changes)) {
+            limitsChanged.run();
+        }
+    }
+
+    @Override
+    public void onMirroredSessionEnded(long session) {
+        ClientState connection = clients.ofSession(session);
+        if (connection != null) {
+            clients.close(connection, CloseReason.SESSION_EXPIRED);
         }
     }
 }

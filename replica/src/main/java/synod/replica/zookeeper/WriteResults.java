@@ -59,4 +59,18 @@ interface WriteResults {
 
     /** A session has ended: its client closed it, or it {@code expired}. */
     default void onSessionClosed(int xid, long session, boolean expired, long zxid, Changes changes) {}
+
+    /**
+     * A mirror has changed znodes.
+     *
+     * @param changes valid during the call only
+     * @param isJump true if the changes replace an unknown number of transactions
+     */
+    default void onMirrored(Changes changes, boolean isJump) {}
+
+    /** A session has ended at the source of this mirror. */
+    default void onMirroredSessionEnded(long session) {}
+
+    /** This ensemble has become read-only or writable, or accepts other clients. */
+    default void onAccessChanged() {}
 }

@@ -60,7 +60,8 @@ public interface Writes {
                     in.readLong();
                     writes.expireSession(in.readLong());
                 }
-                case FINISH_MIGRATION -> throw new MalformedBytesException("only Multi-Paxos finishes a migration");
+                case FINISH_MIGRATION, SHIPPING ->
+                    throw new MalformedBytesException("only Multi-Paxos has this command");
                 case REMOVE_LAPSED -> writes.removeExpired(in.readSized());
                 case UPGRADE_SESSION -> writes.upgradeSession(in.readLong(), in.readInt());
             }

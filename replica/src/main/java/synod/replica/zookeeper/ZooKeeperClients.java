@@ -31,7 +31,7 @@ public final class ZooKeeperClients implements ClientSide {
     private final ZooKeeperSettings settings;
     private final ZooKeeperState state;
     private final ClientPort port;
-    private final ServerContext server = new ServerContext();
+    private final ServerContext server;
     private final Authentication authentication;
     private final Replies replies;
     private final Backpressure backpressure;
@@ -63,11 +63,12 @@ public final class ZooKeeperClients implements ClientSide {
             ZooKeeperCommands commands,
             LocalSessions locals,
             CommandLog log,
-            ClientPort port,
+            ClientPort connections,
             long now) {
         this.settings = settings;
         this.state = commands.state();
-        this.port = port;
+        this.server = new ServerContext(new HeldReplies(connections));
+        this.port = server.held;
         this.locals = locals;
         this.server.now = now;
         this.touchedAtNanos = now;
@@ -115,6 +116,28 @@ public final class ZooKeeperClients implements ClientSide {
                 port,
                 settings.rules().isAudited());
         commands.setResults(results);
+        results.whenAccessChanges(this::onAccessChanged);
+    }
+
+    /** All clients connect again under the new rules, and every session gets a whole timeout for that. */
+    private void onAccessChanged() {
+        clients.closeAll(CloseReason.MIRROR);
+        if (!state.shipping().isReadOnly() && !settings.sessions().local()) {
+            locals.endAll();
+        }
+        if (server.isLeading) {
+            duties.onElected(server.now);
+        }
+    }
+
+    /** Connects the sources of this ensemble's mirrors. */
+    public void syncWith(SourceSyncs sources) {
+        router.syncWith(sources, this::takePaused);
+    }
+
+    /** Returns the answers that wait for a semi-synchronous mirror. */
+    public HeldReplies heldReplies() {
+        return server.held;
     }
 
     /** Registers the receiver of the sessions whose clients were heard; it passes them on to the leader. */
@@ -192,7 +215,7 @@ public final class ZooKeeperClients implements ClientSide {
         try {
             switch (connection.state) {
                 case GREETING -> handshake.greet(connection, ConnectRequest.decode(frame));
-                case JOINING, LOGGING_IN, CHANGING_MEMBERS -> connection.keep(frame);
+                case JOINING, LOGGING_IN, CHANGING_MEMBERS, SYNCING -> connection.keep(frame);
                 case OPEN -> router.take(connection, frame, isLate);
                 case CLOSING -> {
                     // Requests after the end of the session, or after malformed bytes, are not executed.
@@ -266,7 +289,8 @@ public final class ZooKeeperClients implements ClientSide {
 
     @Override
     public void onTick(boolean isLeaseValid) {
-        duties.onTick(server.now, server.wallMillis, isLeaseValid);
+        duties.onTick(
+                server.now, server.wallMillis, isLeaseValid && !state.shipping().isReadOnly());
         expireLocals();
         if (reconfigurations != null) {
             reconfigurations.onTick();

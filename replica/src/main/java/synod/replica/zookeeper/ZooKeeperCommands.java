@@ -11,6 +11,10 @@ import synod.kernel.StateMachine;
 import synod.kernel.Turn;
 import synod.members.ServerList;
 import synod.replica.log.CommandLog;
+import synod.replica.shipping.ChangeRecorder;
+import synod.replica.shipping.ShippingCommand;
+import synod.replica.shipping.ShippingMachine;
+import synod.replica.shipping.ShippingObserver;
 import synod.session.Sessions;
 import synod.tree.Caller;
 import synod.tree.Changes;
@@ -34,12 +38,16 @@ public final class ZooKeeperCommands implements StateMachine {
     private final Changes changes = new Changes();
     private final Znode found = new Znode();
     private WriteResults results = new WriteResults() {};
+    private final ShippingMachine shipping;
+    private final ChangeRecorder recorder;
     private boolean isEnsemble;
 
     public ZooKeeperCommands(ZooKeeperState state) {
         this.state = state;
         this.tree = state.tree();
         this.sessions = state.sessions();
+        this.shipping = new ShippingMachine(state.shipping(), new MirroredService(state, this::results));
+        this.recorder = shipping.recorder();
     }
 
     public ZooKeeperState state() {
@@ -59,8 +67,10 @@ public final class ZooKeeperCommands implements StateMachine {
     /** Begins an epoch, as ZooKeeper does; a server alone has only one. */
     @Override
     public void onLeadership(Turn turn) {
-        if (isEnsemble) {
+        if (isEnsemble && !state.shipping().isFrozen()) {
+            recorder.begin();
             state.beginEpoch();
+            recorder.end(0, 0, false);
         }
     }
 
@@ -70,7 +80,14 @@ public final class ZooKeeperCommands implements StateMachine {
         isEnsemble = membership.voters().size() > 1;
         changes.clear();
         if (membership.addresses().length() > 0 && ServerList.version(membership, turn.slot()) == turn.slot()) {
-            showMembership(membership.addresses(), state.nextZxid(), turn.timeMillis());
+            if (state.shipping().isFrozen()) {
+                tree.rows().moveTo(state.zxid());
+                showMembership(membership.addresses(), state.zxid(), turn.timeMillis());
+            } else {
+                recorder.begin();
+                showMembership(membership.addresses(), state.nextZxid(), turn.timeMillis());
+                recorder.end(0, 0, false);
+            }
         }
         results.onMembership(state.zxid(), changes);
     }
@@ -105,6 +122,19 @@ public final class ZooKeeperCommands implements StateMachine {
         log.submit(0);
     }
 
+    /** Registers the receiver of the results of log shipping. */
+    public void observe(ShippingObserver observer) {
+        shipping.observe(observer);
+    }
+
+    /** Writes a command of log shipping, with 64 random bits for it. */
+    public static void write(ByteWriter out, long coin, ShippingCommand command) {
+        out.writeByte(RequestKind.SHIPPING.code());
+        out.writeLong(coin);
+        out.writeConstant(command.kind());
+        command.writeFields(out);
+    }
+
     private void endMigration(Bytes key) {
         if (state.isMigrating()) {
             state.setMigrating(false);
@@ -126,6 +156,7 @@ public final class ZooKeeperCommands implements StateMachine {
 
     @Override
     public SnapshotSection snapshot() {
+        shipping.onSnapshot();
         return new ZooKeeperSection(state);
     }
 
@@ -133,14 +164,16 @@ public final class ZooKeeperCommands implements StateMachine {
     public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
         long before = state.zxid();
         results.onTurn();
+        recorder.begin();
         switch (RequestKind.of(command.readByte())) {
             case OPERATION -> applyOperation(command, turn, false);
             case BOUNDED_OPERATION -> applyOperation(command, turn, true);
             case FINISH_MIGRATION -> endMigration(command.readSized());
+            case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command));
             case REMOVE_LAPSED -> removeExpired(command, turn);
-            case CREATE_SESSION -> createSession(command);
+            case CREATE_SESSION -> createSession(command, turn);
             case ATTACH_SESSION -> attachSession(command);
-            case UPGRADE_SESSION -> upgradeSession(command);
+            case UPGRADE_SESSION -> upgradeSession(command, turn);
             case CLOSE_SESSION -> closeSession(command.readInt(), command, turn, false);
             case EXPIRE_SESSION -> expireSession(command, turn);
         }
@@ -155,10 +188,12 @@ public final class ZooKeeperCommands implements StateMachine {
      */
     public void writeFence(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
         Bytes fence = FencePaths.of(lock);
-        if (FencePaths.isUsed(tree, fence, isWanted)) {
+        if (!state.shipping().isFrozen() && FencePaths.isUsed(tree, fence, isWanted)) {
+            recorder.begin();
             long before = state.zxid();
             changes.clear();
             FencePaths.write(tree, fence, lock, isHeld, state.nextZxid(), timeMillis, changes);
+            recorder.end(timeMillis, 0, false);
             results.onFence(changes);
             state.history().onApplied(before, state);
         }
@@ -169,6 +204,11 @@ public final class ZooKeeperCommands implements StateMachine {
         return tree.find(FencePaths.of(lock), found) ? found.version() : -1;
     }
 
+    /** Returns true if commands of clients have no effect. Their connections were closed when the ensemble became read-only. */
+    private boolean isReadOnly() {
+        return state.shipping().isReadOnly();
+    }
+
     private void applyOperation(ByteReader in, Turn turn, boolean isBounded) throws MalformedBytesException {
         int xid = in.readInt();
         int type = in.readInt();
@@ -176,6 +216,9 @@ public final class ZooKeeperCommands implements StateMachine {
         long attachment = in.readLong();
         Bytes encodedIdentities = in.readSized();
         Bytes body = in.readSized();
+        if (isReadOnly()) {
+            return;
+        }
         boolean isShared = session != Caller.NO_SESSION;
         if (isShared && !sessions.contains(session)) {
             results.onSessionUnknown(xid, type);
@@ -192,11 +235,14 @@ public final class ZooKeeperCommands implements StateMachine {
             Request request = RequestDecoder.write(type, body);
             results.onDecoded(request);
             Caller caller = new Caller(session, identities.decode(encodedIdentities), isBounded);
-            reply = tree.execute(request, caller, zxid, turn.timeMillis(), changes);
+            reply = state.shipping().refuses(request)
+                    ? tree.apply(Txn.refused(request, ErrorCode.NO_AUTH, zxid, turn.timeMillis()), changes)
+                    : tree.execute(request, caller, zxid, turn.timeMillis(), changes);
         } catch (MalformedBytesException e) {
             // The client's own server has decoded these bytes before. If one did not, all servers refuse them alike.
             reply = tree.apply(new Txn.Failed(zxid, turn.timeMillis(), ErrorCode.MARSHALLING_ERROR), changes);
         }
+        recorder.end(turn.timeMillis(), session, false);
         results.onOperation(xid, type, zxid, reply, changes);
     }
 
@@ -210,21 +256,26 @@ public final class ZooKeeperCommands implements StateMachine {
                 && found.numChildren() == 0
                 && found.mzxid() == mzxid
                 && found.pzxid() == pzxid;
-        if (isUnchanged) {
+        if (isUnchanged && !state.shipping().isClosed(path)) {
             long zxid = state.nextZxid();
             changes.clear();
             Reply reply = tree.apply(new Txn.Delete(zxid, turn.timeMillis(), path), changes);
+            recorder.end(turn.timeMillis(), 0, false);
             results.onOperation(0, OpCode.DELETE_CONTAINER, zxid, reply, changes);
         }
     }
 
-    private void createSession(ByteReader in) throws MalformedBytesException {
+    private void createSession(ByteReader in, Turn turn) throws MalformedBytesException {
         int timeoutMillis = in.readInt();
+        if (isReadOnly()) {
+            return;
+        }
         long zxid = state.nextZxid();
         long attachment = state.nextAttachment();
         long session = state.isMigrating()
                 ? sessions.createPortable(timeoutMillis, attachment, zxid)
                 : sessions.create(timeoutMillis, attachment, zxid);
+        recorder.end(turn.timeMillis(), session, true);
         results.onSessionCreated(session, timeoutMillis, attachment);
     }
 
@@ -232,6 +283,9 @@ public final class ZooKeeperCommands implements StateMachine {
         long session = in.readLong();
         int timeoutMillis = in.readInt();
         Bytes password = in.readSized();
+        if (isReadOnly()) {
+            return;
+        }
         if (!sessions.contains(session) || !sessions.isPassword(session, password)) {
             results.onSessionRefused();
             return;
@@ -241,14 +295,18 @@ public final class ZooKeeperCommands implements StateMachine {
         results.onSessionAttached(session, timeoutMillis, attachment);
     }
 
-    private void upgradeSession(ByteReader in) throws MalformedBytesException {
+    private void upgradeSession(ByteReader in, Turn turn) throws MalformedBytesException {
         long session = in.readLong();
         int timeoutMillis = in.readInt();
+        if (isReadOnly()) {
+            return;
+        }
         if (!sessions.adopt(session, timeoutMillis, state.attachments() + 1, state.zxid() + 1)) {
             results.onUpgradeRefused(session);
             return;
         }
         state.nextZxid();
+        recorder.end(turn.timeMillis(), session, true);
         results.onSessionUpgraded(session, timeoutMillis, state.nextAttachment());
     }
 
@@ -264,6 +322,9 @@ public final class ZooKeeperCommands implements StateMachine {
     private void closeSession(int xid, ByteReader in, Turn turn, boolean isExpired) throws MalformedBytesException {
         long session = in.readLong();
         long attachment = in.readLong();
+        if (isReadOnly()) {
+            return;
+        }
         if (!sessions.contains(session)) {
             results.onSessionUnknown(xid, OpCode.CLOSE_SESSION);
             return;
@@ -277,6 +338,7 @@ public final class ZooKeeperCommands implements StateMachine {
         changes.clear();
         tree.closeSession(session, zxid, turn.timeMillis(), changes);
         sessions.close(session, zxid);
+        recorder.end(turn.timeMillis(), session, true);
         results.onSessionClosed(xid, session, isExpired, zxid, changes);
     }
 }

@@ -4,6 +4,8 @@ import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
+import synod.replica.shipping.ShippingSection;
+import synod.replica.shipping.ShippingState;
 import synod.session.Sessions;
 import synod.session.SessionsLoader;
 import synod.tree.MalformedSnapshotException;
@@ -21,6 +23,7 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     private final Bytes sessionSecret;
     private final SessionsLoader sessions;
     private final TreeLoader tree = new TreeLoader();
+    private final ShippingState shipping = new ShippingState();
     private Part part = Part.HEAD;
     private long zxid;
     private long attachments;
@@ -52,7 +55,13 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
                         tree.accept(block.slice(used, block.length() - used));
                     }
                 }
-                case TREE -> tree.accept(block);
+                case TREE -> {
+                    if (tree.isComplete()) {
+                        ShippingSection.load(block, shipping);
+                    } else {
+                        tree.accept(block);
+                    }
+                }
             }
         } catch (MalformedSnapshotException e) {
             throw new MalformedBytesException(String.valueOf(e.getMessage()));
@@ -65,7 +74,7 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
             return new ZooKeeperCommands(new ZooKeeperState(new Tree(), new Sessions(sessionSecret), 0, 0));
         }
         try {
-            ZooKeeperState state = new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments);
+            ZooKeeperState state = new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments, shipping);
             state.setMigrating(isMigrating);
             state.sessions().useKey(key);
             return new ZooKeeperCommands(state);

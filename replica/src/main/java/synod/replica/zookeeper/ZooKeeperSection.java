@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.SnapshotSection;
+import synod.replica.shipping.ShippingSection;
 import synod.session.Sessions;
 import synod.tree.SnapshotCursor;
 
@@ -13,12 +14,13 @@ import synod.tree.SnapshotCursor;
  *
  * <pre>
  * first block  = zxid:8  attachments:8, and after a switch of the protocol: is migrating:1 key of passwords
- * then         = the snapshot of the sessions, then the snapshot of the tree
+ * then         = the snapshot of the sessions, that of the tree, and the blocks of ShippingSection
  * </pre>
  */
 final class ZooKeeperSection implements SnapshotSection {
     private final Sessions.Snapshot sessions;
     private final SnapshotCursor tree;
+    private final ShippingSection shipping;
     private @Nullable Bytes first;
     private boolean sessionsDone;
 
@@ -34,6 +36,7 @@ final class ZooKeeperSection implements SnapshotSection {
         first = out.toBytes();
         sessions = state.sessions().snapshot();
         tree = state.tree().beginSnapshot();
+        shipping = new ShippingSection(state.shipping());
     }
 
     @Override
@@ -47,7 +50,7 @@ final class ZooKeeperSection implements SnapshotSection {
             sessionsDone = sessions.write(items, blocks);
             return false;
         }
-        return tree.advance(items, blocks);
+        return tree.advance(items, blocks) && shipping.write(items, blocks);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package synod.replica.zookeeper;
 
+import synod.replica.shipping.ShippingState;
 import synod.session.Sessions;
 import synod.tree.CanonicalTree;
 import synod.tree.Tree;
@@ -14,11 +15,17 @@ public final class ZooKeeperState {
     private final Tree tree;
     private final Sessions sessions;
     private final DigestHistory history = new DigestHistory();
+    private final ShippingState shipping;
     private long zxid;
     private long attachments;
     private boolean isMigrating;
 
     public ZooKeeperState(Tree tree, Sessions sessions, long zxid, long attachments) {
+        this(tree, sessions, zxid, attachments, new ShippingState());
+    }
+
+    ZooKeeperState(Tree tree, Sessions sessions, long zxid, long attachments, ShippingState shipping) {
+        this.shipping = shipping;
         this.tree = tree;
         this.sessions = sessions;
         this.zxid = zxid;
@@ -31,6 +38,11 @@ public final class ZooKeeperState {
 
     public Sessions sessions() {
         return sessions;
+    }
+
+    /** Returns the mirrors of this ensemble, and the sources that it follows. */
+    public ShippingState shipping() {
+        return shipping;
     }
 
     /** Returns the zxid of the last change. */
@@ -68,7 +80,7 @@ public final class ZooKeeperState {
         long digest = tree.digest();
         digest = 31 * digest + sessions.digest();
         digest = 31 * digest + zxid;
-        digest = 31 * digest + attachments;
+        digest = 31 * digest + attachments + shipping.digest();
         return isMigrating ? ~digest : digest;
     }
 

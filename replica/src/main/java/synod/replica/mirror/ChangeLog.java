@@ -1,0 +1,71 @@
+package synod.replica.mirror;
+
+import synod.changes.ChangeBatch;
+import synod.changes.ChangeEntry;
+import synod.changes.Position;
+import synod.kernel.ByteWriter;
+import synod.replica.shipping.Subscriber;
+
+/** The entries that this server has applied. It collects them into batches; MySQL calls it the binary log. */
+final class ChangeLog {
+    final BatchLog batches;
+
+    private final TaskContext context;
+    private final ByteWriter open = new ByteWriter(256);
+    private Position last;
+    private long sealedAt;
+
+    ChangeLog(TaskContext context) {
+        this.context = context;
+        this.batches = new BatchLog(context, MirrorPort.Folder.CHANGES, context.state.logGeneration());
+        this.last = context.position();
+        this.sealedAt = context.now;
+        batches.continueAt(last);
+    }
+
+    void add(ChangeEntry entry) {
+        entry.write(open);
+        last = entry.position();
+        if (open.length() >= context.settings.batchBytes()) {
+            seal();
+            context.wake(0);
+        }
+    }
+
+    /** Ends the open batch, so that readers see its entries. */
+    void seal() {
+        if (open.length() > 0) {
+            batches.append(new ChangeBatch(batches.last(), last, open.toBytes()));
+            open.reset();
+            sealedAt = context.now;
+        }
+    }
+
+    /** Returns the time until the next batch is due, if batches have this distance. */
+    long nanosToSeal(long distanceNanos) {
+        return Math.max(0, sealedAt + distanceNanos - context.now);
+    }
+
+    void step(long distanceNanos) {
+        if (nanosToSeal(distanceNanos) == 0) {
+            seal();
+        } else if (open.length() > 0) {
+            context.wake(nanosToSeal(distanceNanos));
+        }
+        batches.step(neededZxid());
+    }
+
+    /** Makes all entries durable, without waiting for it. */
+    void fsync() {
+        seal();
+        batches.write(neededZxid(), true);
+    }
+
+    private long neededZxid() {
+        long needed = Long.MAX_VALUE;
+        for (Subscriber subscriber : context.state.subscribers().values()) {
+            needed = Math.min(needed, subscriber.neededZxid());
+        }
+        return needed;
+    }
+}

@@ -1,0 +1,63 @@
+package synod.replica.mirror;
+
+import synod.replica.shipping.Subscriber;
+import synod.replica.zookeeper.HeldReplies;
+
+/**
+ * Lets the answers to writes wait until a semi-synchronous mirror has applied them. If a write waits for a second, the server
+ * answers without the mirror until the mirror has caught up.
+ */
+final class SemiSync {
+    private static final long MAX_HELD_BYTES = 64 << 20;
+
+    /** A mirror has caught up if it confirms a write within this time. */
+    private static final long CAUGHT_UP_NANOS = TaskContext.SECOND / 2;
+
+    private final TaskContext context;
+    private final HeldReplies replies;
+    private ShippingStatus.Acknowledgement state = ShippingStatus.Acknowledgement.ASYNC;
+
+    /** The oldest zxid whose wait is measured, and the time at which this server had it. */
+    private long awaitedZxid;
+
+    private long awaitedSince;
+
+    SemiSync(TaskContext context, HeldReplies replies) {
+        this.context = context;
+        this.replies = replies;
+        this.awaitedSince = context.now;
+    }
+
+    ShippingStatus.Acknowledgement state() {
+        return state;
+    }
+
+    void step() {
+        long confirmed = -1;
+        for (Subscriber subscriber : context.state.subscribers().values()) {
+            confirmed = Math.max(confirmed, subscriber.isSemiSync() ? subscriber.neededZxid() : -1);
+        }
+        long waited = context.now - awaitedSince;
+        if (confirmed < 0) {
+            state = ShippingStatus.Acknowledgement.ASYNC;
+        } else if (state == ShippingStatus.Acknowledgement.ASYNC
+                || (state == ShippingStatus.Acknowledgement.DEGRADED
+                        && confirmed >= awaitedZxid
+                        && waited < CAUGHT_UP_NANOS)) {
+            state = ShippingStatus.Acknowledgement.SEMI_SYNC;
+            waited = 0;
+            awaitedZxid = 0;
+            context.info("semi-sync is on: answers to writes wait for a mirror");
+        }
+        if (confirmed >= awaitedZxid || (!context.isServing && replies.bytes() == 0)) {
+            awaitedZxid = context.zookeeper.zxid();
+            awaitedSince = context.now;
+        } else if (state == ShippingStatus.Acknowledgement.SEMI_SYNC
+                && (waited >= TaskContext.SECOND || replies.bytes() > MAX_HELD_BYTES)) {
+            state = ShippingStatus.Acknowledgement.DEGRADED;
+            context.warn(
+                    "semi-sync is off: no mirror has confirmed a write for a second. Until one catches up, answered writes are lost with this ensemble");
+        }
+        replies.release(state == ShippingStatus.Acknowledgement.SEMI_SYNC ? confirmed : Long.MAX_VALUE);
+    }
+}

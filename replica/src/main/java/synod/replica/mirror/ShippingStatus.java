@@ -1,0 +1,34 @@
+package synod.replica.mirror;
+
+import java.util.List;
+import synod.changes.Position;
+import synod.replica.shipping.SourceFence;
+import synod.replica.shipping.Subscriber;
+
+/**
+ * The state of log shipping on one server.
+ *
+ * @param position the position of this server; none if its ensemble has never shipped a log
+ * @param oldest the position before the first entry of the change log; none without a change log
+ * @param links the number of mirror servers and readers that are connected to this server
+ * @param fences the pauses and fences that are in force
+ */
+public record ShippingStatus(
+        Position position,
+        Position oldest,
+        long changeLogBytes,
+        int links,
+        Acknowledgement acknowledgement,
+        List<Subscriber> subscribers,
+        List<SourceFence> fences,
+        List<MirrorStatus> mirrors) {
+    /** The time at which this server answers a write. */
+    public enum Acknowledgement {
+        /** When its own ensemble has the write. */
+        ASYNC,
+        /** When a mirror has the write too. */
+        SEMI_SYNC,
+        /** Like {@link #ASYNC}, because the semi-synchronous mirrors are late. */
+        DEGRADED
+    }
+}
