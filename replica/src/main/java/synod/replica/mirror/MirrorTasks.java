@@ -26,6 +26,7 @@ import synod.replica.shipping.MirrorPhase;
 import synod.replica.shipping.MirrorState;
 import synod.replica.shipping.ShippingCommand;
 import synod.replica.shipping.ShippingObserver;
+import synod.replica.shipping.ShippingState;
 import synod.replica.shipping.SourceFence;
 import synod.replica.zookeeper.ZooKeeperClients;
 import synod.replica.zookeeper.ZooKeeperCommands;
@@ -195,6 +196,21 @@ public final class MirrorTasks implements ServerTask {
         } else {
             then.accept(List.of());
         }
+    }
+
+    /** Returns the replicated state, for reading. */
+    public ShippingState state() {
+        return context.state;
+    }
+
+    /** Returns the position of this server; none if its ensemble has never shipped a log. */
+    public Position position() {
+        return context.position();
+    }
+
+    /** Returns the time at which this server answers a write. */
+    public ShippingStatus.Acknowledgement acknowledgement() {
+        return semiSync.state();
     }
 
     /** Returns the present state. It waits for no disk and no network. */
