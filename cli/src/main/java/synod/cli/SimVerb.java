@@ -27,6 +27,7 @@ import synod.sim.run.SimMain.Subject;
             "  zab          ZAB, the protocol between ZooKeeper servers",
             "  switch       complete servers that switch between ZAB and Multi-Paxos",
             "  locks        holders of locks that pause, fenced resources and caches",
+            "  mirror       ensembles that ship their logs to each other, with promotions",
             "  commit       two-phase commit, three-phase commit and Paxos Commit, with 60",
             "               small runs per seed and protocol",
             "",
@@ -41,7 +42,7 @@ import synod.sim.run.SimMain.Subject;
 final class SimVerb implements Callable<Integer> {
     @Parameters(
             paramLabel = "SUBJECT",
-            description = "paxos, log, members, replica, multipaxos, zab, switch, locks or commit.")
+            description = "paxos, log, members, replica, multipaxos, zab, switch, locks, mirror or commit.")
     private String subject = "";
 
     @Option(
@@ -90,6 +91,6 @@ final class SimVerb implements Callable<Integer> {
         }
         throw new UserErrorException(
                 "\"" + word
-                        + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch, locks or commit");
+                        + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch, locks, mirror or commit");
     }
 }

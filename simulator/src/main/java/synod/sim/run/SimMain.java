@@ -14,6 +14,7 @@ import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
 import synod.sim.world.LockWorld;
+import synod.sim.world.MirrorWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
@@ -41,6 +42,8 @@ public final class SimMain {
         SWITCH,
         /** Complete servers with clients of the lock service. */
         LOCKS,
+        /** Ensembles that mirror each other over a faulty line. */
+        MIRROR,
         /** The commit protocols. */
         COMMIT;
 
@@ -146,6 +149,8 @@ public final class SimMain {
                 case REPLICA -> runReplica(seed);
                 case LOCKS ->
                     report(Subject.LOCKS, LockWorld.run(seed, options.nodes, options.trace ? out::println : null));
+                case MIRROR ->
+                    report(Subject.MIRROR, MirrorWorld.run(seed, options.nodes, options.trace ? out::println : null));
                 case MULTIPAXOS -> {
                     runCores(Subject.LOG, seed);
                     runReplica(seed);

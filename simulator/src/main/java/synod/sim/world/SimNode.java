@@ -21,6 +21,7 @@ import synod.replica.ReplicaSettings;
 import synod.replica.ReplicaStart;
 import synod.replica.Status;
 import synod.replica.log.CloseReason;
+import synod.replica.mirror.MirrorPort;
 import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.sim.disk.Chance;
@@ -215,7 +216,7 @@ final class SimNode implements Ports {
         pausedUntil = Math.max(pausedUntil, world.now() + nanos);
     }
 
-    private void effect() {
+    void effect() {
         if (--effectsUntilCrash <= 0) {
             throw new CrashException();
         }
@@ -253,6 +254,7 @@ final class SimNode implements Ports {
             disk.crash(style);
         }
         world.checker().onEnded(this);
+        world.variant.onEnded(this, style);
         List<SimConnection> gone = new ArrayList<>();
         clients.forEach(gone::add);
         clients.clear();
@@ -342,27 +344,24 @@ final class SimNode implements Ports {
 
     private void planTurn() {
         if (!turnPlanned && isUp()) {
-            turnPlanned = true;
-            int startedIn = incarnation;
-            world.timeline().after(random.nextLong(200 * MICROSECOND) + MICROSECOND, () -> {
-                if (startedIn == incarnation) {
-                    turnPlanned = false;
-                    turn();
-                }
-            });
+            continueAfter(random.nextLong(200 * MICROSECOND) + MICROSECOND, this::turn);
         }
+    }
+
+    private void continueAfter(long nanos, Runnable step) {
+        turnPlanned = true;
+        int startedIn = incarnation;
+        world.timeline().after(nanos, () -> {
+            if (startedIn == incarnation) {
+                turnPlanned = false;
+                step.run();
+            }
+        });
     }
 
     private void turn() {
         if (isPaused()) {
-            turnPlanned = true;
-            int startedIn = incarnation;
-            world.timeline().after(pausedUntil - world.now(), () -> {
-                if (startedIn == incarnation) {
-                    turnPlanned = false;
-                    turn();
-                }
-            });
+            continueAfter(pausedUntil - world.now(), this::turn);
             return;
         }
         guarded(() -> {
@@ -379,14 +378,7 @@ final class SimNode implements Ports {
             if (world.pausesInsideTurn()) {
                 // The process pauses after it has handled its inputs and before it replies.
                 pause(random.nextLong(world.plan().longestPauseNanos()));
-                turnPlanned = true;
-                int startedIn = incarnation;
-                world.timeline().after(pausedUntil - world.now(), () -> {
-                    if (startedIn == incarnation) {
-                        turnPlanned = false;
-                        guarded(this::endTurn);
-                    }
-                });
+                continueAfter(pausedUntil - world.now(), () -> guarded(this::endTurn));
             } else {
                 endTurn();
             }
@@ -585,6 +577,11 @@ final class SimNode implements Ports {
     public void setReading(long connection, boolean on) {
         // Simulated clients have only a few pending requests, so the server need not stop reading.
         effect();
+    }
+
+    @Override
+    public @Nullable MirrorPort mirrors() {
+        return world.variant.mirrors(this);
     }
 
     @Override

@@ -57,7 +57,7 @@ final class World {
     private final SplittableRandom faultsRandom;
     private final SplittableRandom diskRandom;
     private final SplittableRandom clientRandom;
-    private final Timeline timeline = new Timeline();
+    private final Timeline timeline;
     private final WorldChecker checker = new WorldChecker(this);
     private final History history = new History();
     private final int voters;
@@ -79,6 +79,12 @@ final class World {
     private @Nullable String failure;
 
     World(WorldSettings settings, long seed, @Nullable Consumer<String> trace, WorldVariant variant) {
+        this(settings, seed, trace, variant, new Timeline());
+    }
+
+    /** Creates one of several ensembles that share their time. */
+    World(WorldSettings settings, long seed, @Nullable Consumer<String> trace, WorldVariant variant, Timeline timeline) {
+        this.timeline = timeline;
         this.settings = settings;
         this.seed = seed;
         this.trace = trace;
@@ -218,6 +224,7 @@ final class World {
             return;
         }
         trace(node.id, note.toString());
+        variant.onNote(node, note);
         if (note instanceof ConsensusNote ofLog) {
             onConsensusNote(node, ofLog);
         } else if (note instanceof ClientNote.SessionExpired) {
@@ -355,10 +362,8 @@ final class World {
             variant.onFormed(this);
             planFaults();
             runUntil(now() + settings.safetyNanos());
-            hasFaults = false;
             int badDisks = plan.badDisks();
-            plan = FaultPlan.none();
-            network.heal();
+            endFaults();
             variant.onHealed(this);
             new HealthyPhase(this, badDisks, faultsRandom).run();
             check("linearizability", Linearizability.check(history, LINEARIZABILITY_STEPS));
@@ -372,8 +377,18 @@ final class World {
         if (failure != null) {
             trace(null, "FAILURE: " + failure);
         }
+        return result();
+    }
+
+    WorldResult result() {
         SortedMap<String, Integer> counted = new TreeMap<>(effects);
         return new WorldResult(seed, failure, now(), timeline.events(), operations, counted, fingerprint);
+    }
+
+    void endFaults() {
+        hasFaults = false;
+        plan = FaultPlan.none();
+        network.heal();
     }
 
     void runUntil(long end) {
@@ -383,7 +398,7 @@ final class World {
     }
 
     /** Forms the ensemble without faults. A new ensemble needs all its voters once, so it need not tolerate faults here. */
-    private void form() {
+    void form() {
         long end = now() + 60 * SECOND;
         FaultPlan drawn = plan;
         plan = FaultPlan.none();
@@ -409,7 +424,7 @@ final class World {
         return status != null && (isVoter(node.id) ? status.voting() : status.serving());
     }
 
-    private void planFaults() {
+    void planFaults() {
         if (!settings.faults()) {
             return;
         }

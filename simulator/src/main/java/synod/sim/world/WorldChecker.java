@@ -206,6 +206,7 @@ final class WorldChecker {
         if (turns % TURNS_PER_SESSION_CHECK == 0) {
             checkEphemerals(node, replica);
         }
+        world.variant.onTurn(node, replica);
     }
 
     /** Checks that a majority of the disks has all applied slots when a node replies to a client. */
@@ -232,9 +233,9 @@ final class WorldChecker {
         quorumCheckedTo = Math.max(quorumCheckedTo, slot);
     }
 
-    private static void checkEphemerals(SimNode node, Replica replica) {
+    private void checkEphemerals(SimNode node, Replica replica) {
         for (long owner : replica.tree().ephemeralOwners()) {
-            if (!replica.sessions().contains(owner)) {
+            if (!replica.sessions().contains(owner) && world.variant.needsSession(replica, owner)) {
                 throw new ViolationException(node + " has an ephemeral znode of session " + Long.toHexString(owner)
                         + ", which does not exist");
             }

@@ -1,7 +1,12 @@
 package synod.sim.world;
 
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Note;
+import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
+import synod.replica.mirror.MirrorPort;
+import synod.sim.disk.CrashStyle;
 
 /** Variation of a world: the release, settings and services of each node, and events besides the random faults. */
 interface WorldVariant {
@@ -31,6 +36,25 @@ interface WorldVariant {
     default void onRefused(SimNode node, String why) {
         throw new ViolationException(node + " refuses the feature level: " + why);
     }
+
+    /** Returns the port for mirrors of a node that starts now, or null. */
+    default @Nullable MirrorPort mirrors(SimNode node) {
+        return null;
+    }
+
+    /** Returns true if the ensemble must know this owner of ephemerals. */
+    default boolean needsSession(Replica replica, long owner) {
+        return true;
+    }
+
+    /** A node has ended a batch of inputs. */
+    default void onTurn(SimNode node, Replica replica) {}
+
+    /** A node has reported an event to its operator. */
+    default void onNote(SimNode node, Note note) {}
+
+    /** The process of a node has ended. */
+    default void onEnded(SimNode node, CrashStyle style) {}
 
     /** The ensemble has formed, and faults begin. */
     default void onFormed(World world) {}
