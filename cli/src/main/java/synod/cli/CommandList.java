@@ -33,6 +33,7 @@ final class CommandList implements IHelpSectionRenderer {
                             "detach",
                             "member",
                             "migrate",
+"mirror",
                             "upgrade",
                             "limits",
                             "ladder",

@@ -1,5 +1,6 @@
 package synod.cli;
 
+import synod.cli.admin.MirrorVerb;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -43,6 +44,7 @@ import synod.server.Release;
             DetachVerb.class,
             MemberVerb.class,
             MigrateVerb.class,
+            MirrorVerb.class,
             UpgradeVerb.class,
             LimitsVerb.class,
             LadderVerb.class,
@@ -85,6 +87,7 @@ public final class Main implements Runnable {
             "detach",
             "member",
             "migrate",
+            "mirror",
             "upgrade",
             "limits",
             "ladder",

@@ -12,18 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param error the error text; null if there is none
  * @param headers additional HTTP headers
  * @param stream the body to send instead of JSON; null for none
+ * @param connection the new owner of the connection, which answers instead; null for none
  */
 public record AdminAnswer(
         int status,
         Map<String, ? extends @Nullable Object> fields,
         @Nullable String error,
         Map<String, String> headers,
-        @Nullable AdminStream stream) {
+        @Nullable AdminStream stream,
+        @Nullable AdminConnection connection) {
     private static final int OK = 200;
 
     /** Creates an answer without additional headers. */
     public AdminAnswer(int status, Map<String, ? extends @Nullable Object> fields, @Nullable String error) {
-        this(status, fields, error, Map.of(), null);
+        this(status, fields, error, Map.of(), null, null);
     }
 
     /** Returns a successful answer with these fields. */
@@ -48,7 +50,12 @@ public record AdminAnswer(
      * @param stream the body; null for none
      */
     public static AdminAnswer ofHeaders(Map<String, String> headers, @Nullable AdminStream stream) {
-        return new AdminAnswer(OK, Map.of(), null, headers, stream);
+        return new AdminAnswer(OK, Map.of(), null, headers, stream, null);
+    }
+
+    /** Returns an answer that gives the connection away. */
+    public static AdminAnswer ofConnection(AdminConnection connection) {
+        return new AdminAnswer(OK, Map.of(), null, Map.of(), null, connection);
     }
 
     /** Returns the answer as JSON: the fields, the name of the command and the error. */

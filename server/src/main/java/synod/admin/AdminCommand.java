@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /**
  * Command that operators can send over HTTP.
  *
- * @param names the name, followed by its aliases
+ * @param names the name, followed by its aliases. A name that begins with a slash is a complete path
  * @param isAlways true if the command also works while clients are not served
  * @param isUpload true if a request may have a body of any size, which is ignored
  * @param handler computes the answer

@@ -3,10 +3,12 @@ package synod.admin;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Rights of a caller at the HTTP port. Each role includes the ones before it. */
+/** Rights of a caller at the HTTP port. Each role includes the viewer, and the administrator includes all. */
 public enum AdminRole {
     /** May read figures and lists. */
     VIEWER,
+    /** May also follow all changes with their data, and fence this ensemble to take its place. */
+    MIRROR,
     /** May also take backups and finish upgrades. */
     OPERATOR,
     /** May do everything. */
@@ -24,7 +26,7 @@ public enum AdminRole {
 
     /** Returns true if this role includes the other one. */
     public boolean includes(AdminRole other) {
-        return compareTo(other) >= 0;
+        return this == other || this == ADMIN || other == VIEWER;
     }
 
     @Override

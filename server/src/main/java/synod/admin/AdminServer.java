@@ -1,5 +1,7 @@
 package synod.admin;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
@@ -29,6 +31,10 @@ import synod.security.TlsOrPlain;
 public final class AdminServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final int MAX_CONNECTIONS = 32;
+
+    /** Mirrors and readers of changes have a limit of their own, so that they cannot keep out health checks. */
+    private static final int MAX_LASTING = 64;
+
     private static final int MAX_LINE_BYTES = 4096;
     private static final int MAX_HEADER_BYTES = 8192;
     private static final int MAX_BODY_BYTES = 8192;
@@ -46,7 +52,8 @@ public final class AdminServer implements AutoCloseable {
     private final Routes routes;
     private final @Nullable AdminTls tls;
     private @Nullable Channel listener;
-    private int connections;
+    private final Set<Channel> connections = new HashSet<>();
+    private final Set<Channel> lasting = new HashSet<>();
 
     /**
      * Creates a server for pages and commands without starting it.
@@ -119,12 +126,13 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private void accept(SocketChannel channel) {
-        if (connections >= MAX_CONNECTIONS) {
+        if (connections.size() >= MAX_CONNECTIONS) {
             channel.close();
             return;
         }
-        connections++;
-        channel.closeFuture().addListener(closed -> connections--);
+        connections.add(channel);
+        channel.closeFuture().addListener(closed -> { connections.remove(channel); lasting.remove(channel); });
+        BooleanSupplier mayLast = () -> lasting.size() < MAX_LASTING && connections.remove(channel) && lasting.add(channel);
         AdminTls secure = tls;
         if (secure != null) {
             Supplier<SslHandler> handler = () -> secure.tls().accept(channel.alloc(), channel.remoteAddress());
@@ -133,7 +141,7 @@ public final class AdminServer implements AutoCloseable {
         channel.pipeline()
                 .addLast(new IdleStateHandler(0, 0, idleMillis, TimeUnit.MILLISECONDS))
                 .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES))
-                .addLast(new HttpRequestHandler(routes, MAX_BODY_BYTES, MAX_SECONDS));
+                .addLast(new HttpRequestHandler(routes, MAX_BODY_BYTES, MAX_SECONDS, mayLast));
     }
 
     /** Stops accepting connections; the open ones end by themselves. Not for the event loop. */

@@ -1,5 +1,7 @@
 package synod.admin;
 
+import java.util.function.BooleanSupplier;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -47,6 +49,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     private final Routes routes;
     private final int maxBodyBytes;
     private final int maxSeconds;
+    private final BooleanSupplier mayLast;
     private boolean hasRequest;
     private boolean isReceived;
     private boolean isAnswered;
@@ -59,8 +62,10 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     /**
      * @param maxBodyBytes the maximum length of a request's body
      * @param maxSeconds the maximum time of a connection, without the time to compute the answer or to send a long one
+     * @param mayLast counts the connection as a lasting one; returns false if there are too many
      */
-    HttpRequestHandler(Routes routes, int maxBodyBytes, int maxSeconds) {
+    HttpRequestHandler(Routes routes, int maxBodyBytes, int maxSeconds, BooleanSupplier mayLast) {
+        this.mayLast = mayLast;
         this.routes = routes;
         this.maxBodyBytes = maxBodyBytes;
         this.maxSeconds = maxSeconds;
@@ -76,6 +81,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
         context.executor()
                 .schedule(
                         () -> {
+                            if (context.isRemoved()) { return; }
                             if (stream == null && !isComputing) {
                                 context.close();
                             } else if (context.channel().isActive()) {
@@ -119,7 +125,19 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
             refuse(context, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         } else {
             isComputing = true;
-            routes.answer(request, address(context), context.executor(), page -> answer(context, page));
+            routes.answer(request, address(context), context.executor(), page -> {
+                AdminConnection owner = page.connection();
+                if (owner == null) { answer(context, page); } else if (context.channel().isActive()) { giveAway(context, request, owner); }
+            });
+        }
+    }
+
+    private void giveAway(ChannelHandlerContext context, HttpRequest request, AdminConnection owner) {
+        if (mayLast.getAsBoolean()) {
+            context.pipeline().remove(this).remove(IdleStateHandler.class);
+            owner.take(request, context.channel());
+        } else {
+            answer(context, Routes.Page.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "text/plain; charset=utf-8", "this server has too many mirrors and readers of changes: use another one\n"));
         }
     }
 

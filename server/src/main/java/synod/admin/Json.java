@@ -5,20 +5,29 @@ import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** JSON writer with line breaks and indentation. */
-final class Json {
+/** JSON writer. */
+public final class Json {
     private static final String STEP = "  ";
 
     private final StringBuilder out = new StringBuilder();
 
-    private Json() {}
+    private final boolean isIndented;
+
+    private Json(boolean isIndented) { this.isIndented = isIndented; }
+
+    /** Returns the JSON text of an object as one line, without a line break. */
+    public static String line(Map<String, ?> object) {
+        Json json = new Json(false);
+        json.value(object, "");
+        return json.out.toString();
+    }
 
     /**
      * Returns the JSON text of a text, a number, a boolean, null, or a collection or map of these. Any other value is
      * written as its {@code toString}.
      */
     static String text(@Nullable Object value) {
-        Json json = new Json();
+        Json json = new Json(true);
         json.value(value, "\n");
         return json.out.append('\n').toString();
     }
@@ -41,12 +50,12 @@ final class Json {
     }
 
     private void members(Map<?, ?> map, String margin) {
-        String inner = margin + STEP;
+        String inner = isIndented ? margin + STEP : "";
         String before = "{";
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             out.append(before).append(inner);
             quoted(String.valueOf(entry.getKey()));
-            out.append(" : ");
+            out.append(isIndented ? " : " : ":");
             value(entry.getValue(), inner);
             before = ",";
         }
@@ -54,7 +63,7 @@ final class Json {
     }
 
     private void elements(Collection<?> list, String margin) {
-        String inner = margin + STEP;
+        String inner = isIndented ? margin + STEP : "";
         Iterator<?> elements = list.iterator();
         if (!elements.hasNext()) {
             out.append("[ ]");
@@ -82,7 +91,7 @@ final class Json {
                 default -> {
                     // UTF-8 cannot represent half of a surrogate pair.
                     boolean isBare = Character.isSurrogate(c) && !isPaired(text, i);
-                    if (c < ' ' || c == 0x7f || isBare) {
+                    if (c < ' ' || c == 0x7f || c == 0x2028 || c == 0x2029 || isBare) {
                         out.append(String.format("\\u%04x", (int) c));
                     } else {
                         out.append(c);

@@ -1,5 +1,6 @@
 package synod.admin;
 
+import java.util.Collections;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
@@ -30,15 +31,16 @@ final class Routes {
      * @param type the content type
      * @param headers additional HTTP headers
      * @param stream the body to send instead of the text; null for none
+     * @param connection the new owner of the connection; null for none
      */
     record Page(
             HttpResponseStatus status,
             String type,
             String text,
             Map<String, String> headers,
-            @Nullable AdminStream stream) {
+            @Nullable AdminStream stream, @Nullable AdminConnection connection) {
         static Page of(HttpResponseStatus status, String type, String text) {
-            return new Page(status, type, text, Map.of(), null);
+            return new Page(status, type, text, Map.of(), null, null);
         }
     }
 
@@ -102,8 +104,8 @@ final class Routes {
             then.accept(notFound());
         } else if (path.equals(root) || path.equals(root + "/")) {
             then.accept(Page.of(HttpResponseStatus.OK, "text/html; charset=utf-8", list()));
-        } else if (path.startsWith(root + "/")) {
-            String name = path.substring(root.length() + 1);
+        } else if (path.startsWith(root + "/") || (path.startsWith("/") && byName.containsKey(path))) {
+            String name = path.startsWith(root + "/") ? path.substring(root.length() + 1) : path;
             String authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
             AdminRequest command = new AdminRequest(name, arguments(query), authorization, address);
             owner.execute(() ->
@@ -119,7 +121,9 @@ final class Routes {
 
     /** Returns the path of the commands and those of the pages, for a message. */
     String paths() {
-        List<String> paths = new ArrayList<>(new TreeSet<>(pages.keySet()));
+        List<String> paths = new ArrayList<>(pages.keySet());
+        byName.keySet().stream().filter(name -> name.startsWith("/")).forEach(paths::add);
+        Collections.sort(paths);
         if (!commands.isEmpty()) {
             paths.add(0, root);
         }
@@ -153,13 +157,14 @@ final class Routes {
                 stream == null ? "application/json" : "application/octet-stream",
                 stream == null ? answer.json(name) : "",
                 answer.headers(),
-                stream == null ? null : new OwnedStream(stream, owner, http));
+                stream == null ? null : new OwnedStream(stream, owner, http), answer.connection());
     }
 
     private String list() {
         StringBuilder out = new StringBuilder("<!DOCTYPE html>\n<title>commands</title>\n");
         for (AdminCommand command : commands) {
             String name = command.names().get(0);
+            if (name.startsWith("/")) { continue; }
             out.append("<a href=\"")
                     .append(root)
                     .append('/')

@@ -20,6 +20,7 @@ public final class MetricNames {
         ofTraffic();
         ofFlow();
         ofDisk();
+        ofMirrors();
     }
 
     private MetricNames() {}
@@ -227,6 +228,17 @@ public final class MetricNames {
         own("write_window", "Maximum number of writes of this server in the log");
         own("limit_requests_total", "Requests to which a limit applies");
         own("limit_exceeded_total", "Requests above a limit");
+    }
+
+    private static void ofMirrors() {
+        own("change_log_bytes", "Length of the change log; 0 without mirrors and readers of changes");
+        own("change_log_links", "Servers of mirrors and readers of changes that are connected to this server");
+        own("semi_sync_degraded", "1 while answers do not wait for a semi-synchronous mirror, because it is late");
+        own("source_fences", "Pauses and fences that keep this ensemble from taking writes");
+        own("mirror_lag_seconds", "Age of the oldest change that a mirror has not applied, without the wanted delay");
+        own("mirror_lag_entries", "Known changes of the source that a mirror has not applied");
+        own("mirror_relay_bytes", "Length of the relay log of a mirror");
+        own("mirror_failed", "1 if a mirror has stopped after a failure, or if its source refuses it");
     }
 
     private static void ofDisk() {

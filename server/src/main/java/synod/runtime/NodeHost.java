@@ -63,6 +63,7 @@ public final class NodeHost {
     private volatile NodeProtocol protocol;
     private volatile NodeLoop<?> loop;
     private @Nullable ServiceClients allClients;
+    private MirrorInputs.@Nullable Host mirrors;
     private final Backups backups;
     private final WriteLimits limits = new WriteLimits();
     private final JournalTimes journalTimes = new JournalTimes();
@@ -143,6 +144,11 @@ public final class NodeHost {
         services.put(service, clients);
     }
 
+    /** Connects the network and the disks of mirrors. Call it before {@link #start}. */
+    public void connect(MirrorInputs.Host host) {
+        mirrors = host;
+    }
+
     /**
      * Passes an input to the client side of a service. Any thread may call it.
      *
@@ -178,7 +184,7 @@ public final class NodeHost {
 
     private synchronized void startProtocol() throws IOException {
         ServiceClients all = Objects.requireNonNull(allClients);
-        protocol.connect(all);
+        protocol.connect(all, mirrors);
         loop.connect(all, protocol.links());
         restore();
         protocol.startLinks();

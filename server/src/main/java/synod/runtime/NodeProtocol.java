@@ -13,8 +13,8 @@ interface NodeProtocol {
     /** Returns the event loop's side of the node. */
     NodeLoop<?> loop();
 
-    /** Sets the connections of the clients of all services. Call it before {@link #install}. */
-    void connect(ServiceClients clients);
+    /** Sets the connections of the clients of all services, and the host of mirrors. Call it before {@link #install}. */
+    void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors);
 
     /** Returns the connections to other servers; null if this server is the whole ensemble. */
     @Nullable

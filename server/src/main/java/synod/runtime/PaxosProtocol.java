@@ -62,8 +62,9 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
-    public void connect(ServiceClients clients) {
+    public void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors) {
         loop.connect(clients);
+        loop.connect(mirrors);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package synod.runtime;
 
+import io.grpc.Context;
+import synod.replica.mirror.MirrorPort;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
@@ -14,6 +16,8 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
     private final PeerProgress progress = nodeEvents.stats().peers();
     private @Nullable PeerLinks peers;
     private @Nullable ServiceClients services;
+    private MirrorInputs.@Nullable Host mirrorHost;
+    private long runs;
 
     ReplicaLoop(Context process) {
         super(process);
@@ -27,6 +31,19 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
     /** Sets the connections of the clients of all services. Call it before the first replica is installed. */
     void connect(ServiceClients allClients) {
         services = allClients;
+    }
+
+    /** Sets the host of mirrors. Call it before the first replica is installed. */
+    void connect(MirrorInputs.@Nullable Host host) {
+        mirrorHost = host;
+    }
+
+    @Override
+    public @Nullable MirrorPort mirrors() {
+        long run = ++runs;
+        return mirrorHost == null ? null : mirrorHost.open(input -> onLoop("mirror", run, node -> {
+            if (run == runs) { input.accept(node); }
+        }));
     }
 
     @Override

@@ -83,7 +83,8 @@ public final class Sockets implements AutoCloseable {
         return isEpoll;
     }
 
-    Class<? extends SocketChannel> stream() {
+    /** Returns the type of connections. */
+    public Class<? extends SocketChannel> stream() {
         return isEpoll ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 

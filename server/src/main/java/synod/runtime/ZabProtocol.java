@@ -44,7 +44,7 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
 
     /** An ensemble that uses ZAB has no other services. */
     @Override
-    public void connect(ServiceClients clients) {}
+    public void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors) {}
 
     @Override
     public ServerLinks links() {

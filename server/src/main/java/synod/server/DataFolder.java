@@ -29,6 +29,8 @@ import synod.transfer.VoterFolder;
  * dataDir/synod/format           "synod data folder", "format 3", "server N"
  * dataDir/synod/snapshots/       snapshots of the state
  * dataLogDir/synod/journal/      promises and accepted values; dataLogDir has its own lock if it is another folder
+ * dataLogDir/synod/changes/      the change log, if this ensemble has mirrors or readers of changes
+ * dataLogDir/synod/relay/        the relay logs, if this ensemble is a mirror
  * </pre>
  */
 final class DataFolder implements AutoCloseable {

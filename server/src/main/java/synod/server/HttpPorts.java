@@ -1,5 +1,10 @@
 package synod.server;
 
+import synod.admin.AdminCommand;
+import java.util.List;
+import synod.mirror.MirrorHost;
+import synod.mirror.MirrorRoutes;
+import java.util.stream.Stream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +35,7 @@ final class HttpPorts implements AutoCloseable {
     private final Sockets http;
     private final StatePublisher state;
     private final TokenFile tokens;
+    private final MirrorHost mirrors;
     private final TlsContexts tls;
     private final HealthPages health;
     private final Background background;
@@ -48,7 +54,8 @@ final class HttpPorts implements AutoCloseable {
             Background background,
             TlsContexts tls,
             @Nullable AuditLog audit,
-            Upkeep upkeep) {
+            Upkeep upkeep, MirrorHost mirrors) {
+        this.mirrors = mirrors;
         this.background = background;
         this.tls = tls;
         this.tokens = new TokenFile(configuration.access().tokenFile());
@@ -73,7 +80,7 @@ final class HttpPorts implements AutoCloseable {
                         commands,
                         pages,
                         sockets.loop(),
-                        AdminCommands.of(configuration, node, data, report, sockets, callers),
+                        Stream.concat(AdminCommands.of(configuration, node, data, report, sockets, callers).stream(), shipping(configuration, node, sockets, callers).stream()).toList(),
                         () -> node.clientEvents().isServing()
                                 || node.clientEvents().isReadOnly(),
                         tls.admin());
@@ -87,6 +94,10 @@ final class HttpPorts implements AutoCloseable {
                         Map.of(METRICS, metrics(node, gateway, upkeep, audit, more.withJvm())));
     }
 
+    private List<AdminCommand> shipping(ServerConfiguration configuration, NodeHost node, Sockets sockets, AdminCallers callers) {
+        return new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules()).all(callers::reading, callers::only);
+    }
+
     /** Returns the page for callers with a token. Others get an error. */
     private AdminPage withLogin(AdminPage page) {
         return (accept, authorization) -> tokens.entryOf(authorization) == null
@@ -96,7 +107,7 @@ final class HttpPorts implements AutoCloseable {
 
     private AdminPage metrics(
             NodeHost node, ClientGateway gateway, Upkeep upkeep, @Nullable AuditLog audit, boolean withJvm) {
-        return new MetricsPage(node, state::latest, gateway.times(), upkeep, tls, pauses, audit, withJvm);
+        return new MetricsPage(node, state::latest, gateway.times(), upkeep, mirrors, tls, pauses, audit, withJvm);
     }
 
     /** Creates the ports without opening them; returns null if the configuration has none. */
@@ -109,10 +120,10 @@ final class HttpPorts implements AutoCloseable {
             Background background,
             TlsContexts tls,
             @Nullable AuditLog audit,
-            Upkeep upkeep) {
+            Upkeep upkeep, MirrorHost mirrors) {
         return configuration.admin() == null && configuration.metrics() == null
                 ? null
-                : new HttpPorts(configuration, node, gateway, data, sockets, background, tls, audit, upkeep);
+                : new HttpPorts(configuration, node, gateway, data, sockets, background, tls, audit, upkeep, mirrors);
     }
 
     /** Returns the port for commands; -1 if it is not open. */
@@ -134,6 +145,7 @@ final class HttpPorts implements AutoCloseable {
     void start() {
         state.start();
         tokens.reload();
+        http.loop().scheduleAtFixedRate(mirrors::refresh, 0, 1, TimeUnit.SECONDS);
         http.loop()
                 .scheduleAtFixedRate(
                         () -> background.execute(tokens::reload), TOKEN_SECONDS, TOKEN_SECONDS, TimeUnit.SECONDS);

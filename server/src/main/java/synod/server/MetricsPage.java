@@ -1,5 +1,6 @@
 package synod.server;
 
+import synod.mirror.MirrorHost;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,6 +45,7 @@ final class MetricsPage implements AdminPage {
     private final Supplier<PublishedState> state;
     private final RequestTimes requests;
     private final Upkeep upkeep;
+    private final MirrorHost mirrors;
     private final TlsContexts tls;
     private final PauseMeter pauses;
     private final @Nullable AuditLog audit;
@@ -56,6 +58,7 @@ final class MetricsPage implements AdminPage {
             Supplier<PublishedState> state,
             RequestTimes requests,
             Upkeep upkeep,
+            MirrorHost mirrors,
             TlsContexts tls,
             PauseMeter pauses,
             @Nullable AuditLog audit,
@@ -65,6 +68,7 @@ final class MetricsPage implements AdminPage {
         this.state = state;
         this.requests = requests;
         this.upkeep = upkeep;
+        this.mirrors = mirrors;
         this.tls = tls;
         this.pauses = pauses;
         this.withJvm = withJvm;
@@ -88,6 +92,7 @@ final class MetricsPage implements AdminPage {
         node.stats().write(text, now);
         node.journalTimes().write(text, now);
         upkeep.write(text);
+        mirrors.write(text);
         tls.write(text);
         if (audit != null) {
             one(text, "synod_audit_dropped_total", audit.dropped());

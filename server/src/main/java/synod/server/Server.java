@@ -1,5 +1,6 @@
 package synod.server;
 
+import synod.mirror.MirrorHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -66,6 +67,7 @@ public final class Server implements AutoCloseable {
     private final TlsContexts tls;
     private final @Nullable AuditLog audit;
     private final Upkeep upkeep;
+    private final MirrorHost mirrors;
     private final @Nullable SaslPort logins;
     private final OpenPorts ports;
 
@@ -90,7 +92,9 @@ public final class Server implements AutoCloseable {
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
         this.upkeep = new Upkeep(configuration.backups(), folder, node, sockets, background);
-        this.http = HttpPorts.of(configuration, node, gateway, data, sockets, background, tls, audit, upkeep);
+        this.mirrors = new MirrorHost(configuration.mirrors(), folder.journal().resolve("..").normalize(), configuration.transport(), tls.ofServers(), environment);
+        node.connect(mirrors);
+        this.http = HttpPorts.of(configuration, node, gateway, data, sockets, background, tls, audit, upkeep, mirrors);
         boolean isStarted = false;
         try {
             // Open the HTTP ports first: probes need an answer while the server loads its data.
@@ -393,6 +397,7 @@ public final class Server implements AutoCloseable {
             locks.close();
         }
         // Close these threads before the event loop, which their tasks report to.
+        mirrors.close();
         if (logins != null) {
             logins.background().close();
         }

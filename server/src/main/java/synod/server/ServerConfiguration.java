@@ -1,5 +1,6 @@
 package synod.server;
 
+import synod.mirror.MirrorHostSettings;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ import synod.wire.quorum.ServerProtocol;
  * @param reconfig the rules for clients that change the members
  * @param members the settings of changes of the members
  * @param locks the settings of the lock service; null for none
+ * @param mirrors the settings of log shipping
  * @param initLimit maximum duration of a synchronization, in ticks; only for ZAB
  * @param syncLimit time without a message after which a connection between servers ends, in ticks; only for ZAB
  * @param protocol the protocol between the servers
@@ -84,6 +86,7 @@ record ServerConfiguration(
         ReconfigRules reconfig,
         MemberSettings members,
         @Nullable LockSettings locks,
+        MirrorHostSettings mirrors,
         int initLimit,
         int syncLimit,
         ServerProtocol protocol,

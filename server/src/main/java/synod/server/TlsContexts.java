@@ -72,6 +72,12 @@ final class TlsContexts implements AutoCloseable {
         return admin;
     }
 
+    /** Returns the stores for connections to other ensembles; null if this server has none. */
+    @Nullable Tls ofServers() {
+        if (peers != null) { return peers.tls(); }
+        return admin == null ? null : admin.tls();
+    }
+
     /** Writes the remaining validity of the certificates. Any thread may call it. */
     void write(MetricsText text) {
         text.begin(MetricNames.of("synod_certificate_expiry_seconds"));

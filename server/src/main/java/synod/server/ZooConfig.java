@@ -1,5 +1,6 @@
 package synod.server;
 
+import synod.mirror.MirrorHostSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
@@ -181,6 +182,7 @@ final class ZooConfig {
         }
         LockSettings locks = LockSettings.read(values, protocol, sasl);
         MemberSettings members = new MemberKeys(values).settings();
+        MirrorHostSettings mirrors = MirrorKeys.read(values, dataDirectory);
         boolean importsData = new AdminKeys(values).importsData();
         values.refuseProblems(source);
         return new ServerConfiguration(
@@ -212,6 +214,7 @@ final class ZooConfig {
                 new ReconfigRules(values.flag("reconfigEnabled", false), values.flag("standaloneEnabled", true)),
                 members,
                 locks,
+                mirrors,
                 initLimit,
                 syncLimit,
                 protocol,

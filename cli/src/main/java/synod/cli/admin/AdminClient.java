@@ -58,13 +58,18 @@ final class AdminClient {
 
     /** Runs a command with arguments, see {@link #run(String)}. */
     Map<String, @Nullable Object> run(String command, Map<String, String> arguments) throws InterruptedException {
+        return run(command, arguments, TIMEOUT);
+    }
+
+    /** Runs a command that may take longer, see {@link #run(String)}. */
+    Map<String, @Nullable Object> run(String command, Map<String, String> arguments, Duration timeout) throws InterruptedException {
         StringBuilder query = new StringBuilder(command);
         arguments.forEach((name, value) -> query.append(query.indexOf("?") < 0 ? '?' : '&')
                 .append(name)
                 .append('=')
                 .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri(query.toString())).timeout(TIMEOUT);
+                HttpRequest.newBuilder(uri(query.toString())).timeout(timeout);
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
@@ -173,7 +178,7 @@ final class AdminClient {
 
     private URI uri(String command) {
         try {
-            return URI.create("http://" + address + "/commands/" + command);
+            return URI.create((address.contains("://") ? "" : "http://") + address + "/commands/" + command);
         } catch (IllegalArgumentException e) {
             throw new AdminException(AdminException.USAGE, "--admin must be HOST:PORT, not " + address);
         }

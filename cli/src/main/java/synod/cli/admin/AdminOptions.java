@@ -16,6 +16,11 @@ final class AdminOptions {
     @Option(names = "--auth-file", paramLabel = "FILE", description = "File with your login, from synod token create.")
     private @Nullable Path authFile;
 
+    /** Returns these options as the end of a command line. */
+    String text() {
+        return (address.equals(AdminClient.DEFAULT_ADDRESS) ? "" : " --admin " + address) + " --auth-file " + (authFile == null ? "FILE" : authFile);
+    }
+
     /** Returns a client for the server. */
     AdminClient client() {
         return new AdminClient(address, AdminClient.authorization(authFile));

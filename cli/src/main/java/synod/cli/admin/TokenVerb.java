@@ -29,7 +29,8 @@ import synod.admin.TokenFile;
             "other servers.",
             "",
             "Roles: viewer reads metrics and lists, operator also takes backups and finishes",
-            "upgrades, admin does everything.",
+            "upgrades, mirror follows all changes and may fence this ensemble, admin does",
+            "everything.",
             "",
             "Exit codes: 0 success, 1 the file cannot be written, 2 invalid command line.",
             "",
@@ -68,7 +69,7 @@ public final class TokenVerb {
                             names = "--role",
                             defaultValue = "operator",
                             paramLabel = "ROLE",
-                            description = "viewer, operator or admin (${DEFAULT-VALUE}).")
+                            description = "viewer, mirror, operator or admin (${DEFAULT-VALUE}).")
                     String role,
             @picocli.CommandLine.Mixin Location location) {
         AdminRole given = AdminRole.of(role);

@@ -12,7 +12,7 @@ import synod.client.Event;
 import synod.tree.Stat;
 
 /** Formats sizes, times and bytes for people. */
-final class HumanText {
+public final class HumanText {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
     private static final int DUMP_WIDTH = 16;
@@ -39,7 +39,7 @@ final class HumanText {
     }
 
     /** Returns text on one line for a terminal, with the codes of control characters instead of the characters. */
-    static String inline(String text) {
+    public static String inline(String text) {
         if (isHarmless(text) && text.indexOf('\n') < 0 && text.indexOf('\t') < 0) {
             return text;
         }
@@ -82,16 +82,17 @@ final class HumanText {
     }
 
     /** Formats a number with thousands separators. */
-    static String count(long number) {
+    public static String count(long number) {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
     /** Formats a number and its noun, singular or plural. */
-    static String count(long number, String one, String many) {
+    public static String count(long number, String one, String many) {
         return count(number) + " " + (number == 1 ? one : many);
     }
 
-    static String size(long bytes) {
+    /** Formats a length in bytes. */
+    public static String size(long bytes) {
         if (bytes < 1024) {
             return count(bytes, "byte", "bytes");
         }
@@ -100,11 +101,13 @@ final class HumanText {
                 : String.format(Locale.ROOT, "%.1f MiB", bytes / (1024.0 * 1024));
     }
 
-    static String time(long millis, ZoneId zone) {
+    /** Formats milliseconds since 1970. */
+    public static String time(long millis, ZoneId zone) {
         return TIME.format(Instant.ofEpochMilli(millis).atZone(zone));
     }
 
-    static String duration(long millis) {
+    /** Formats a duration in the largest exact unit. */
+    public static String duration(long millis) {
         if (millis < 1000) {
             return millis + " ms";
         }

@@ -1,0 +1,109 @@
+package synod.mirror;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import synod.kernel.MalformedBytesException;
+import synod.runtime.MirrorInputs;
+import synod.replica.mirror.MirrorLink;
+import synod.replica.mirror.MirrorMessage;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.util.concurrent.TimeUnit;
+import synod.security.Tls;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
+/**
+ * One end of a link, after the WebSocket handshake. For the thread of its channel only.
+ *
+ * <p>It stops reading while the event loop has not taken the last messages. It closes the link if the other side does not read.
+ */
+// Ignore these futures: a failed write also closes the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> implements MirrorLink {
+    private static final int MAX_UNSENT_BYTES = 3 * MirrorMessage.MAX_BYTES;
+    private static final int IDLE_SECONDS = 30;
+
+    private final Channel channel;
+    private final MirrorInputs inputs;
+    private final MirrorLink receiver;
+    private final int maxBytes;
+    private String reason = "the other side has closed the connection";
+    private int untaken;
+
+    /**
+     * Adds itself to the end of a pipeline.
+     *
+     * @param receiver a task; this class calls it on the event loop
+     * @param maxBytes the maximum length of a received message
+     */
+    LinkChannel(Channel channel, MirrorInputs inputs, MirrorLink receiver, int maxBytes) {
+        this.channel = channel; this.inputs = inputs; this.receiver = receiver; this.maxBytes = maxBytes;
+        channel.pipeline().addFirst(new IdleStateHandler(IDLE_SECONDS, 0, 0)).addLast(new WebSocketFrameAggregator(maxBytes), this);
+        channel.closeFuture().addListener(closed -> {
+            String cause = reason;
+            inputs.take(replica -> receiver.close(cause));
+        });
+    }
+
+    @Override
+    public void send(MirrorMessage message) {
+        if (channel.bytesBeforeWritable() > MAX_UNSENT_BYTES) {
+            fail("the other side does not read");
+        } else if (channel.isActive()) {
+            channel.writeAndFlush(new BinaryWebSocketFrame(Unpooled.wrappedBuffer(MirrorFrames.pack(message))));
+        }
+    }
+
+    @Override
+    public void close(String text) {
+        // The other side closes first. A close with unread input would discard the last messages, such as a refusal.
+        channel.writeAndFlush(new CloseWebSocketFrame());
+        channel.eventLoop().schedule(() -> fail(text), IDLE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void fail(String text) {
+        reason = text;
+        channel.close();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
+        if (frame instanceof CloseWebSocketFrame) {
+            channel.close();
+        } else if (frame instanceof PingWebSocketFrame && channel.isWritable()) {
+            channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+        } else if (frame instanceof BinaryWebSocketFrame && channel.isActive()) {
+            try {
+                pass(MirrorFrames.unpack(ByteBufUtil.getBytes(frame.content()), maxBytes));
+            } catch (MalformedBytesException e) {
+                String text = String.valueOf(e.getMessage());
+                send(MirrorMessage.refusal(MirrorMessage.Reason.DENIED, text));
+                fail(text);
+            }
+        }
+    }
+
+    private void pass(MirrorMessage message) {
+        untaken++;
+        channel.config().setAutoRead(false);
+        inputs.take(replica -> {
+            receiver.send(message);
+            channel.eventLoop().execute(() -> channel.config().setAutoRead(--untaken == 0));
+        });
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof IdleStateEvent) { fail("no message for " + IDLE_SECONDS + " s"); }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) { fail(Tls.reason(cause)); }
+}

@@ -1,0 +1,127 @@
+package synod.mirror;
+
+import java.util.function.Consumer;
+import synod.journal.Disk;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import synod.runtime.FileDisk;
+import java.util.function.Function;
+import synod.runtime.HostEnvironment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.metrics.MetricsText;
+import synod.replica.shipping.MirrorConfig;
+import synod.runtime.MirrorInputs;
+import synod.replica.mirror.MirrorLink;
+import synod.replica.mirror.MirrorPort;
+import synod.replica.mirror.MirrorSettings;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.nio.file.Path;
+import synod.replica.mirror.ShippingStatus;
+import synod.runtime.Sockets;
+import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import synod.security.Tls;
+
+/** The network and the disks of log shipping on one server. It outlives the replicas, which get a port each. */
+public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger("mirror");
+    private static final int CLOSE_SECONDS = 5;
+
+    /** A folder and its thread. The queue needs no limit, because each task waits for its last results. */
+    private record LogFolder(FileDisk disk, ExecutorService thread) {
+        static LogFolder open(Path folder) {
+            return new LogFolder(FileDisk.open(folder), Executors.newSingleThreadExecutor(work -> {
+                Thread thread = new Thread(work, "synod-" + folder.getFileName());
+                thread.setDaemon(true);
+                return thread;
+            }));
+        }
+
+        void close() {
+            thread.shutdown();
+            try {
+                if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) { log.warn("stopping without the last writes of log shipping: the disk does not answer"); }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            disk.close();
+        }
+    }
+
+    private final MirrorHostSettings settings;
+    private final HostEnvironment environment;
+    private final Supplier<SourceDialer> dialers;
+    private final LogFolder changes;
+    private final LogFolder relay;
+    private volatile @Nullable SourceDialer dialer;
+    private volatile @Nullable MirrorInputs inputs;
+    private volatile @Nullable ShippingStatus status;
+
+    /**
+     * Opens the folders.
+     *
+     * @param folder the parent of the folders for the change log and the relay logs
+     * @param tls the stores for sources with TLS; null if this server has none
+     * @throws synod.journal.DiskFailureException if a folder cannot be opened
+     */
+    public MirrorHost(MirrorHostSettings settings, Path folder, Sockets.Kind transport, @Nullable Tls tls, HostEnvironment environment) {
+        this.settings = settings;
+        this.environment = environment;
+        this.dialers = () -> new SourceDialer(transport, settings.logins(), tls);
+        this.changes = LogFolder.open(folder.resolve("changes"));
+        this.relay = LogFolder.open(folder.resolve("relay"));
+    }
+
+    @Override
+    public MirrorPort open(MirrorInputs ofReplica) {
+        inputs = ofReplica;
+        return new MirrorPort() {
+            @Override public MirrorSettings settings() { return settings.limits(); }
+
+            @Override public MirrorLink dial(MirrorConfig config, String address, MirrorLink receiver) {
+                SourceDialer present = Objects.requireNonNullElseGet(dialer, dialers);
+                dialer = present;
+                return present.dial(config, address, ofReplica, receiver);
+            }
+
+            @Override public <T> void onDisk(Folder folder, Function<Disk, T> work, Consumer<T> then) {
+                LogFolder files = folder == Folder.CHANGES ? changes : relay;
+                files.thread.execute(() -> {
+                    try {
+                        T result = work.apply(environment.disks().apply(files.disk));
+                        ofReplica.take(replica -> then.accept(result));
+                    } catch (RuntimeException e) {
+                        // The work handles failures of the disk, so this is a bug. The event loop ends the process.
+                        ofReplica.take(replica -> { throw e; });
+                    }
+                });
+            }
+        };
+    }
+
+    /** Returns the way to the present replica; null if no replica with Multi-Paxos has started. */
+    @Nullable MirrorInputs inputs() { return inputs; }
+
+    /** Asks for new figures for {@link #write}. Any thread may call it. */
+    public void refresh() {
+        MirrorInputs present = inputs;
+        if (present != null) { present.take(replica -> status = replica.mirrors().status()); }
+    }
+
+    /** Writes the metrics of the last {@link #refresh}. Any thread may call it. */
+    public void write(MetricsText text) {
+        ShippingStatus last = status;
+        if (last != null) { MirrorMetrics.write(text, last); }
+    }
+
+    /** Closes the links to sources and the folders. Call it after the replica has stopped, and not on an event loop. */
+    @Override
+    public void close() {
+        SourceDialer open = dialer;
+        if (open != null) { open.close(); }
+        changes.close();
+        relay.close();
+    }
+}
