@@ -1,6 +1,7 @@
 package synod.sim.world;
 
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,8 @@ import synod.kernel.Bytes;
 import synod.replica.mirror.MirrorMessage;
 import synod.replica.shipping.MirrorState;
 import synod.replica.shipping.ShippingState;
+import synod.tree.Paths;
+import synod.tree.ZnodeRow;
 
 /**
  * Checks the mirrors of all ensembles after each batch of inputs. It takes the states of a source from its trees, and not from
@@ -27,8 +30,7 @@ final class MirrorChecker {
     /** False if a test damages a mirror on purpose. */
     boolean comparesStates = true;
 
-    /** False if an operator lets a mirror start over with another history. */
-    boolean keepsOrder = true;
+    
 
     private final TreeMap<Integer, TreeMap<Long, TreeView>> states = new TreeMap<>();
     private final TreeMap<String, TreeMap<String, Seen>> seen = new TreeMap<>();
@@ -53,7 +55,7 @@ final class MirrorChecker {
 
     /** Checks that only chosen entries are shipped, and that all servers ship the same rows for a position. */
     void onSend(SiteServer server, MirrorMessage message) {
-        if (message instanceof MirrorMessage.Batch sent) {
+        if (comparesStates && message instanceof MirrorMessage.Batch sent) {
             server.site.world.checker().onReply(server.node, server.replica());
             if (server.tasks().position().isBefore(sent.batch().to())) {
                 throw new ViolationException(server + " ships " + sent.batch().to() + " before it has applied it");
@@ -99,7 +101,7 @@ final class MirrorChecker {
         if (now.equals(before) || now.position.isNone()) {
             return;
         }
-        if (before != null && keepsOrder && now.position.isBefore(before.position)) {
+        if (before != null && comparesStates && now.position.isBefore(before.position)) {
             throw new ViolationException(server + " goes back from " + before.position + " to " + now.position);
         }
         if (before != null && before.isCopying && !now.isCopying) {
@@ -148,6 +150,15 @@ final class MirrorChecker {
         }
     }
 
+    /** Returns the fenced znodes of a part. The source still deletes ephemerals, and counts the excluded children of a znode. */
+    private static SortedMap<String, ZnodeRow> fenced(TreeView source, PathFilter filter) {
+        SortedMap<String, ZnodeRow> rows = source.selected(filter, false);
+        for (Bytes excluded : filter.excludes()) {
+            rows.computeIfPresent(Paths.text(Paths.parent(excluded)), (path, row) -> row.withCounters(row.version(), 0, row.lifetime()));
+        }
+        return rows;
+    }
+
     /** Checks a state of a source against a promotion: its zxid is lower, and a planned promotion has not missed a change. */
     private void check(Succession succession, Position position) {
         if (position.formation() != succession.end.formation()) {
@@ -161,10 +172,10 @@ final class MirrorChecker {
         }
         TreeView last = stateAt(succession.end);
         TreeView later = Objects.requireNonNull(stateAt(position));
-        // The source of a part still deletes the ephemerals of its sessions.
+        
         String difference = succession.filter.isWhole()
                 ? "it has " + position
-                : last == null ? null : TreeView.difference(last.selected(succession.filter, false), later.selected(succession.filter, false));
+                : last == null ? null : TreeView.difference(fenced(last, succession.filter), fenced(later, succession.filter));
         if (difference != null) {
             throw new ViolationException("the source has changed after a planned switch at " + succession.end + ": " + difference);
         }

@@ -101,6 +101,7 @@ public final class MirrorWorld {
             configure(third, mirror.config(PathFilter.whole(config.filter().hasSessions()), "/", 0, false));
         }
         mirror.world.count(config.filter().isWhole() ? "whole mirror" : "part mirror");
+        mirror.world.trace(null, "has " + config + (promotes ? ", with promotions" : ""));
         sites.all.forEach(site -> site.world.nodes().forEach(SimNode::applyDiskFaults));
         sites.all.forEach(site -> site.world.planFaults());
         LineFaults faults = new LineFaults(sites);

@@ -144,6 +144,11 @@ final class Site implements WorldVariant {
     }
 
     @Override
+    public void onDamagedSnapshots(SimNode node, String findings) {
+        throw new ViolationException(server(node) + " cannot load its own snapshot: " + findings);
+    }
+
+    @Override
     public void onTurn(SimNode node, Replica replica) {
         server(node).onTurn();
         sites.checker.onTurn(server(node));

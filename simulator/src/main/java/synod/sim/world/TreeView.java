@@ -87,13 +87,17 @@ record TreeView(SortedMap<String, ZnodeRow> znodes, List<Long> sessions) {
         return new ZnodeRow(row.kind(), Bytes.EMPTY, 0, 0, 0, row.ctime(), row.mtime(), row.lifetime(), row.version(), row.aversion(), row.creates(), 0, row.acl(), row.data());
     }
 
+    private static String text(@Nullable ZnodeRow row) {
+        return row == null ? "missing" : row.toString().replaceAll("^.*?czxid", "[czxid").replaceAll("Acl.perms=|scheme=\\w+, id=", "");
+    }
+
     /** Describes the first difference; null if there is none. */
     static @Nullable String difference(SortedMap<String, ZnodeRow> expected, SortedMap<String, ZnodeRow> found) {
         return expected.equals(found)
                 ? null
                 : Stream.concat(expected.keySet().stream(), found.keySet().stream())
                         .filter(path -> !Objects.equals(expected.get(path), found.get(path)))
-                        .map(path -> path + " is " + found.get(path) + " instead of " + expected.get(path))
+                        .map(path -> path + " is " + text(found.get(path)) + " instead of " + text(expected.get(path)))
                         .findFirst()
                         .orElseThrow();
     }

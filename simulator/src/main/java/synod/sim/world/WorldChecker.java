@@ -91,6 +91,9 @@ final class WorldChecker {
     // ---- records
 
     void onStarted(SimNode node, NodeStorage opened) {
+        if (!node.mayLoseDisk() && !opened.damagedSnapshots().isEmpty()) {
+            world.variant.onDamagedSnapshots(node, opened.damagedSnapshots().toString());
+        }
         // Records without an fsync may have survived. All records that the journal found are durable now.
         onForced(node, opened.journal().lastPosition());
         Durable disk = disk(node);

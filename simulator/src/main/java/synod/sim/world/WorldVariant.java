@@ -47,6 +47,9 @@ interface WorldVariant {
         return true;
     }
 
+    /** A node whose disk has no faults cannot load some of its snapshots. */
+    default void onDamagedSnapshots(SimNode node, String findings) {}
+
     /** A node has ended a batch of inputs. */
     default void onTurn(SimNode node, Replica replica) {}
 
