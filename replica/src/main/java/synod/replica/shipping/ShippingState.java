@@ -18,6 +18,8 @@ import synod.tree.Request;
 
 /** The replicated state of log shipping. It is empty, and adds nothing to snapshots and digests, until the first command. */
 public final class ShippingState {
+    private static final Bytes SOME_COUNTER = Paths.of("0000000000");
+
     final TreeMap<String, Subscriber> subscribers = new TreeMap<>();
     final TreeMap<String, SourceFence> fences = new TreeMap<>();
     final TreeMap<String, MirrorState> mirrors = new TreeMap<>();
@@ -131,7 +133,7 @@ public final class ShippingState {
             case CREATE -> {
                 Request.Create create = (Request.Create) request;
                 // An ephemeral znode cannot become the parent of a mirrored subtree.
-                yield isClosed(create.path())
+                yield isClosed(nameOf(create))
                         || (create.mode().isEphemeral()
                                 && partRoots.stream().anyMatch(root -> Paths.contains(create.path(), root)));
             }
@@ -143,11 +145,24 @@ public final class ShippingState {
         };
     }
 
+    /** A sequential name is not known yet, but it is a sibling of its prefix. */
+    private static Bytes nameOf(Request.Create create) {
+        if (!create.mode().isSequential()) {
+            return create.path();
+        }
+        ByteWriter name = new ByteWriter(create.path().length() + SOME_COUNTER.length());
+        name.write(create.path());
+        name.write(SOME_COUNTER);
+        return name.toBytes();
+    }
+
     /** Returns true if this ensemble must not change the znode at a path. */
     public boolean isClosed(Bytes path) {
         return isReadOnly()
                 || isInPart(path)
-                || closed.stream().anyMatch(fence -> fence.filter().includes(path));
+                || closed.stream()
+                        .map(SourceFence::filter)
+                        .anyMatch(filter -> filter.covers(path) && filter.selects(path));
     }
 
     /** Returns 64 bits that depend on the state; 0 if it is empty. */
