@@ -26,6 +26,7 @@ import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadPlan;
 import synod.bench.load.LoadScenario;
 import synod.bench.locks.LockBench;
+import synod.bench.mirror.MirrorBench;
 import synod.bench.system.Contender;
 import synod.bench.trial.Trial;
 import synod.bench.trial.TrialSettings;
@@ -38,6 +39,7 @@ public final class BenchCommand {
                    bin/synod bench grow [OPTIONS] [AXIS...]
                    bin/synod bench flow [OPTIONS] [get|set|mix]
                    bin/synod bench locks [OPTIONS] [compare|fail-over]
+                   bin/synod bench mirror [OPTIONS] lag|cost
                    bin/synod bench load [NAME=VALUE...]
                    bin/synod bench micro [--quick] [PATTERN]
                    bin/synod bench storm [--pictures DIR] [SCENARIO...]
@@ -82,6 +84,11 @@ public final class BenchCommand {
                       --rate N           requests per second (half of the highest rate)
                       --rounds N         interleaved pairs (10)
                       Also --seconds, --warm-up, --payload, --java-options and --folder.
+            mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
+                      slow, stopped or gone, and without one. They take about 3 minutes each.
+                      --rate N           writes per second (20000)
+                      --rounds N         interleaved rounds (10)
+                      Also --seconds (3), --warm-up (15), --java-options and --folder.
             locks     compare (default): latency, fairness and late writes of the lock service, Curator and etcd. It needs etcd
                       on the PATH. fail-over: kills the master of many sessions. They take 6 and 2 minutes.
                       --sessions N       sessions of the fail-over (10000)
@@ -132,6 +139,7 @@ public final class BenchCommand {
             return switch (words.isEmpty() ? "" : words.get(0)) {
                 case "compare" -> compare(rest, out);
                 case "grow" -> grow(rest, out);
+                case "mirror" -> mirror(rest, out);
                 case "flow" -> flow(rest, out);
                 case "locks" -> locks(rest, out);
                 case "load" -> load(rest, out);
@@ -191,6 +199,35 @@ public final class BenchCommand {
                 options.count("--rounds", 10),
                 options.text("--java-options", "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch"));
         new FlowCost(settings, options.count("--rate", 0)).run(out);
+        return OK;
+    }
+
+    private static int mirror(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of("--rate", "--rounds", "--seconds", "--warm-up", "--java-options", "--folder", "--home"),
+                Set.of());
+        Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
+        synod.checkBuilt();
+        Comparison.Settings settings = settings(
+                options,
+                List.of(synod),
+                List.of(),
+                options.count("--rounds", 10),
+                options.text("--java-options", "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch"));
+        MirrorBench bench = new MirrorBench(
+                synod,
+                settings.folder(),
+                settings.javaOptions(),
+                options.count("--rate", 20_000),
+                settings.rounds(),
+                options.count("--seconds", 3),
+                settings.warmUpSeconds());
+        switch (String.join(" ", options.words())) {
+            case "lag" -> bench.lag(out);
+            case "cost" -> bench.cost(out);
+            default -> throw new IllegalArgumentException("mirror takes lag or cost");
+        }
         return OK;
     }
 
