@@ -156,3 +156,24 @@ groups:
         annotations:
           summary: The {{ $labels.store }} certificate of {{ $labels.instance }} expires within 3 days
           runbook_url: docs/alerts.md#certificateends
+      - alert: MirrorFailed
+        expr: max by (job, mirror) (synod_mirror_failed) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The mirror {{ $labels.mirror }} of {{ $labels.job }} has stopped
+          runbook_url: docs/alerts.md#mirrorfailed
+      - alert: MirrorBehind
+        expr: max by (job, mirror) (synod_mirror_lag_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The mirror {{ $labels.mirror }} of {{ $labels.job }} is more than a minute behind
+          runbook_url: docs/alerts.md#mirrorbehind
+      - alert: SemiSyncDegraded
+        expr: synod_semi_sync_degraded == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} answers writes without its semi-synchronous mirror"
+          runbook_url: docs/alerts.md#semisyncdegraded

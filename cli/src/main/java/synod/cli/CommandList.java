@@ -33,7 +33,7 @@ final class CommandList implements IHelpSectionRenderer {
                             "detach",
                             "member",
                             "migrate",
-"mirror",
+                            "mirror",
                             "upgrade",
                             "limits",
                             "ladder",

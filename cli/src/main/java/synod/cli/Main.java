@@ -1,6 +1,5 @@
 package synod.cli;
 
-import synod.cli.admin.MirrorVerb;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -19,6 +18,7 @@ import synod.cli.admin.LadderVerb;
 import synod.cli.admin.LimitsVerb;
 import synod.cli.admin.MemberVerb;
 import synod.cli.admin.MigrateVerb;
+import synod.cli.admin.MirrorVerb;
 import synod.cli.admin.TokenVerb;
 import synod.cli.admin.UpgradeVerb;
 import synod.cli.locks.LockVerb;

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -55,12 +56,9 @@ class OperationPagesIT {
         }
     }
 
-    private String script() throws IOException {
+    private String script(List<String> pages) throws IOException {
         StringBuilder script = new StringBuilder("set -e -o pipefail\n");
-        for (String page : PAGE.matcher(Files.readString(PAGES.resolve("README.md")))
-                .results()
-                .map(found -> found.group(1))
-                .toList()) {
+        for (String page : pages) {
             script.append("echo '== ").append(page).append("'\n");
             BLOCK.matcher(Files.readString(PAGES.resolve(page)))
                     .results()
@@ -96,9 +94,22 @@ class OperationPagesIT {
 
     @Test
     void allCommandsWork() throws Exception {
+        run(PAGE.matcher(Files.readString(PAGES.resolve("README.md")))
+                .results()
+                .map(found -> found.group(1))
+                .toList());
+    }
+
+    /** This page has servers of its own. */
+    @Test
+    void commandsForMirrorsWork() throws Exception {
+        run(List.of("mirror.md"));
+    }
+
+    private void run(List<String> pages) throws Exception {
         writeCommand();
         Path output = folder.resolve("output");
-        Path script = Files.writeString(folder.resolve("script"), script(), StandardCharsets.UTF_8);
+        Path script = Files.writeString(folder.resolve("script"), script(pages), StandardCharsets.UTF_8);
         Process shell = new ProcessBuilder("bash", "-x", script.toString())
                 .directory(folder.toFile())
                 .redirectErrorStream(true)

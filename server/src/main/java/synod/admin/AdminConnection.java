@@ -2,6 +2,7 @@ package synod.admin;
 
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
+
 /** Answer that takes over the connection, for a stream without an end or for another protocol. */
 public interface AdminConnection {
     /**

@@ -1,7 +1,5 @@
 package synod.admin;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
@@ -9,8 +7,10 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -131,8 +131,12 @@ public final class AdminServer implements AutoCloseable {
             return;
         }
         connections.add(channel);
-        channel.closeFuture().addListener(closed -> { connections.remove(channel); lasting.remove(channel); });
-        BooleanSupplier mayLast = () -> lasting.size() < MAX_LASTING && connections.remove(channel) && lasting.add(channel);
+        channel.closeFuture().addListener(closed -> {
+            connections.remove(channel);
+            lasting.remove(channel);
+        });
+        BooleanSupplier mayLast =
+                () -> lasting.size() < MAX_LASTING && connections.remove(channel) && lasting.add(channel);
         AdminTls secure = tls;
         if (secure != null) {
             Supplier<SslHandler> handler = () -> secure.tls().accept(channel.alloc(), channel.remoteAddress());

@@ -1,7 +1,5 @@
 package synod.admin;
 
-import java.util.function.BooleanSupplier;
-import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -22,10 +20,12 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +81,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
         context.executor()
                 .schedule(
                         () -> {
-                            if (context.isRemoved()) { return; }
+                            if (context.isRemoved()) {
+                                return;
+                            }
                             if (stream == null && !isComputing) {
                                 context.close();
                             } else if (context.channel().isActive()) {
@@ -127,7 +129,11 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
             isComputing = true;
             routes.answer(request, address(context), context.executor(), page -> {
                 AdminConnection owner = page.connection();
-                if (owner == null) { answer(context, page); } else if (context.channel().isActive()) { giveAway(context, request, owner); }
+                if (owner == null) {
+                    answer(context, page);
+                } else if (context.channel().isActive()) {
+                    giveAway(context, request, owner);
+                }
             });
         }
     }
@@ -137,7 +143,12 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
             context.pipeline().remove(this).remove(IdleStateHandler.class);
             owner.take(request, context.channel());
         } else {
-            answer(context, Routes.Page.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "text/plain; charset=utf-8", "this server has too many mirrors and readers of changes: use another one\n"));
+            answer(
+                    context,
+                    Routes.Page.of(
+                            HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            "text/plain; charset=utf-8",
+                            "this server has too many mirrors and readers of changes: use another one\n"));
         }
     }
 

@@ -13,7 +13,9 @@ public final class Json {
 
     private final boolean isIndented;
 
-    private Json(boolean isIndented) { this.isIndented = isIndented; }
+    private Json(boolean isIndented) {
+        this.isIndented = isIndented;
+    }
 
     /** Returns the JSON text of an object as one line, without a line break. */
     public static String line(Map<String, ?> object) {

@@ -1,17 +1,16 @@
 package synod.admin;
 
-import java.util.Collections;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -38,7 +37,8 @@ final class Routes {
             String type,
             String text,
             Map<String, String> headers,
-            @Nullable AdminStream stream, @Nullable AdminConnection connection) {
+            @Nullable AdminStream stream,
+            @Nullable AdminConnection connection) {
         static Page of(HttpResponseStatus status, String type, String text) {
             return new Page(status, type, text, Map.of(), null, null);
         }
@@ -157,14 +157,17 @@ final class Routes {
                 stream == null ? "application/json" : "application/octet-stream",
                 stream == null ? answer.json(name) : "",
                 answer.headers(),
-                stream == null ? null : new OwnedStream(stream, owner, http), answer.connection());
+                stream == null ? null : new OwnedStream(stream, owner, http),
+                answer.connection());
     }
 
     private String list() {
         StringBuilder out = new StringBuilder("<!DOCTYPE html>\n<title>commands</title>\n");
         for (AdminCommand command : commands) {
             String name = command.names().get(0);
-            if (name.startsWith("/")) { continue; }
+            if (name.startsWith("/")) {
+                continue;
+            }
             out.append("<a href=\"")
                     .append(root)
                     .append('/')

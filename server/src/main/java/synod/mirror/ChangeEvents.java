@@ -1,25 +1,31 @@
 package synod.mirror;
 
-import org.apache.zookeeper.data.ACL;
 import java.util.Base64;
-import synod.kernel.Bytes;
-import synod.changes.ChangeEntry;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
+import synod.changes.ChangeEntry;
 import synod.changes.Position;
-import synod.tree.ZnodeRow;
+import synod.kernel.Bytes;
 import synod.tree.Paths;
+import synod.tree.ZnodeRow;
+
 /** The JSON objects of the change stream and of {@code mirror log}. Their layout follows the envelope of Debezium. */
 final class ChangeEvents {
     private ChangeEvents() {}
 
     /** Returns true if a row is an event. A row about the children of a znode only repeats the event of the child. */
-    static boolean isEvent(ZnodeRow row, Bytes subtree) { return row.kind() != ZnodeRow.Kind.CHILDREN && Paths.contains(subtree, row.path()) && !Paths.contains(Paths.CONFIG, row.path()); }
+    static boolean isEvent(ZnodeRow row, Bytes subtree) {
+        return row.kind() != ZnodeRow.Kind.CHILDREN
+                && Paths.contains(subtree, row.path())
+                && !Paths.contains(Paths.CONFIG, row.path());
+    }
 
     /** Returns one of the {@code parts} events of a transaction. */
-    static Map<String, @Nullable Object> change(ChangeEntry entry, ZnodeRow row, int part, int parts, boolean hasValues) {
+    static Map<String, @Nullable Object> change(
+            ChangeEntry entry, ZnodeRow row, int part, int parts, boolean hasValues) {
         String op = switch (row.kind()) {
             case CREATE -> "c";
             case DATA, PUT, ACL, CHILDREN -> "u";
@@ -28,18 +34,22 @@ final class ChangeEvents {
         };
         Map<String, @Nullable Object> event = begin(op, entry.position() + "/" + part);
         event.put("path", Paths.text(row.path()));
-        if (op.equals("u")) { event.put("what", row.kind() == ZnodeRow.Kind.ACL ? "acl" : "data"); }
+        if (op.equals("u")) {
+            event.put("what", row.kind() == ZnodeRow.Kind.ACL ? "acl" : "data");
+        }
         event.put("ts_ms", entry.timeMillis());
         Map<String, @Nullable Object> source = source(entry.position(), false);
         source.put("part", part);
         source.put("parts", parts);
         event.put("source", source);
         event.put("after", op.equals("c") || op.equals("u") ? znode(row, hasValues) : null);
-        event.put("before", switch (row.kind()) {
-            case DATA -> Map.of("version", row.version() - 1);
-            case ACL, CHILDREN, DELETE -> Map.of("version", row.version());
-            case CREATE, PUT, RESET -> null;
-        });
+        event.put(
+                "before",
+                switch (row.kind()) {
+                    case DATA -> Map.of("version", row.version() - 1);
+                    case ACL, CHILDREN, DELETE -> Map.of("version", row.version());
+                    case CREATE, PUT, RESET -> null;
+                });
         return event;
     }
 
@@ -58,7 +68,9 @@ final class ChangeEvents {
     static Map<String, @Nullable Object> begin(String op, @Nullable String id) {
         Map<String, @Nullable Object> event = new LinkedHashMap<>();
         event.put("op", op);
-        if (id != null) { event.put("id", id); }
+        if (id != null) {
+            event.put("id", id);
+        }
         return event;
     }
 
@@ -73,7 +85,9 @@ final class ChangeEvents {
     static Map<String, @Nullable Object> znode(ZnodeRow row, boolean hasValues) {
         Map<String, @Nullable Object> znode = new LinkedHashMap<>();
         Bytes data = row.data();
-        if (hasValues && row.kind().hasData()) { znode.put("data", data == null ? null : Base64.getEncoder().encodeToString(data.toArray())); }
+        if (hasValues && row.kind().hasData()) {
+            znode.put("data", data == null ? null : Base64.getEncoder().encodeToString(data.toArray()));
+        }
         znode.put("version", row.version());
         znode.put("cversion", 2 * row.creates() - row.children());
         znode.put("aversion", row.aversion());
@@ -81,5 +95,7 @@ final class ChangeEvents {
         return znode;
     }
 
-    static String hex(long number) { return "0x" + Long.toHexString(number); }
+    static String hex(long number) {
+        return "0x" + Long.toHexString(number);
+    }
 }

@@ -1,10 +1,10 @@
 package synod.mirror;
 
-import synod.kernel.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.changes.PathFilter;
 import synod.changes.Position;
+import synod.kernel.Bytes;
 
 /**
  * The request for a change stream.
@@ -25,14 +25,26 @@ record ChangeQuery(Bytes path, Position from, int lastPart, boolean isCopy, bool
     static ChangeQuery of(MirrorArguments arguments, @Nullable String lastEventId) {
         String from = lastEventId == null || lastEventId.isEmpty() ? arguments.text("from", "now") : lastEventId;
         String[] parts = from.split("/", 2);
-        if (parts.length == 2 && !parts[1].matches("[0-9]{1,9}")) { throw new IllegalArgumentException("the id of an event looks like f3a9c1d0:0x500000012/0, not like \"" + from + "\""); }
+        if (parts.length == 2 && !parts[1].matches("[0-9]{1,9}")) {
+            throw new IllegalArgumentException(
+                    "the id of an event looks like f3a9c1d0:0x500000012/0, not like \"" + from + "\"");
+        }
         Position position = from.equals("now") || from.equals("start") ? Position.NONE : Position.parse(parts[0]);
-        return new ChangeQuery(arguments.path("path"), position, parts.length == 2 && position.zxid() > 0 ? Integer.parseInt(parts[1]) : ALL_PARTS,
-                from.equals("start"), arguments.word("format", "sse", "jsonl").equals("sse"), arguments.flag("values", true));
+        return new ChangeQuery(
+                arguments.path("path"),
+                position,
+                parts.length == 2 && position.zxid() > 0 ? Integer.parseInt(parts[1]) : ALL_PARTS,
+                from.equals("start"),
+                arguments.word("format", "sse", "jsonl").equals("sse"),
+                arguments.flag("values", true));
     }
 
     /** Returns the position after which the reader needs entries. If it stopped within a transaction, this is just before it. */
-    Position resumesAfter() { return lastPart == ALL_PARTS ? from : new Position(from.formation(), from.zxid() - 1, Position.UNCOUNTED); }
+    Position resumesAfter() {
+        return lastPart == ALL_PARTS ? from : new Position(from.formation(), from.zxid() - 1, Position.UNCOUNTED);
+    }
 
-    PathFilter filter() { return new PathFilter(false, List.of(path), List.of(), true, false); }
+    PathFilter filter() {
+        return new PathFilter(false, List.of(path), List.of(), true, false);
+    }
 }

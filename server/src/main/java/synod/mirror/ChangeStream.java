@@ -1,37 +1,37 @@
 package synod.mirror;
 
-import synod.tree.AccessControl;
-import synod.tree.Acl;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import synod.changes.ChangeBatch;
-import synod.changes.ChangeEntry;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import synod.tree.Identity;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
-import synod.changes.Lineage;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
-import synod.runtime.MirrorInputs;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import synod.changes.ChangeBatch;
+import synod.changes.ChangeEntry;
+import synod.changes.Lineage;
+import synod.changes.PathRange;
+import synod.changes.Position;
+import synod.changes.TreeChunk;
 import synod.replica.mirror.MirrorLink;
 import synod.replica.mirror.MirrorMessage;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import synod.changes.PathRange;
 import synod.replica.shipping.PendingCopy;
-import synod.changes.Position;
-import io.netty.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import synod.changes.TreeChunk;
-import java.util.TreeMap;
+import synod.runtime.MirrorInputs;
+import synod.tree.AccessControl;
+import synod.tree.Acl;
+import synod.tree.Identity;
 import synod.tree.Znode;
 import synod.tree.ZnodeRow;
-import synod.tree.Paths;
+
 /**
  * One reader of {@code GET /changes}. It follows a dump task of this server, as a mirror does, and acknowledges a batch when its
  * events have left. So a slow reader needs memory for one window only, and the rest waits in the change log.
@@ -81,8 +81,17 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
      * @param reader the identities whose permissions apply; null for no check
      * @param freeCopyBytes the memory that the first copies of all streams may still take
      */
-    ChangeStream(ChangeQuery query, @Nullable List<Identity> reader, Channel channel, MirrorInputs inputs, AtomicLong freeCopyBytes) {
-        this.query = query; this.reader = reader; this.channel = channel; this.inputs = inputs; this.freeCopyBytes = freeCopyBytes;
+    ChangeStream(
+            ChangeQuery query,
+            @Nullable List<Identity> reader,
+            Channel channel,
+            MirrorInputs inputs,
+            AtomicLong freeCopyBytes) {
+        this.query = query;
+        this.reader = reader;
+        this.channel = channel;
+        this.inputs = inputs;
+        this.freeCopyBytes = freeCopyBytes;
         this.writer = new ChangeWriter(channel, query.isSse());
         this.position = query.resumesAfter();
     }
@@ -90,7 +99,10 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     void start() {
         ScheduledFuture<?> timer = channel.eventLoop().scheduleAtFixedRate(this::onSecond, 1, 1, TimeUnit.SECONDS);
         channel.pipeline().addLast(this);
-        channel.closeFuture().addListener(closed -> { timer.cancel(false); end(); });
+        channel.closeFuture().addListener(closed -> {
+            timer.cancel(false);
+            end();
+        });
         follow();
     }
 
@@ -98,9 +110,15 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     private void follow() {
         LinkRelay link = new LinkRelay(call -> inputs.take(replica -> call.run()));
         MirrorLink receiver = LinkRelay.to(channel.eventLoop(), new MirrorLink() {
-            @Override public void send(MirrorMessage message) { if (!isEnded) { onMessage(message); } }
+            @Override
+            public void send(MirrorMessage message) {
+                if (!isEnded) {
+                    onMessage(message);
+                }
+            }
 
-            @Override public void close(String reason) {
+            @Override
+            public void close(String reason) {
                 // A refusal with the reason has come before.
             }
         });
@@ -110,7 +128,11 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
         link.send(new MirrorMessage.Ping(0));
     }
 
-    private void send(MirrorMessage message) { if (dump != null) { dump.send(message); } }
+    private void send(MirrorMessage message) {
+        if (dump != null) {
+            dump.send(message);
+        }
+    }
 
     private void onMessage(MirrorMessage message) {
         unansweredSeconds = 0;
@@ -120,12 +142,15 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             case CHUNK -> onChunk(((MirrorMessage.Chunk) message).chunk());
             case HEARTBEAT -> {
                 // If there are later entries, the status depends on whether the server still has them.
-                if (copy == null && !writer.isBegun() && !position.isBefore(((MirrorMessage.Heartbeat) message).position())) {
+                if (copy == null
+                        && !writer.isBegun()
+                        && !position.isBefore(((MirrorMessage.Heartbeat) message).position())) {
                     writer.begin();
                     heartbeat();
                 }
             }
-            case FOLLOW, ACK, PING, ASK, FENCE, FENCED -> throw new IllegalStateException("a dump task has sent " + message.kind());
+            case FOLLOW, ACK, PING, ASK, FENCE, FENCED ->
+                throw new IllegalStateException("a dump task has sent " + message.kind());
         }
     }
 
@@ -140,9 +165,23 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             return;
         }
         switch (refusal.reason()) {
-            case TOO_OLD -> fail(HttpResponseStatus.GONE, Map.of("oldest", refusal.oldest().toString(), "error", refusal.text() + ". Begin again with from=start"));
-            case BRANCHED, UNRELATED -> fail(HttpResponseStatus.CONFLICT, Map.of("error", "the history of this ensemble does not contain " + query.from() + ". Check the address, or begin again with from=start"));
-            case CYCLE, DENIED, UNAVAILABLE -> fail(HttpResponseStatus.SERVICE_UNAVAILABLE, Map.of("error", refusal.text()));
+            case TOO_OLD ->
+                fail(
+                        HttpResponseStatus.GONE,
+                        Map.of(
+                                "oldest",
+                                refusal.oldest().toString(),
+                                "error",
+                                refusal.text() + ". Begin again with from=start"));
+            case BRANCHED, UNRELATED ->
+                fail(
+                        HttpResponseStatus.CONFLICT,
+                        Map.of(
+                                "error",
+                                "the history of this ensemble does not contain " + query.from()
+                                        + ". Check the address, or begin again with from=start"));
+            case CYCLE, DENIED, UNAVAILABLE ->
+                fail(HttpResponseStatus.SERVICE_UNAVAILABLE, Map.of("error", refusal.text()));
         }
     }
 
@@ -156,7 +195,12 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             int before = pending.rows().size();
             batch.entries().forEach(entry -> pending.add(entry, path -> null));
             acknowledge(batch);
-            reserve(pending.rows().size() > before ? batch.bytes() + (long) ROW_OVERHEAD_BYTES * (pending.rows().size() - before) : 0);
+            reserve(
+                    pending.rows().size() > before
+                            ? batch.bytes()
+                                    + (long) ROW_OVERHEAD_BYTES
+                                            * (pending.rows().size() - before)
+                            : 0);
         }
     }
 
@@ -164,8 +208,12 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
         PendingCopy pending = Objects.requireNonNull(copy);
         pending.add(chunk, List.of(), true);
         writer.begin();
-        reserve(chunk.rows().stream().mapToLong(row -> row.bytes() + ROW_OVERHEAD_BYTES).sum());
-        if (isEnded) { return; }
+        reserve(chunk.rows().stream()
+                .mapToLong(row -> row.bytes() + ROW_OVERHEAD_BYTES)
+                .sum());
+        if (isEnded) {
+            return;
+        }
         if (chunk.range().isLast()) {
             copy = null;
             position = chunk.position();
@@ -179,7 +227,11 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     private void reserve(long bytes) {
         copyBytes += bytes;
         if (freeCopyBytes.addAndGet(-bytes) < 0) {
-            fail(HttpResponseStatus.SERVICE_UNAVAILABLE, Map.of("error", "the first copies of all readers need more than a quarter of the server's heap: try later, or choose a smaller subtree"));
+            fail(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    Map.of(
+                            "error",
+                            "the first copies of all readers need more than a quarter of the server's heap: try later, or choose a smaller subtree"));
         }
     }
 
@@ -197,11 +249,17 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
 
     /** Writes the next slice of the copy, or the next batch, unless a write is running. */
     private void writeNext() {
-        if (isWriting || isEnded) { return; }
+        if (isWriting || isEnded) {
+            return;
+        }
         Iterator<ZnodeRow> rows = unsentCopy;
         if (rows != null && rows.hasNext()) {
             List<ZnodeRow> slice = new ArrayList<>();
-            for (int bytes = 0; rows.hasNext() && bytes < SLICE_BYTES; bytes += slice.get(slice.size() - 1).bytes()) { slice.add(rows.next()); }
+            for (int bytes = 0;
+                    rows.hasNext() && bytes < SLICE_BYTES;
+                    bytes += slice.get(slice.size() - 1).bytes()) {
+                slice.add(rows.next());
+            }
             write(List.of(new Group(position, null, slice)), () -> {});
         } else if (rows != null) {
             releaseCopy();
@@ -210,7 +268,11 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
         } else if (!batches.isEmpty()) {
             ChangeBatch batch = batches.removeFirst();
             position = batch.to();
-            write(batch.entries().stream().map(entry -> new Group(entry.position(), entry, entry.rows())).toList(), () -> acknowledge(batch));
+            write(
+                    batch.entries().stream()
+                            .map(entry -> new Group(entry.position(), entry, entry.rows()))
+                            .toList(),
+                    () -> acknowledge(batch));
         }
     }
 
@@ -226,18 +288,29 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             Znode present = new Znode();
             // The list of the row counts too: a new znode with the same path must not reveal the data of an old one.
             groups.forEach(group -> group.rows.removeIf(row -> !AccessControl.allows(row.acl(), Acl.READ, identities)
-                    || (replica.tree().find(row.path(), present) && !AccessControl.allows(present.acl(), Acl.READ, identities))));
+                    || (replica.tree().find(row.path(), present)
+                            && !AccessControl.allows(present.acl(), Acl.READ, identities))));
             channel.eventLoop().execute(() -> writePermitted(groups, then));
         });
     }
 
     private void writePermitted(List<Group> groups, Runnable then) {
-        if (isEnded) { return; }
+        if (isEnded) {
+            return;
+        }
         groups.forEach(this::add);
         writer.flush().addListener(written -> {
             if (written.isSuccess()) {
                 // A task of its own lets the other connections of this thread take turns.
-                channel.eventLoop().schedule(() -> { isWriting = false; then.run(); writeNext(); }, 0, TimeUnit.SECONDS);
+                channel.eventLoop()
+                        .schedule(
+                                () -> {
+                                    isWriting = false;
+                                    then.run();
+                                    writeNext();
+                                },
+                                0,
+                                TimeUnit.SECONDS);
             } else {
                 channel.close();
             }
@@ -245,7 +318,9 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     }
 
     private void add(Group group) {
-        List<ZnodeRow> rows = group.rows.stream().filter(row -> ChangeEvents.isEvent(row, query.path())).toList();
+        List<ZnodeRow> rows = group.rows.stream()
+                .filter(row -> ChangeEvents.isEvent(row, query.path()))
+                .toList();
         int lastSent = query.from().isBefore(group.position) ? -1 : query.lastPart();
         for (int part = 0; part < rows.size(); part++) {
             if (group.entry == null) {
@@ -268,10 +343,14 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             // The reader continues later, from the id of its last event.
             channel.close();
         } else if (!isEnded && ++unansweredSeconds > PATIENCE_SECONDS) {
-            fail(HttpResponseStatus.SERVICE_UNAVAILABLE, Map.of("error", "the server has no leader, or reloads its data"));
+            fail(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    Map.of("error", "the server has no leader, or reloads its data"));
         } else if (!isEnded) {
             send(new MirrorMessage.Ping(0));
-            if (++seconds % PATIENCE_SECONDS == 0) { heartbeat(); }
+            if (++seconds % PATIENCE_SECONDS == 0) {
+                heartbeat();
+            }
         }
     }
 
@@ -284,7 +363,9 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
         isEnded = true;
         releaseCopy();
         batches.clear();
-        if (dump != null) { dump.close("the reader has gone"); }
+        if (dump != null) {
+            dump.close("the reader has gone");
+        }
     }
 
     @Override

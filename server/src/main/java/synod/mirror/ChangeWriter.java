@@ -9,16 +9,17 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
-import synod.admin.Json;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.admin.Json;
 import synod.changes.Position;
-import io.netty.handler.codec.http.HttpHeaderValues;
+
 /** Writes the HTTP answer of a change stream, as server-sent events or JSON lines. For the thread of its channel only. */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -28,7 +29,10 @@ final class ChangeWriter {
     private final StringBuilder text = new StringBuilder();
     private boolean isBegun;
 
-    ChangeWriter(Channel channel, boolean isSse) { this.channel = channel; this.isSse = isSse; }
+    ChangeWriter(Channel channel, boolean isSse) {
+        this.channel = channel;
+        this.isSse = isSse;
+    }
 
     /** Answers with an error, and closes the connection. */
     static void refuse(Channel channel, HttpResponseStatus status, Map<String, ?> fields) {
@@ -39,18 +43,24 @@ final class ChangeWriter {
     }
 
     private static HttpHeaders describe(HttpResponse response, String type) {
-        return response.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(HttpHeaderNames.CACHE_CONTROL, "no-store")
-                .set("x-content-type-options", "nosniff").set(HttpHeaderNames.CONNECTION, "close");
+        return response.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, type)
+                .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
+                .set("x-content-type-options", "nosniff")
+                .set(HttpHeaderNames.CONNECTION, "close");
     }
 
-    boolean isBegun() { return isBegun; }
+    boolean isBegun() {
+        return isBegun;
+    }
 
     /** Sends the status 200, unless it is sent. */
     void begin() {
         if (!isBegun) {
             isBegun = true;
             HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-            describe(response, isSse ? "text/event-stream; charset=utf-8" : "application/x-ndjson").set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+            describe(response, isSse ? "text/event-stream; charset=utf-8" : "application/x-ndjson")
+                    .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
             channel.writeAndFlush(response);
         }
     }
@@ -58,13 +68,19 @@ final class ChangeWriter {
     /** Adds an event to the next {@link #flush}. */
     void add(Map<String, @Nullable Object> event) {
         Object id = event.get("id");
-        if (isSse && id != null) { text.append("id: ").append(id).append('\n'); }
+        if (isSse && id != null) {
+            text.append("id: ").append(id).append('\n');
+        }
         text.append(isSse ? "data: " : "").append(Json.line(event)).append(isSse ? "\n\n" : "\n");
     }
 
     /** Tells that the reader has all events up to a position. A browser stores the position and reports no event. */
     void heartbeat(Position position) {
-        if (isSse) { text.append(": heartbeat\nid: ").append(position).append("\n\n"); } else { add(ChangeEvents.begin("heartbeat", position.toString())); }
+        if (isSse) {
+            text.append(": heartbeat\nid: ").append(position).append("\n\n");
+        } else {
+            add(ChangeEvents.begin("heartbeat", position.toString()));
+        }
     }
 
     /** Sends the added events. The future ends when the operating system has taken them. */

@@ -1,24 +1,25 @@
 package synod.mirror;
 
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.timeout.IdleStateEvent;
-import io.netty.handler.timeout.IdleStateHandler;
-import synod.kernel.MalformedBytesException;
-import synod.runtime.MirrorInputs;
-import synod.replica.mirror.MirrorLink;
-import synod.replica.mirror.MirrorMessage;
 import io.netty.channel.SimpleChannelInboundHandler;
-import java.util.concurrent.TimeUnit;
-import synod.security.Tls;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.util.concurrent.TimeUnit;
+import synod.kernel.MalformedBytesException;
+import synod.replica.mirror.MirrorLink;
+import synod.replica.mirror.MirrorMessage;
+import synod.runtime.MirrorInputs;
+import synod.security.Tls;
+
 /**
  * One end of a link, after the WebSocket handshake. For the thread of its channel only.
  *
@@ -44,8 +45,13 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
      * @param maxBytes the maximum length of a received message
      */
     LinkChannel(Channel channel, MirrorInputs inputs, MirrorLink receiver, int maxBytes) {
-        this.channel = channel; this.inputs = inputs; this.receiver = receiver; this.maxBytes = maxBytes;
-        channel.pipeline().addFirst(new IdleStateHandler(IDLE_SECONDS, 0, 0)).addLast(new WebSocketFrameAggregator(maxBytes), this);
+        this.channel = channel;
+        this.inputs = inputs;
+        this.receiver = receiver;
+        this.maxBytes = maxBytes;
+        channel.pipeline()
+                .addFirst(new IdleStateHandler(IDLE_SECONDS, 0, 0))
+                .addLast(new WebSocketFrameAggregator(maxBytes), this);
         channel.closeFuture().addListener(closed -> {
             String cause = reason;
             inputs.take(replica -> receiver.close(cause));
@@ -101,9 +107,13 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof IdleStateEvent) { fail("no message for " + IDLE_SECONDS + " s"); }
+        if (event instanceof IdleStateEvent) {
+            fail("no message for " + IDLE_SECONDS + " s");
+        }
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) { fail(Tls.reason(cause)); }
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        fail(Tls.reason(cause));
+    }
 }

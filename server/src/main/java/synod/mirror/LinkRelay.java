@@ -1,11 +1,11 @@
 package synod.mirror;
 
 import java.util.ArrayDeque;
-import java.util.function.Consumer;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.replica.mirror.MirrorLink;
 import synod.replica.mirror.MirrorMessage;
-import org.jspecify.annotations.Nullable;
 
 /** A link that passes all calls to another thread. It keeps them until its target exists. Any thread may call it. */
 final class LinkRelay implements MirrorLink {
@@ -15,7 +15,9 @@ final class LinkRelay implements MirrorLink {
     private boolean isClosed;
 
     /** @param thread runs tasks one after the other, in order */
-    LinkRelay(Executor thread) { this.thread = thread; }
+    LinkRelay(Executor thread) {
+        this.thread = thread;
+    }
 
     /** Returns a link that passes its calls to a target on another thread. */
     static MirrorLink to(Executor thread, MirrorLink target) {
@@ -27,22 +29,37 @@ final class LinkRelay implements MirrorLink {
     /** Sets the target. For the thread of the target only. */
     void connect(MirrorLink link) {
         target = link;
-        while (!early.isEmpty()) { early.removeFirst().accept(link); }
+        while (!early.isEmpty()) {
+            early.removeFirst().accept(link);
+        }
     }
 
     /** Returns true if the caller has closed this link. For the thread of the target only. */
-    boolean isClosed() { return isClosed; }
+    boolean isClosed() {
+        return isClosed;
+    }
 
     @Override
-    public void send(MirrorMessage message) { thread.execute(() -> call(link -> link.send(message))); }
+    public void send(MirrorMessage message) {
+        thread.execute(() -> call(link -> link.send(message)));
+    }
 
     @Override
     public void close(String reason) {
-        thread.execute(() -> { call(link -> link.close(reason)); isClosed = true; });
+        thread.execute(() -> {
+            call(link -> link.close(reason));
+            isClosed = true;
+        });
     }
 
     private void call(Consumer<MirrorLink> call) {
-        if (isClosed) { return; }
-        if (target == null) { early.addLast(call); } else { call.accept(target); }
+        if (isClosed) {
+            return;
+        }
+        if (target == null) {
+            early.addLast(call);
+        } else {
+            call.accept(target);
+        }
     }
 }

@@ -1,38 +1,47 @@
 package synod.mirror;
 
-import synod.tree.Acl;
 import java.util.ArrayList;
-import synod.kernel.Bytes;
-import synod.changes.ChangeBatch;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import synod.replica.shipping.MirrorConfig;
-import synod.replica.shipping.MirrorControl;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import synod.changes.ChangeBatch;
+import synod.changes.Position;
+import synod.kernel.Bytes;
+import synod.replica.Replica;
 import synod.replica.mirror.MirrorDiff;
 import synod.replica.mirror.MirrorStatus;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import synod.changes.Position;
-import synod.replica.Replica;
 import synod.replica.mirror.ShippingStatus;
+import synod.replica.shipping.MirrorConfig;
+import synod.replica.shipping.MirrorControl;
 import synod.replica.shipping.SourceFence;
 import synod.replica.shipping.Subscriber;
-import synod.tree.ZnodeRow;
+import synod.tree.Acl;
 import synod.tree.Paths;
+import synod.tree.ZnodeRow;
+
 /** The JSON objects of the commands for mirrors. Times are in milliseconds. */
 final class MirrorFields {
     private MirrorFields() {}
 
-    private static String word(Enum<?> constant) { return constant.name().toLowerCase(Locale.ROOT).replace('_', '-'); }
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
 
-    private static @Nullable String text(Position position) { return position.isNone() ? null : position.toString(); }
+    private static @Nullable String text(Position position) {
+        return position.isNone() ? null : position.toString();
+    }
 
-    private static @Nullable String orNull(String text) { return text.isEmpty() ? null : text; }
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
 
-    private static List<String> paths(List<Bytes> paths) { return paths.stream().map(Paths::text).toList(); }
+    private static List<String> paths(List<Bytes> paths) {
+        return paths.stream().map(Paths::text).toList();
+    }
 
     static Map<String, @Nullable Object> status(Replica replica) {
         ShippingStatus status = replica.mirrors().status();
@@ -44,16 +53,23 @@ final class MirrorFields {
         fields.put("acknowledgement", word(status.acknowledgement()));
         fields.put("sessions", replica.sessions().size());
         fields.put("ephemerals", replica.tree().ephemeralCount());
-        fields.put("subscribers", status.subscribers().stream().map(MirrorFields::subscriber).toList());
+        fields.put(
+                "subscribers",
+                status.subscribers().stream().map(MirrorFields::subscriber).toList());
         fields.put("fences", status.fences().stream().map(MirrorFields::fence).toList());
-        fields.put("mirrors", status.mirrors().stream().map(MirrorFields::mirror).toList());
+        fields.put(
+                "mirrors", status.mirrors().stream().map(MirrorFields::mirror).toList());
         return fields;
     }
 
     private static Map<String, @Nullable Object> subscriber(Subscriber subscriber) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("id", subscriber.id());
-        fields.put("needsAfter", subscriber.neededZxid() == Long.MAX_VALUE ? null : ChangeEvents.hex(Math.max(0, subscriber.neededZxid())));
+        fields.put(
+                "needsAfter",
+                subscriber.neededZxid() == Long.MAX_VALUE
+                        ? null
+                        : ChangeEvents.hex(Math.max(0, subscriber.neededZxid())));
         fields.put("semiSync", subscriber.isSemiSync());
         return fields;
     }
@@ -82,7 +98,9 @@ final class MirrorFields {
         fields.put("relayBytes", mirror.io().relayBytes());
         fields.put("copiedZnodes", mirror.apply().copiedZnodes());
         fields.put("sourceZnodes", mirror.source().znodes());
-        fields.put("lastHeartbeatMillis", mirror.source().silenceMillis() < 0 ? null : mirror.source().silenceMillis());
+        fields.put(
+                "lastHeartbeatMillis",
+                mirror.source().silenceMillis() < 0 ? null : mirror.source().silenceMillis());
         fields.put("retries", mirror.io().retries());
         fields.put("lastIoError", orNull(mirror.io().lastError()));
         fields.put("lastIoErrorMillis", mirror.io().lastErrorMillis());
@@ -91,9 +109,15 @@ final class MirrorFields {
         fields.put("branchedAt", text(mirror.io().branchedAt()));
         fields.put("equalAt", text(mirror.apply().compared()));
         MirrorControl control = mirror.control();
-        fields.put("stopsBeforeZxid", control.beforeZxid() == MirrorControl.NEVER ? null : ChangeEvents.hex(control.beforeZxid()));
+        fields.put(
+                "stopsBeforeZxid",
+                control.beforeZxid() == MirrorControl.NEVER ? null : ChangeEvents.hex(control.beforeZxid()));
         fields.put("stopsBeforeMillis", control.beforeMillis() == MirrorControl.NEVER ? null : control.beforeMillis());
-        fields.put("chain", mirror.source().chain().stream().map(id -> HexFormat.of().toHexDigits(id.intValue())).toList());
+        fields.put(
+                "chain",
+                mirror.source().chain().stream()
+                        .map(id -> HexFormat.of().toHexDigits(id.intValue()))
+                        .toList());
         return fields;
     }
 
@@ -123,12 +147,16 @@ final class MirrorFields {
         fields.put("delayLeftMillis", lag.delayLeftMillis());
         fields.put("sourceRatePerSecond", mirror.source().entriesPerSecond());
         fields.put("ratePerSecond", mirror.apply().entriesPerSecond());
-        fields.put("caughtUpInSeconds", lag.isUncertain() || (missing > 0 && gain <= 0) ? null : missing / Math.max(1, gain));
+        fields.put(
+                "caughtUpInSeconds",
+                lag.isUncertain() || (missing > 0 && gain <= 0) ? null : missing / Math.max(1, gain));
     }
 
     static Map<String, @Nullable Object> diff(MirrorDiff diff) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("differences", diff.differences().stream().map(MirrorFields::difference).toList());
+        fields.put(
+                "differences",
+                diff.differences().stream().map(MirrorFields::difference).toList());
         fields.put("exact", diff.isExact());
         fields.put("incomplete", diff.error());
         return fields;
@@ -143,24 +171,38 @@ final class MirrorFields {
     }
 
     /** Returns the events after a position, each with its session and its access list, and the position for the next request. */
-    static Map<String, @Nullable Object> log(List<ChangeBatch> batches, Position after, Bytes subtree, long sinceMillis) {
+    static Map<String, @Nullable Object> log(
+            List<ChangeBatch> batches, Position after, Bytes subtree, long sinceMillis) {
         List<Map<String, @Nullable Object>> events = new ArrayList<>();
-        batches.stream().flatMap(batch -> batch.entries().stream()).filter(entry -> after.isBefore(entry.position()) && entry.timeMillis() >= sinceMillis).forEach(entry -> {
-            List<ZnodeRow> rows = entry.rows().stream().filter(row -> ChangeEvents.isEvent(row, subtree)).toList();
-            for (int part = 0; part < rows.size(); part++) {
-                Map<String, @Nullable Object> event = ChangeEvents.change(entry, rows.get(part), part, rows.size(), true);
-                event.put("session", ChangeEvents.hex(entry.session()));
-                event.put("acl", rows.get(part).acl().stream().map(MirrorFields::acl).toList());
-                events.add(event);
-            }
-        });
+        batches.stream()
+                .flatMap(batch -> batch.entries().stream())
+                .filter(entry -> after.isBefore(entry.position()) && entry.timeMillis() >= sinceMillis)
+                .forEach(entry -> {
+                    List<ZnodeRow> rows = entry.rows().stream()
+                            .filter(row -> ChangeEvents.isEvent(row, subtree))
+                            .toList();
+                    for (int part = 0; part < rows.size(); part++) {
+                        Map<String, @Nullable Object> event =
+                                ChangeEvents.change(entry, rows.get(part), part, rows.size(), true);
+                        event.put("session", ChangeEvents.hex(entry.session()));
+                        event.put(
+                                "acl",
+                                rows.get(part).acl().stream()
+                                        .map(MirrorFields::acl)
+                                        .toList());
+                        events.add(event);
+                    }
+                });
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("events", events);
-        fields.put("next", batches.isEmpty() ? null : batches.get(batches.size() - 1).to().toString());
+        fields.put(
+                "next",
+                batches.isEmpty() ? null : batches.get(batches.size() - 1).to().toString());
         return fields;
     }
 
     private static String acl(Acl entry) {
-        return Paths.text(Objects.requireNonNullElse(entry.scheme(), Bytes.EMPTY)) + ":" + Paths.text(Objects.requireNonNullElse(entry.id(), Bytes.EMPTY)) + ":" + entry.perms();
+        return Paths.text(Objects.requireNonNullElse(entry.scheme(), Bytes.EMPTY)) + ":"
+                + Paths.text(Objects.requireNonNullElse(entry.id(), Bytes.EMPTY)) + ":" + entry.perms();
     }
 }

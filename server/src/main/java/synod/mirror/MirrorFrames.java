@@ -2,16 +2,17 @@ package synod.mirror;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import synod.kernel.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
-import synod.kernel.MalformedBytesException;
-import synod.replica.mirror.MirrorMessage;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.replica.mirror.MirrorMessage;
+
 /** The content of a binary WebSocket message: one {@link MirrorMessage} in the format of gzip, which has a checksum. */
 final class MirrorFrames {
     private static final int BUFFER_BYTES = 16 << 10;
@@ -40,7 +41,9 @@ final class MirrorFrames {
     static MirrorMessage unpack(byte[] packed, int maxBytes) throws MalformedBytesException {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed), BUFFER_BYTES)) {
             byte[] plain = in.readNBytes(maxBytes);
-            if (in.read() >= 0) { throw new MalformedBytesException("a message has more than " + maxBytes + " bytes"); }
+            if (in.read() >= 0) {
+                throw new MalformedBytesException("a message has more than " + maxBytes + " bytes");
+            }
             return MirrorMessage.decode(Bytes.wrap(plain));
         } catch (IOException e) {
             throw new MalformedBytesException("a damaged message: " + e.getMessage());

@@ -1,27 +1,27 @@
 package synod.mirror;
 
-import java.util.function.Consumer;
-import synod.journal.Disk;
+import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import synod.runtime.FileDisk;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import synod.runtime.HostEnvironment;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.journal.Disk;
 import synod.metrics.MetricsText;
-import synod.replica.shipping.MirrorConfig;
-import synod.runtime.MirrorInputs;
 import synod.replica.mirror.MirrorLink;
 import synod.replica.mirror.MirrorPort;
 import synod.replica.mirror.MirrorSettings;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.nio.file.Path;
 import synod.replica.mirror.ShippingStatus;
+import synod.replica.shipping.MirrorConfig;
+import synod.runtime.FileDisk;
+import synod.runtime.HostEnvironment;
+import synod.runtime.MirrorInputs;
 import synod.runtime.Sockets;
-import java.util.function.Supplier;
-import java.util.concurrent.TimeUnit;
 import synod.security.Tls;
 
 /** The network and the disks of log shipping on one server. It outlives the replicas, which get a port each. */
@@ -42,7 +42,9 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
         void close() {
             thread.shutdown();
             try {
-                if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) { log.warn("stopping without the last writes of log shipping: the disk does not answer"); }
+                if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                    log.warn("stopping without the last writes of log shipping: the disk does not answer");
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -66,7 +68,12 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
      * @param tls the stores for sources with TLS; null if this server has none
      * @throws synod.journal.DiskFailureException if a folder cannot be opened
      */
-    public MirrorHost(MirrorHostSettings settings, Path folder, Sockets.Kind transport, @Nullable Tls tls, HostEnvironment environment) {
+    public MirrorHost(
+            MirrorHostSettings settings,
+            Path folder,
+            Sockets.Kind transport,
+            @Nullable Tls tls,
+            HostEnvironment environment) {
         this.settings = settings;
         this.environment = environment;
         this.dialers = () -> new SourceDialer(transport, settings.logins(), tls);
@@ -78,15 +85,20 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
     public MirrorPort open(MirrorInputs ofReplica) {
         inputs = ofReplica;
         return new MirrorPort() {
-            @Override public MirrorSettings settings() { return settings.limits(); }
+            @Override
+            public MirrorSettings settings() {
+                return settings.limits();
+            }
 
-            @Override public MirrorLink dial(MirrorConfig config, String address, MirrorLink receiver) {
+            @Override
+            public MirrorLink dial(MirrorConfig config, String address, MirrorLink receiver) {
                 SourceDialer present = Objects.requireNonNullElseGet(dialer, dialers);
                 dialer = present;
                 return present.dial(config, address, ofReplica, receiver);
             }
 
-            @Override public <T> void onDisk(Folder folder, Function<Disk, T> work, Consumer<T> then) {
+            @Override
+            public <T> void onDisk(Folder folder, Function<Disk, T> work, Consumer<T> then) {
                 LogFolder files = folder == Folder.CHANGES ? changes : relay;
                 files.thread.execute(() -> {
                     try {
@@ -94,7 +106,9 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
                         ofReplica.take(replica -> then.accept(result));
                     } catch (RuntimeException e) {
                         // The work handles failures of the disk, so this is a bug. The event loop ends the process.
-                        ofReplica.take(replica -> { throw e; });
+                        ofReplica.take(replica -> {
+                            throw e;
+                        });
                     }
                 });
             }
@@ -102,25 +116,34 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
     }
 
     /** Returns the way to the present replica; null if no replica with Multi-Paxos has started. */
-    @Nullable MirrorInputs inputs() { return inputs; }
+    @Nullable
+    MirrorInputs inputs() {
+        return inputs;
+    }
 
     /** Asks for new figures for {@link #write}. Any thread may call it. */
     public void refresh() {
         MirrorInputs present = inputs;
-        if (present != null) { present.take(replica -> status = replica.mirrors().status()); }
+        if (present != null) {
+            present.take(replica -> status = replica.mirrors().status());
+        }
     }
 
     /** Writes the metrics of the last {@link #refresh}. Any thread may call it. */
     public void write(MetricsText text) {
         ShippingStatus last = status;
-        if (last != null) { MirrorMetrics.write(text, last); }
+        if (last != null) {
+            MirrorMetrics.write(text, last);
+        }
     }
 
     /** Closes the links to sources and the folders. Call it after the replica has stopped, and not on an event loop. */
     @Override
     public void close() {
         SourceDialer open = dialer;
-        if (open != null) { open.close(); }
+        if (open != null) {
+            open.close();
+        }
         changes.close();
         relay.close();
     }

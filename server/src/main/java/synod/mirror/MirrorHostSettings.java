@@ -1,7 +1,7 @@
 package synod.mirror;
 
-import synod.replica.mirror.MirrorSettings;
 import java.nio.file.Path;
+import synod.replica.mirror.MirrorSettings;
 
 /**
  * The settings of log shipping on one server.

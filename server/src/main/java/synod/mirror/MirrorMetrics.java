@@ -1,11 +1,12 @@
 package synod.mirror;
 
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import synod.metrics.MetricNames;
 import synod.metrics.MetricsText;
 import synod.replica.mirror.MirrorStatus;
 import synod.replica.mirror.ShippingStatus;
-import java.util.function.ToDoubleFunction;
+
 /** Writes the metrics of log shipping. */
 final class MirrorMetrics {
     private MirrorMetrics() {}
@@ -13,13 +14,29 @@ final class MirrorMetrics {
     static void write(MetricsText text, ShippingStatus status) {
         one(text, "synod_change_log_bytes", status.changeLogBytes());
         one(text, "synod_change_log_links", status.links());
-        one(text, "synod_semi_sync_degraded", status.acknowledgement() == ShippingStatus.Acknowledgement.DEGRADED ? 1 : 0);
+        one(
+                text,
+                "synod_semi_sync_degraded",
+                status.acknowledgement() == ShippingStatus.Acknowledgement.DEGRADED ? 1 : 0);
         one(text, "synod_source_fences", status.fences().size());
-        List<MirrorStatus> following = status.mirrors().stream().filter(mirror -> !mirror.phase().isWritable()).toList();
+        List<MirrorStatus> following = status.mirrors().stream()
+                .filter(mirror -> !mirror.phase().isWritable())
+                .toList();
         each(text, "synod_mirror_lag_seconds", following, mirror -> mirror.lag().millis() / 1e3);
-        each(text, "synod_mirror_lag_entries", following, mirror -> mirror.lag().entriesToReceive() + mirror.lag().entriesToApply());
+        each(
+                text,
+                "synod_mirror_lag_entries",
+                following,
+                mirror -> mirror.lag().entriesToReceive() + mirror.lag().entriesToApply());
         each(text, "synod_mirror_relay_bytes", following, mirror -> mirror.io().relayBytes());
-        each(text, "synod_mirror_failed", following, mirror -> mirror.apply().state() == MirrorStatus.ApplyState.FAILED || mirror.io().state() == MirrorStatus.IoState.REFUSED ? 1 : 0);
+        each(
+                text,
+                "synod_mirror_failed",
+                following,
+                mirror -> mirror.apply().state() == MirrorStatus.ApplyState.FAILED
+                                || mirror.io().state() == MirrorStatus.IoState.REFUSED
+                        ? 1
+                        : 0);
     }
 
     private static void one(MetricsText text, String name, long value) {
@@ -27,8 +44,10 @@ final class MirrorMetrics {
         text.sample("", value);
     }
 
-    private static void each(MetricsText text, String name, List<MirrorStatus> mirrors, ToDoubleFunction<MirrorStatus> value) {
+    private static void each(
+            MetricsText text, String name, List<MirrorStatus> mirrors, ToDoubleFunction<MirrorStatus> value) {
         text.begin(MetricNames.of(name));
-        mirrors.forEach(mirror -> text.sample("", value.applyAsDouble(mirror), "mirror", mirror.config().name()));
+        mirrors.forEach(mirror -> text.sample(
+                "", value.applyAsDouble(mirror), "mirror", mirror.config().name()));
     }
 }

@@ -1,35 +1,36 @@
 package synod.mirror;
 
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import synod.admin.AdminAnswer;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRequest;
 import synod.admin.AdminRole;
 import synod.admin.AdminTokens;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
-import io.netty.channel.Channel;
+import synod.admin.TokenFile;
+import synod.replica.Replica;
 import synod.replica.zookeeper.ClientRules;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import synod.tree.Identity;
-import java.util.List;
-import java.util.Map;
+import synod.replica.zookeeper.SessionlessCaller;
 import synod.runtime.MirrorInputs;
 import synod.runtime.NodeHost;
-import org.jspecify.annotations.Nullable;
-import synod.replica.Replica;
-import io.netty.util.concurrent.ScheduledFuture;
-import synod.replica.zookeeper.SessionlessCaller;
-import java.util.concurrent.TimeUnit;
-import synod.admin.TokenFile;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
-import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import synod.tree.Identity;
 import synod.tree.Paths;
-import java.util.function.UnaryOperator;
-import java.util.concurrent.ScheduledExecutorService;
+
 /** The HTTP routes of log shipping: the link of a mirror, the change stream, and the commands for operators. */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -37,7 +38,8 @@ public final class MirrorRoutes {
     /** The path at which a source accepts links. */
     static final String LINK = "/mirror";
 
-    static final String UNAVAILABLE = "this server still loads its data, or its ensemble uses ZAB, which has no log shipping";
+    static final String UNAVAILABLE =
+            "this server still loads its data, or its ensemble uses ZAB, which has no log shipping";
 
     /** The maximum length of a message from a mirror. It has only paths and positions. */
     private static final int MAX_REQUEST_BYTES = 4 << 20;
@@ -54,8 +56,13 @@ public final class MirrorRoutes {
     private final AtomicLong copyBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
 
     /** @param loop the event loop of the node */
-    public MirrorRoutes(MirrorHost host, NodeHost node, ScheduledExecutorService loop, TokenFile tokens, ClientRules rules) {
-        this.host = host; this.node = node; this.loop = loop; this.tokens = tokens; this.rules = rules;
+    public MirrorRoutes(
+            MirrorHost host, NodeHost node, ScheduledExecutorService loop, TokenFile tokens, ClientRules rules) {
+        this.host = host;
+        this.node = node;
+        this.loop = loop;
+        this.tokens = tokens;
+        this.rules = rules;
     }
 
     /**
@@ -64,27 +71,48 @@ public final class MirrorRoutes {
      * @param reading protects a command that only reads figures
      * @param only protects a command with a role
      */
-    public List<AdminCommand> all(UnaryOperator<AdminCommand.Handler> reading, BiFunction<AdminRole, AdminCommand.Handler, AdminCommand.Handler> only) {
+    public List<AdminCommand> all(
+            UnaryOperator<AdminCommand.Handler> reading,
+            BiFunction<AdminRole, AdminCommand.Handler, AdminCommand.Handler> only) {
         List<AdminCommand> all = new ArrayList<>(new MirrorCommands(this::inputs, loop).all(reading, only));
-        all.add(new AdminCommand(List.of(LINK), true, only.apply(AdminRole.MIRROR, (request, then) -> then.accept(connection(request, this::acceptLink)))));
-        all.add(new AdminCommand(List.of("/changes"), true, only.apply(AdminRole.VIEWER, (request, then) -> then.accept(changes(request)))));
+        all.add(new AdminCommand(
+                List.of(LINK),
+                true,
+                only.apply(AdminRole.MIRROR, (request, then) -> then.accept(connection(request, this::acceptLink)))));
+        all.add(new AdminCommand(
+                List.of("/changes"),
+                true,
+                only.apply(AdminRole.VIEWER, (request, then) -> then.accept(changes(request)))));
         return all;
     }
 
     /** Returns the way to the replica; null if there is none. For the event loop only. */
-    private @Nullable MirrorInputs inputs() { return node.replica() instanceof Replica ? host.inputs() : null; }
+    private @Nullable MirrorInputs inputs() {
+        return node.replica() instanceof Replica ? host.inputs() : null;
+    }
 
-    private interface Opening { void open(HttpRequest request, Channel channel, MirrorInputs inputs); }
+    private interface Opening {
+        void open(HttpRequest request, Channel channel, MirrorInputs inputs);
+    }
 
     /** Returns an answer that keeps the connection, until the caller's token is deleted. */
     private AdminAnswer connection(AdminRequest request, Opening opening) {
         MirrorInputs inputs = inputs();
-        if (inputs == null) { return new AdminAnswer(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), Map.of(), UNAVAILABLE); }
+        if (inputs == null) {
+            return new AdminAnswer(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), Map.of(), UNAVAILABLE);
+        }
         AdminTokens.Entry token = tokens.entryOf(request.authorization());
         return AdminAnswer.ofConnection((http, channel) -> {
-            ScheduledFuture<?> check = channel.eventLoop().scheduleAtFixedRate(() -> {
-                if (token != null && !tokens.tokens().entries().contains(token)) { channel.close(); }
-            }, LOGIN_CHECK_SECONDS, LOGIN_CHECK_SECONDS, TimeUnit.SECONDS);
+            ScheduledFuture<?> check = channel.eventLoop()
+                    .scheduleAtFixedRate(
+                            () -> {
+                                if (token != null && !tokens.tokens().entries().contains(token)) {
+                                    channel.close();
+                                }
+                            },
+                            LOGIN_CHECK_SECONDS,
+                            LOGIN_CHECK_SECONDS,
+                            TimeUnit.SECONDS);
             channel.closeFuture().addListener(closed -> check.cancel(false));
             opening.open(http, channel, inputs);
         });
@@ -96,7 +124,10 @@ public final class MirrorRoutes {
         try {
             new WebSocketServerHandshaker13(LINK, null, false, MAX_REQUEST_BYTES).handshake(channel, request);
         } catch (WebSocketHandshakeException e) {
-            ChangeWriter.refuse(channel, HttpResponseStatus.BAD_REQUEST, Map.of("error", "this route is a WebSocket for mirrors. Other readers use /changes"));
+            ChangeWriter.refuse(
+                    channel,
+                    HttpResponseStatus.BAD_REQUEST,
+                    Map.of("error", "this route is a WebSocket for mirrors. Other readers use /changes"));
             return;
         }
         // Inputs run in order, so the dump task exists before the first message arrives.
@@ -108,10 +139,13 @@ public final class MirrorRoutes {
     private AdminAnswer changes(AdminRequest request) {
         return connection(request, (http, channel, inputs) -> {
             try {
-                ChangeQuery query = ChangeQuery.of(new MirrorArguments(request.arguments()), http.headers().get("Last-Event-ID"));
-                new ChangeStream(query, reader(request, http.headers().get("Synod-Login")), channel, inputs, copyBytes).start();
+                ChangeQuery query = ChangeQuery.of(
+                        new MirrorArguments(request.arguments()), http.headers().get("Last-Event-ID"));
+                new ChangeStream(query, reader(request, http.headers().get("Synod-Login")), channel, inputs, copyBytes)
+                        .start();
             } catch (IllegalArgumentException e) {
-                ChangeWriter.refuse(channel, HttpResponseStatus.BAD_REQUEST, Map.of("error", String.valueOf(e.getMessage())));
+                ChangeWriter.refuse(
+                        channel, HttpResponseStatus.BAD_REQUEST, Map.of("error", String.valueOf(e.getMessage())));
             }
         });
     }
@@ -119,19 +153,24 @@ public final class MirrorRoutes {
     /** Returns the identities whose permissions apply to a change stream; null if the caller may read everything. */
     private @Nullable List<Identity> reader(AdminRequest request, @Nullable String login) {
         AdminTokens.Entry token = tokens.entryOf(request.authorization());
-        if (rules.skipAcl() || (token != null && token.role().includes(AdminRole.MIRROR))) { return null; }
+        if (rules.skipAcl() || (token != null && token.role().includes(AdminRole.MIRROR))) {
+            return null;
+        }
         String proof = token == null ? request.authorization() : login;
         List<Identity> identities = new ArrayList<>(identities(request, "ip", ""));
         if (proof != null) {
             String[] parts = proof.split(" ", 2);
             List<Identity> proved = identities(request, parts[0], parts[parts.length - 1]);
-            if (proved.isEmpty()) { throw new IllegalArgumentException("the header Synod-Login must look like \"digest user:password\""); }
+            if (proved.isEmpty()) {
+                throw new IllegalArgumentException("the header Synod-Login must look like \"digest user:password\"");
+            }
             identities.addAll(proved);
         }
         return identities;
     }
 
     private List<Identity> identities(AdminRequest request, String scheme, String credentials) {
-        return SessionlessCaller.of(rules, Paths.of(request.address()), Paths.of(scheme), Paths.of(credentials)).identities();
+        return SessionlessCaller.of(rules, Paths.of(request.address()), Paths.of(scheme), Paths.of(credentials))
+                .identities();
     }
 }

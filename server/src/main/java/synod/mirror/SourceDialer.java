@@ -1,28 +1,28 @@
 package synod.mirror;
 
-import synod.mirror.apache.ApacheSources;
-import synod.runtime.Background;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import java.util.function.Consumer;
-import java.nio.file.Files;
+import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.io.InputStream;
-import synod.replica.shipping.MirrorConfig;
-import synod.runtime.MirrorInputs;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import synod.mirror.apache.ApacheSources;
 import synod.replica.mirror.MirrorLink;
 import synod.replica.mirror.MirrorMessage;
-import java.nio.file.NoSuchFileException;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.netty.channel.socket.SocketChannel;
+import synod.replica.shipping.MirrorConfig;
+import synod.runtime.Background;
+import synod.runtime.MirrorInputs;
 import synod.runtime.Sockets;
-import java.nio.charset.StandardCharsets;
 import synod.security.Tls;
 
 /** Opens links to sources. It has a thread for their sockets, and one for name lookups and login files. */
@@ -53,12 +53,18 @@ final class SourceDialer implements AutoCloseable {
                 String login = login(config);
                 if (config.isApache()) {
                     sockets.loop().execute(() -> {
-                        if (!link.isClosed()) { link.connect(apache.dial(config, address, login, receiver)); }
+                        if (!link.isClosed()) {
+                            link.connect(apache.dial(config, address, login, receiver));
+                        }
                     });
                 } else {
                     SourceAddress source = SourceAddress.parse(address);
-                    Consumer<Channel> opened = channel -> link.connect(new LinkChannel(channel, inputs, task, MirrorMessage.MAX_BYTES));
-                    connect(source, new SourceHandshake(source, Objects.requireNonNull(login), opened, receiver), receiver);
+                    Consumer<Channel> opened =
+                            channel -> link.connect(new LinkChannel(channel, inputs, task, MirrorMessage.MAX_BYTES));
+                    connect(
+                            source,
+                            new SourceHandshake(source, Objects.requireNonNull(login), opened, receiver),
+                            receiver);
                 }
             } catch (IOException | IllegalArgumentException e) {
                 receiver.send(MirrorMessage.refusal(MirrorMessage.Reason.DENIED, String.valueOf(e.getMessage())));
@@ -75,13 +81,22 @@ final class SourceDialer implements AutoCloseable {
         try (InputStream in = Files.newInputStream(file)) {
             text = new String(in.readNBytes(MAX_LOGIN_BYTES), StandardCharsets.UTF_8).strip();
         } catch (NoSuchFileException e) {
-            if (config.isApache() && !isNamed) { return null; }
-            throw new IOException("the login file " + file + " is missing. On each server of the mirror, it must have "
-                    + (config.isApache() ? "a line digest:user:password" : "the output of synod token create NAME --role mirror at the source"), e);
+            if (config.isApache() && !isNamed) {
+                return null;
+            }
+            throw new IOException(
+                    "the login file " + file + " is missing. On each server of the mirror, it must have "
+                            + (config.isApache()
+                                    ? "a line digest:user:password"
+                                    : "the output of synod token create NAME --role mirror at the source"),
+                    e);
         } catch (IOException e) {
             throw new IOException("cannot read the login file: " + e, e);
         }
-        if (!LOGIN.matcher(text).matches()) { throw new IOException(file + " must have one line, as synod token create prints it, or digest:user:password"); }
+        if (!LOGIN.matcher(text).matches()) {
+            throw new IOException(
+                    file + " must have one line, as synod token create prints it, or digest:user:password");
+        }
         return text;
     }
 
@@ -89,23 +104,44 @@ final class SourceDialer implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored")
     private void connect(SourceAddress source, SourceHandshake handshake, MirrorLink receiver) throws IOException {
         if (source.isSecure() && tls == null) {
-            throw new IOException("a source with https:// needs the stores ssl.quorum.* on this server, and sslQuorum, admin.forceHttps or admin.portUnification");
+            throw new IOException(
+                    "a source with https:// needs the stores ssl.quorum.* on this server, and sslQuorum, admin.forceHttps or admin.portUnification");
         }
         InetSocketAddress resolved = Sockets.resolve(source.port());
-        if (resolved.isUnresolved()) { receiver.close("this name does not exist"); return; }
-        new Bootstrap().group(sockets.loop()).channel(sockets.stream()).option(ChannelOption.TCP_NODELAY, true)
-            .handler(new ChannelInitializer<SocketChannel>() {
-                @Override
-                protected void initChannel(SocketChannel channel) {
-                    if (source.isSecure() && tls != null) { channel.pipeline().addLast(tls.dial(channel.alloc(), source.port().host(), source.port().port())); }
-                    handshake.addTo(channel);
-                }
-            })
-            .connect(resolved)
-            .addListener(result -> { if (!result.isSuccess()) { receiver.close(Tls.reason(result.cause())); } });
+        if (resolved.isUnresolved()) {
+            receiver.close("this name does not exist");
+            return;
+        }
+        new Bootstrap()
+                .group(sockets.loop())
+                .channel(sockets.stream())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .handler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        if (source.isSecure() && tls != null) {
+                            channel.pipeline()
+                                    .addLast(tls.dial(
+                                            channel.alloc(),
+                                            source.port().host(),
+                                            source.port().port()));
+                        }
+                        handshake.addTo(channel);
+                    }
+                })
+                .connect(resolved)
+                .addListener(result -> {
+                    if (!result.isSuccess()) {
+                        receiver.close(Tls.reason(result.cause()));
+                    }
+                });
     }
 
     /** Closes all links. Not for an event loop. */
     @Override
-    public void close() { lookups.close(); apache.close(); sockets.close(); }
+    public void close() {
+        lookups.close();
+        apache.close();
+        sockets.close();
+    }
 }

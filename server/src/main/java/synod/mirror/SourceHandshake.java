@@ -2,23 +2,24 @@ package synod.mirror;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.function.Consumer;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import synod.replica.mirror.MirrorLink;
-import synod.replica.mirror.MirrorMessage;
 import io.netty.channel.SimpleChannelInboundHandler;
-import synod.security.Tls;
-import java.net.URI;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketClientHandshaker;
 import io.netty.handler.codec.http.websocketx.WebSocketClientHandshakerFactory;
 import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import java.net.URI;
+import java.util.function.Consumer;
+import synod.replica.mirror.MirrorLink;
+import synod.replica.mirror.MirrorMessage;
+import synod.security.Tls;
+
 /** Opens a link on a new connection to a source: it sends the login, and asks for a WebSocket. */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -38,18 +39,36 @@ final class SourceHandshake extends SimpleChannelInboundHandler<FullHttpResponse
     SourceHandshake(SourceAddress address, String login, Consumer<Channel> opened, MirrorLink receiver) {
         HttpHeaders headers = new DefaultHttpHeaders().set(HttpHeaderNames.AUTHORIZATION, login.replaceFirst(":", " "));
         URI uri = URI.create("ws://" + address.port() + MirrorRoutes.LINK);
-        this.handshaker = WebSocketClientHandshakerFactory.newHandshaker(uri, WebSocketVersion.V13, null, false, headers, MirrorMessage.MAX_BYTES, true, false, -1, false, false);
+        this.handshaker = WebSocketClientHandshakerFactory.newHandshaker(
+                uri,
+                WebSocketVersion.V13,
+                null,
+                false,
+                headers,
+                MirrorMessage.MAX_BYTES,
+                true,
+                false,
+                -1,
+                false,
+                false);
         this.opened = opened;
         this.receiver = receiver;
     }
 
     /** Adds this handler and the codec to a new channel. */
     void addTo(Channel channel) {
-        channel.pipeline().addLast(new ReadTimeoutHandler(MAX_SECONDS), new HttpClientCodec(), new HttpObjectAggregator(MAX_ANSWER_BYTES), this);
+        channel.pipeline()
+                .addLast(
+                        new ReadTimeoutHandler(MAX_SECONDS),
+                        new HttpClientCodec(),
+                        new HttpObjectAggregator(MAX_ANSWER_BYTES),
+                        this);
     }
 
     @Override
-    public void channelActive(ChannelHandlerContext context) { handshaker.handshake(context.channel()); }
+    public void channelActive(ChannelHandlerContext context) {
+        handshaker.handshake(context.channel());
+    }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
@@ -63,7 +82,10 @@ final class SourceHandshake extends SimpleChannelInboundHandler<FullHttpResponse
         if (response.decoderResult().isFailure() || status == HttpResponseStatus.NOT_FOUND.code()) {
             receiver.close("this is not the HTTP port of a Synod server: see admin.serverPort of the source");
         } else if (status == HttpResponseStatus.UNAUTHORIZED.code() || status == HttpResponseStatus.FORBIDDEN.code()) {
-            receiver.send(MirrorMessage.refusal(MirrorMessage.Reason.DENIED, "the source refuses the login. It needs a token with the role mirror on each of its servers, see synod token --help"));
+            receiver.send(
+                    MirrorMessage.refusal(
+                            MirrorMessage.Reason.DENIED,
+                            "the source refuses the login. It needs a token with the role mirror on each of its servers, see synod token --help"));
         } else {
             receiver.close("the server cannot take a mirror now (HTTP status " + status + ")");
         }
@@ -72,7 +94,8 @@ final class SourceHandshake extends SimpleChannelInboundHandler<FullHttpResponse
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        receiver.close("the server has closed the connection. Check that this is the HTTP port of the source, and whether it needs https://");
+        receiver.close(
+                "the server has closed the connection. Check that this is the HTTP port of the source, and whether it needs https://");
     }
 
     @Override

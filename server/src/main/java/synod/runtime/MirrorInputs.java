@@ -1,8 +1,8 @@
 package synod.runtime;
 
 import java.util.function.Consumer;
-import synod.replica.mirror.MirrorPort;
 import synod.replica.Replica;
+import synod.replica.mirror.MirrorPort;
 
 /** The way from other threads to the tasks of mirrors in one run of a replica. */
 public interface MirrorInputs {

@@ -1,7 +1,6 @@
 package synod.runtime;
 
 import io.grpc.Context;
-import synod.replica.mirror.MirrorPort;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
@@ -9,6 +8,7 @@ import synod.kernel.NodeId;
 import synod.replica.Ports;
 import synod.replica.Replica;
 import synod.replica.log.ClientPort;
+import synod.replica.mirror.MirrorPort;
 import synod.wire.peer.PeerMessage;
 
 /** Event loop of a node that uses Multi-Paxos. It adds the messages between the servers. */
@@ -41,9 +41,13 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
     @Override
     public @Nullable MirrorPort mirrors() {
         long run = ++runs;
-        return mirrorHost == null ? null : mirrorHost.open(input -> onLoop("mirror", run, node -> {
-            if (run == runs) { input.accept(node); }
-        }));
+        return mirrorHost == null
+                ? null
+                : mirrorHost.open(input -> onLoop("mirror", run, node -> {
+                    if (run == runs) {
+                        input.accept(node);
+                    }
+                }));
     }
 
     @Override

@@ -1,14 +1,12 @@
 package synod.server;
 
-import synod.admin.AdminCommand;
-import java.util.List;
-import synod.mirror.MirrorHost;
-import synod.mirror.MirrorRoutes;
-import java.util.stream.Stream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.admin.AdminCommand;
 import synod.admin.AdminPage;
 import synod.admin.AdminServer;
 import synod.admin.AdminSettings;
@@ -17,6 +15,8 @@ import synod.audit.AuditLog;
 import synod.gateway.ClientGateway;
 import synod.gateway.GatewayReport;
 import synod.metrics.PauseMeter;
+import synod.mirror.MirrorHost;
+import synod.mirror.MirrorRoutes;
 import synod.runtime.Background;
 import synod.runtime.NodeHost;
 import synod.runtime.Sockets;
@@ -54,7 +54,8 @@ final class HttpPorts implements AutoCloseable {
             Background background,
             TlsContexts tls,
             @Nullable AuditLog audit,
-            Upkeep upkeep, MirrorHost mirrors) {
+            Upkeep upkeep,
+            MirrorHost mirrors) {
         this.mirrors = mirrors;
         this.background = background;
         this.tls = tls;
@@ -80,7 +81,10 @@ final class HttpPorts implements AutoCloseable {
                         commands,
                         pages,
                         sockets.loop(),
-                        Stream.concat(AdminCommands.of(configuration, node, data, report, sockets, callers).stream(), shipping(configuration, node, sockets, callers).stream()).toList(),
+                        Stream.concat(
+                                        AdminCommands.of(configuration, node, data, report, sockets, callers).stream(),
+                                        shipping(configuration, node, sockets, callers).stream())
+                                .toList(),
                         () -> node.clientEvents().isServing()
                                 || node.clientEvents().isReadOnly(),
                         tls.admin());
@@ -94,8 +98,10 @@ final class HttpPorts implements AutoCloseable {
                         Map.of(METRICS, metrics(node, gateway, upkeep, audit, more.withJvm())));
     }
 
-    private List<AdminCommand> shipping(ServerConfiguration configuration, NodeHost node, Sockets sockets, AdminCallers callers) {
-        return new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules()).all(callers::reading, callers::only);
+    private List<AdminCommand> shipping(
+            ServerConfiguration configuration, NodeHost node, Sockets sockets, AdminCallers callers) {
+        return new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules())
+                .all(callers::reading, callers::only);
     }
 
     /** Returns the page for callers with a token. Others get an error. */
@@ -120,7 +126,8 @@ final class HttpPorts implements AutoCloseable {
             Background background,
             TlsContexts tls,
             @Nullable AuditLog audit,
-            Upkeep upkeep, MirrorHost mirrors) {
+            Upkeep upkeep,
+            MirrorHost mirrors) {
         return configuration.admin() == null && configuration.metrics() == null
                 ? null
                 : new HttpPorts(configuration, node, gateway, data, sockets, background, tls, audit, upkeep, mirrors);

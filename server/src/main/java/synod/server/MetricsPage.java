@@ -1,6 +1,5 @@
 package synod.server;
 
-import synod.mirror.MirrorHost;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +18,7 @@ import synod.metrics.Metric;
 import synod.metrics.MetricNames;
 import synod.metrics.MetricsText;
 import synod.metrics.PauseMeter;
+import synod.mirror.MirrorHost;
 import synod.replica.Status;
 import synod.runtime.NodeHost;
 import synod.runtime.PeerProgress;

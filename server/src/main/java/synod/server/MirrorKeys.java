@@ -1,10 +1,10 @@
 package synod.server;
 
 import java.nio.file.InvalidPathException;
-import synod.mirror.MirrorHostSettings;
-import synod.replica.mirror.MirrorSettings;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import synod.mirror.MirrorHostSettings;
+import synod.replica.mirror.MirrorSettings;
 
 /** Reader for the configuration keys of log shipping. */
 final class MirrorKeys {
@@ -17,9 +17,19 @@ final class MirrorKeys {
         long max = bytes(values, "synod.changes.maxMiB", defaults.maxBytes(), MIN_MEBIBYTES);
         long kept = bytes(values, "synod.changes.keepMiB", Math.min(max, defaults.keptBytes()), 0);
         long reserve = bytes(values, "synod.changes.reserveMiB", defaults.reserveBytes(), 0);
-        int hours = values.number("synod.changes.keepHours", (int) TimeUnit.MILLISECONDS.toHours(defaults.keptMillis()), 0, Integer.MAX_VALUE);
-        int seconds = values.number("synod.mirror.compareSeconds", (int) TimeUnit.NANOSECONDS.toSeconds(defaults.compareNanos()), 1, Integer.MAX_VALUE);
-        if (kept > max) { values.problem("synod.changes.keepMiB must not be above synod.changes.maxMiB, which is " + (max >> 20)); }
+        int hours = values.number(
+                "synod.changes.keepHours",
+                (int) TimeUnit.MILLISECONDS.toHours(defaults.keptMillis()),
+                0,
+                Integer.MAX_VALUE);
+        int seconds = values.number(
+                "synod.mirror.compareSeconds",
+                (int) TimeUnit.NANOSECONDS.toSeconds(defaults.compareNanos()),
+                1,
+                Integer.MAX_VALUE);
+        if (kept > max) {
+            values.problem("synod.changes.keepMiB must not be above synod.changes.maxMiB, which is " + (max >> 20));
+        }
         String folder = values.text("synod.mirror.logins", "");
         Path logins = dataDirectory.resolve("mirror-logins");
         try {
@@ -28,7 +38,17 @@ final class MirrorKeys {
             values.problem("synod.mirror.logins=" + folder + " is not a valid path: " + e.getReason());
         }
         int segment = (int) Math.min(defaults.segmentBytes(), max / MIN_MEBIBYTES);
-        return new MirrorHostSettings(new MirrorSettings(defaults.batchBytes(), segment, defaults.chunkZnodes(), Math.min(kept, max), TimeUnit.HOURS.toMillis(hours), max, reserve, TimeUnit.SECONDS.toNanos(seconds)), logins);
+        return new MirrorHostSettings(
+                new MirrorSettings(
+                        defaults.batchBytes(),
+                        segment,
+                        defaults.chunkZnodes(),
+                        Math.min(kept, max),
+                        TimeUnit.HOURS.toMillis(hours),
+                        max,
+                        reserve,
+                        TimeUnit.SECONDS.toNanos(seconds)),
+                logins);
     }
 
     private static long bytes(ConfigurationValues values, String key, long fallback, int minMebibytes) {

@@ -15,7 +15,7 @@ final class RouteDescriptions {
     /** One route per line: the page or command with an example of each argument, the role, and the purpose. */
     private static final String ROUTES = """
             /api/v1/openapi.json | viewer | Returns this description
-            /changes path=/app from=now format=jsonl values=true | token | Streams the changes of a subtree
+            /changes path=/app from=now format=jsonl values=true | login | Streams the changes of a subtree
             /health/live | none | Checks that the process works
             /health/quorum | none | Checks that the ensemble has a leader
             /health/ready | none | Checks that the server serves all clients
@@ -113,7 +113,13 @@ final class RouteDescriptions {
         if (!role.equals(NO_ROLE)) {
             operation.put("security", List.of(Map.of("token", List.of())));
             responses.put("401", Map.of("description", "The login is missing or wrong"));
-            responses.put("403", Map.of("description", "The login does not have the role " + role));
+            responses.put(
+                    "403",
+                    Map.of(
+                            "description",
+                            role.equals("login")
+                                    ? "The login proves nothing"
+                                    : "The login does not have the role " + role));
         }
         operation.put(
                 "parameters",

@@ -1,6 +1,5 @@
 package synod.server;
 
-import synod.mirror.MirrorHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
+import synod.mirror.MirrorHost;
 import synod.multipaxos.PaxosSettings;
 import synod.replica.ReplicaSettings;
 import synod.replica.Status;
@@ -92,7 +92,12 @@ public final class Server implements AutoCloseable {
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
         this.upkeep = new Upkeep(configuration.backups(), folder, node, sockets, background);
-        this.mirrors = new MirrorHost(configuration.mirrors(), folder.journal().resolve("..").normalize(), configuration.transport(), tls.ofServers(), environment);
+        this.mirrors = new MirrorHost(
+                configuration.mirrors(),
+                folder.journal().resolve("..").normalize(),
+                configuration.transport(),
+                tls.ofServers(),
+                environment);
         node.connect(mirrors);
         this.http = HttpPorts.of(configuration, node, gateway, data, sockets, background, tls, audit, upkeep, mirrors);
         boolean isStarted = false;

@@ -1,12 +1,12 @@
 package synod.server;
 
-import synod.mirror.MirrorHostSettings;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminSettings;
 import synod.audit.AuditSettings;
 import synod.gateway.GatewaySettings;
+import synod.mirror.MirrorHostSettings;
 import synod.replica.log.UpgradeSettings;
 import synod.replica.members.MemberSettings;
 import synod.replica.zookeeper.ClientRules;

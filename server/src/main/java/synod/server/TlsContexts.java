@@ -73,8 +73,11 @@ final class TlsContexts implements AutoCloseable {
     }
 
     /** Returns the stores for connections to other ensembles; null if this server has none. */
-    @Nullable Tls ofServers() {
-        if (peers != null) { return peers.tls(); }
+    @Nullable
+    Tls ofServers() {
+        if (peers != null) {
+            return peers.tls();
+        }
         return admin == null ? null : admin.tls();
     }
 

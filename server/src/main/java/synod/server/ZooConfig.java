@@ -1,6 +1,5 @@
 package synod.server;
 
-import synod.mirror.MirrorHostSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
@@ -25,6 +24,7 @@ import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
+import synod.mirror.MirrorHostSettings;
 import synod.replica.log.UpgradeSettings;
 import synod.replica.members.MemberSettings;
 import synod.replica.zookeeper.ClientRules;

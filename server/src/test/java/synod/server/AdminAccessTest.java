@@ -31,7 +31,7 @@ final class AdminAccessTest {
     private static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
 
     /** The commands that need a role. Everyone may use the others, as in ZooKeeper. */
-    private static final Map<String, AdminRole> PROTECTED = Map.of(
+    private static final Map<String, AdminRole> PROTECTED = withMirrors(Map.of(
             "member_change",
             AdminRole.ADMIN,
             "member_transfer",
@@ -47,7 +47,15 @@ final class AdminAccessTest {
             "migration_finish",
             AdminRole.ADMIN,
             "flow_steps",
-            AdminRole.OPERATOR);
+            AdminRole.OPERATOR));
+
+    private static Map<String, AdminRole> withMirrors(Map<String, AdminRole> others) {
+        Map<String, AdminRole> all = new TreeMap<>(others);
+        List.of("add", "control", "fence", "forget", "promote", "remove", "repair")
+                .forEach(verb -> all.put("mirror_" + verb, AdminRole.ADMIN));
+        List.of("diff", "log").forEach(verb -> all.put("mirror_" + verb, AdminRole.OPERATOR));
+        return all;
+    }
 
     @TempDir
     Path folder;

@@ -91,6 +91,15 @@ final class AlertRulesTest extends ServersTestCase {
             ListsDiffer
             synod_member_list_differs 1+0x70
 
+            MirrorFailed
+            synod_mirror_failed{mirror="main"} 1+0x70
+
+            MirrorBehind
+            synod_mirror_lag_seconds{mirror="main"} 0+60x70
+
+            SemiSyncDegraded
+            synod_semi_sync_degraded 1+0x70
+
             Behind
             synod_peer_behind_seconds{peer="2"} 0+10x70
 

@@ -63,13 +63,14 @@ final class MetricsTest extends ServersTestCase {
     /** Starts three servers with all features that have metrics. */
     private List<Server> ensembleWithEverything() throws IOException, GeneralSecurityException {
         Path keys = SelfMade.of("CN=server").writeKeys(folder.resolve("keys.p12"), StoreType.PKCS12);
-        return ensemble("audit.enable=true\nsynod.audit.file=HOME/audit\nsynod.backup.dir=HOME/backups\nsnapCount=20\n"
+        return ensemble(SUPER + "audit.enable=true\nsynod.audit.file=HOME/audit\nsynod.backup.dir=HOME/backups\nsnapCount=20\n"
                 + "client.portUnification=true\nssl.clientAuth=none\nssl.keyStore.location=" + keys
                 + "\nssl.keyStore.password=" + SelfMade.SECRET + "\n");
     }
 
     /** Opens a session and creates a znode with a quota, so that every metric has a reason to exist. */
     private static void useAll(Server server) throws IOException {
+        assertThat(getAsSuper(server, "/commands/mirror_add?name=a&from=127.0.0.1:1&include=/a")).contains("\"error\" : null");
         try (Wire wire = session(server)) {
             writeWithQuota(wire, "/app");
             for (int i = 0; i < 100; i++) {
@@ -87,6 +88,7 @@ final class MetricsTest extends ServersTestCase {
         for (Server server : three) {
             awaitLine(server, "synod_snapshot_age_seconds ");
             awaitLine(server, "synod_peer_behind_seconds{");
+            awaitLine(server, "synod_mirror_lag_seconds{");
             awaitLine(server, "synod_backup_last_success_seconds ");
             awaitLine(server, "quota_count_usage_per_namespace{key=\"app\"} 1\n");
         }

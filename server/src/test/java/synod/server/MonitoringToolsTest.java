@@ -80,7 +80,11 @@ final class MonitoringToolsTest extends ServersTestCase {
             assertThat(checkedMntr(server))
                     .contains(server == leader ? "zk_proposal_count\t2\n" : "zk_learner_commit_received_count\t2\n");
         }
-        routes(leader).forEach((path, description) -> assertExampleWorks(leader, path, description));
+        Map<String, String> routes = routes(leader);
+        // These routes need a second ensemble, or never end. MirrorLinkTest, ChangeStreamTest and OperationPagesIT use
+        // them.
+        routes.keySet().removeIf(path -> path.matches("/changes|/mirror|/commands/mirror_.*"));
+        routes.forEach((path, description) -> assertExampleWorks(leader, path, description));
     }
 
     private static void assertNumbers(String json, String fields) {

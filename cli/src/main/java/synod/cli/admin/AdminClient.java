@@ -62,7 +62,8 @@ final class AdminClient {
     }
 
     /** Runs a command that may take longer, see {@link #run(String)}. */
-    Map<String, @Nullable Object> run(String command, Map<String, String> arguments, Duration timeout) throws InterruptedException {
+    Map<String, @Nullable Object> run(String command, Map<String, String> arguments, Duration timeout)
+            throws InterruptedException {
         StringBuilder query = new StringBuilder(command);
         arguments.forEach((name, value) -> query.append(query.indexOf("?") < 0 ? '?' : '&')
                 .append(name)

@@ -18,7 +18,8 @@ final class AdminOptions {
 
     /** Returns these options as the end of a command line. */
     String text() {
-        return (address.equals(AdminClient.DEFAULT_ADDRESS) ? "" : " --admin " + address) + " --auth-file " + (authFile == null ? "FILE" : authFile);
+        return (address.equals(AdminClient.DEFAULT_ADDRESS) ? "" : " --admin " + address) + " --auth-file "
+                + (authFile == null ? "FILE" : authFile);
     }
 
     /** Returns a client for the server. */

@@ -1,21 +1,21 @@
 package synod.cli.admin;
 
-import java.util.ArrayList;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.nio.file.Files;
-import synod.cli.shell.HumanText;
 import java.io.IOException;
-import synod.cli.shell.JsonText;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import synod.changes.Position;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.StandardOpenOption;
+import synod.cli.shell.HumanText;
+import synod.cli.shell.JsonText;
 
 /** The steps of {@code synod mirror} that need several requests to a server. */
 final class MirrorClient {
@@ -27,19 +27,33 @@ final class MirrorClient {
     private final AdminClient client;
     private final PrintWriter out;
 
-    MirrorClient(AdminOptions options, PrintWriter out) { this.options = options; this.client = options.client(); this.out = out; }
+    MirrorClient(AdminOptions options, PrintWriter out) {
+        this.options = options;
+        this.client = options.client();
+        this.out = out;
+    }
 
     /** Runs a command. The server answers or gives up before the timeout. */
-    AnswerFields run(String command, Map<String, String> arguments) throws InterruptedException { return new AnswerFields(client.run(command, arguments, TIMEOUT)); }
+    AnswerFields run(String command, Map<String, String> arguments) throws InterruptedException {
+        return new AnswerFields(client.run(command, arguments, TIMEOUT));
+    }
 
-    AnswerFields status() throws InterruptedException { return new AnswerFields(client.run("mirrors")); }
+    AnswerFields status() throws InterruptedException {
+        return new AnswerFields(client.run("mirrors"));
+    }
 
     static AnswerFields find(AnswerFields status, String name) {
         List<AnswerFields> all = status.objects("mirrors");
-        return all.stream().filter(mirror -> mirror.is("name", name)).findFirst().orElseThrow(() -> failure("there is no mirror " + name + ". The mirrors are " + all.stream().map(mirror -> mirror.text("name")).toList()));
+        return all.stream()
+                .filter(mirror -> mirror.is("name", name))
+                .findFirst()
+                .orElseThrow(() -> failure("there is no mirror " + name + ". The mirrors are "
+                        + all.stream().map(mirror -> mirror.text("name")).toList()));
     }
 
-    private static AdminException failure(String text) { return new AdminException(AdminException.FAILED, text); }
+    private static AdminException failure(String text) {
+        return new AdminException(AdminException.FAILED, text);
+    }
 
     /** Waits for the end of a copy. Gives up if the links to all servers of the source fail without progress. */
     void awaitCopy(String name) throws InterruptedException {
@@ -48,18 +62,26 @@ final class MirrorClient {
         for (int polls = 1; ; polls++) {
             AnswerFields mirror = find(status(), name);
             if (!mirror.is("apply", "copying") && !mirror.is("io", "connecting") && !mirror.is("io", "refused")) {
-                out.println("The mirror " + name + " is at " + mirror.text("applied") + ": io " + mirror.text("io") + ", apply " + mirror.text("apply") + ".");
+                out.println("The mirror " + name + " is at " + mirror.text("applied") + ": io " + mirror.text("io")
+                        + ", apply " + mirror.text("apply") + ".");
                 return;
             }
-            if (mirror.is("io", "stopped")) { throw failure("the copy waits for the I/O task: run synod mirror start " + name); }
+            if (mirror.is("io", "stopped")) {
+                throw failure("the copy waits for the I/O task: run synod mirror start " + name);
+            }
             if (copied != mirror.number("copiedZnodes")) {
                 copied = mirror.number("copiedZnodes");
                 allowed = mirror.number("retries");
             }
-            if (mirror.has("lastIoError") && mirror.number("retries") > allowed + mirror.texts("source").size() + 1) {
-                throw failure(mirror.text("lastIoError") + ". The mirror " + name + " goes on trying, see synod mirror status");
+            if (mirror.has("lastIoError")
+                    && mirror.number("retries")
+                            > allowed + mirror.texts("source").size() + 1) {
+                throw failure(mirror.text("lastIoError") + ". The mirror " + name
+                        + " goes on trying, see synod mirror status");
             }
-            if (polls % POLLS_PER_PROGRESS == 0) { out.println(mirror.is("io", "connecting") ? "connecting" : MirrorText.progress(mirror)); }
+            if (polls % POLLS_PER_PROGRESS == 0) {
+                out.println(mirror.is("io", "connecting") ? "connecting" : MirrorText.progress(mirror));
+            }
             Thread.sleep(POLL_MILLIS);
         }
     }
@@ -68,13 +90,18 @@ final class MirrorClient {
     void awaitPromotion(String name) throws InterruptedException {
         for (String shown = ""; ; Thread.sleep(POLL_MILLIS)) {
             AnswerFields mirror = find(status(), name);
-            if (mirror.is("phase", "following")) { throw failure("the promotion was cancelled: " + mirror.text("cancellation") + ". The mirror follows its source again"); }
+            if (mirror.is("phase", "following")) {
+                throw failure("the promotion was cancelled: " + mirror.text("cancellation")
+                        + ". The mirror follows its source again");
+            }
             if (!mirror.is("phase", shown)) {
                 shown = mirror.text("phase");
                 out.println("The mirror " + name + " " + MirrorText.phase(mirror) + ".");
             }
             if (MirrorText.isPromoted(mirror)) {
-                if (mirror.flag("whole") && !mirror.flag("zookeeper")) { out.println("For a way back, let the old source follow this ensemble: run synod mirror add there."); }
+                if (mirror.flag("whole") && !mirror.flag("zookeeper")) {
+                    out.println("For a way back, let the old source follow this ensemble: run synod mirror add there.");
+                }
                 return;
             }
         }
@@ -84,11 +111,19 @@ final class MirrorClient {
     void plan(String name, boolean asItIs) throws InterruptedException {
         AnswerFields status = status();
         AnswerFields mirror = find(status, name);
-        if (MirrorText.isPromoted(mirror)) { throw failure("the mirror " + name + " was promoted already"); }
-        if (!mirror.has("applied")) { throw failure("the mirror " + name + " has no complete copy yet"); }
+        if (MirrorText.isPromoted(mirror)) {
+            throw failure("the mirror " + name + " was promoted already");
+        }
+        if (!mirror.has("applied")) {
+            throw failure("the mirror " + name + " has no complete copy yet");
+        }
         MirrorText.plan(status, mirror, asItIs).forEach(out::println);
-        if (MirrorText.isReachable(mirror) && !asItIs) { out.println("The source answers, so nothing needs to be lost:\n  synod mirror switch " + name + options.text()); }
-        out.println("To accept the loss:\n  synod mirror promote " + name + (asItIs ? " --as-it-is" : "") + " --accept-loss " + mirror.text(asItIs ? "applied" : "received") + options.text());
+        if (MirrorText.isReachable(mirror) && !asItIs) {
+            out.println(
+                    "The source answers, so nothing needs to be lost:\n  synod mirror switch " + name + options.text());
+        }
+        out.println("To accept the loss:\n  synod mirror promote " + name + (asItIs ? " --as-it-is" : "")
+                + " --accept-loss " + mirror.text(asItIs ? "applied" : "received") + options.text());
     }
 
     /**
@@ -98,18 +133,30 @@ final class MirrorClient {
      * @param after null for all entries that wait in a relay log, or for the whole change log
      * @param filter further arguments of {@code mirror_log}
      */
-    void read(@Nullable String name, @Nullable String after, Map<String, String> filter, Consumer<AnswerFields> events) throws InterruptedException {
+    void read(@Nullable String name, @Nullable String after, Map<String, String> filter, Consumer<AnswerFields> events)
+            throws InterruptedException {
         AnswerFields status = status();
         AnswerFields log = name == null ? status : find(status, name);
         String first = name == null ? "oldest" : "applied";
-        if (!log.has(first)) { throw failure(name == null ? "this ensemble has no change log: it begins with the first mirror or reader of /changes. To read a relay log, name its mirror" : "the mirror " + name + " has no complete copy yet"); }
+        if (!log.has(first)) {
+            throw failure(
+                    name == null
+                            ? "this ensemble has no change log: it begins with the first mirror or reader of /changes. To read a relay log, name its mirror"
+                            : "the mirror " + name + " has no complete copy yet");
+        }
         Position end = Position.parse(log.text(name == null ? "position" : "received"));
         Map<String, String> arguments = new LinkedHashMap<>(filter);
-        if (name != null) { arguments.put("name", name); }
-        for (String next = after == null ? log.text(first) : after; Position.parse(next).isBefore(end); ) {
+        if (name != null) {
+            arguments.put("name", name);
+        }
+        for (String next = after == null ? log.text(first) : after;
+                Position.parse(next).isBefore(end); ) {
             arguments.put("after", next);
             AnswerFields answer = run("mirror_log", arguments);
-            if (!answer.has("next")) { throw failure("this server does not have the entries after " + next + " any more. Ask another server, or begin after " + log.text(first)); }
+            if (!answer.has("next")) {
+                throw failure("this server does not have the entries after " + next
+                        + " any more. Ask another server, or begin after " + log.text(first));
+            }
             answer.objects("events").forEach(events);
             next = answer.text("next");
         }
@@ -122,7 +169,8 @@ final class MirrorClient {
             read(null, after, Map.of(), event -> lines.add(JsonText.line(event.values())));
             Files.write(file, lines, StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
         } catch (IOException | AdminException e) {
-            throw failure("cannot save the branch (" + (e instanceof IOException ? e : e.getMessage()) + "). Nothing has changed. Take a backup, and add --discard-branch");
+            throw failure("cannot save the branch (" + (e instanceof IOException ? e : e.getMessage())
+                    + "). Nothing has changed. Take a backup, and add --discard-branch");
         }
         out.println("Saved " + HumanText.count(lines.size(), "change", "changes") + " of the branch in " + file + ".");
     }

@@ -1,8 +1,8 @@
 package synod.mirror.apache;
 
-import synod.replica.shipping.MirrorConfig;
-import synod.replica.mirror.MirrorLink;
 import org.jspecify.annotations.Nullable;
+import synod.replica.mirror.MirrorLink;
+import synod.replica.shipping.MirrorConfig;
 
 /** Opens links to Apache ZooKeeper. */
 public final class ApacheSources implements AutoCloseable {
