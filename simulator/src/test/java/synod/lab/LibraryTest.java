@@ -23,10 +23,11 @@ final class LibraryTest {
         return Library.names().stream();
     }
 
-    /** Returns the scenarios without those of Multi-Paxos and Chubby, which depend on equal message delays. */
+    /** Returns the scenarios without those of Multi-Paxos, Chubby and log shipping, which depend on equal message delays. */
     static Stream<String> directed() {
         return names().filter(name -> Library.scenario(name).protocol() != PlayableProtocol.MULTI_PAXOS
-                && Library.scenario(name).protocol() != PlayableProtocol.CHUBBY);
+                && Library.scenario(name).protocol() != PlayableProtocol.CHUBBY
+                && Library.scenario(name).protocol() != PlayableProtocol.SHIPPING);
     }
 
     private static Trace play(String name) {
@@ -142,6 +143,14 @@ final class LibraryTest {
         Trace trace = play("multipaxos-disk-lost");
         assertThat(trace.verdicts()).allMatch(verdict -> verdict.finding() == Finding.HELD);
         assertThat(tells(trace, Kind.NOTE, "votes again")).isTrue();
+    }
+
+    @Test
+    void shippingLosesAnsweredWriteWhereConsensusDoesNot() {
+        assertThat(finding(play("shipping-lost-tail"), "KEPT")).isEqualTo(Finding.BROKEN);
+        assertThat(tells(play("shipping-lost-tail"), Kind.ANSWERED, "v2")).isTrue();
+        assertThat(finding(play("shipping-consensus-same-faults"), "KEPT")).isEqualTo(Finding.HELD);
+        assertThat(tells(play("shipping-consensus-same-faults"), Kind.ANSWERED, "v2")).isFalse();
     }
 
     @Test

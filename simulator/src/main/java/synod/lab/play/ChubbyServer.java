@@ -20,7 +20,6 @@ import synod.lock.LockNode;
 import synod.lock.LockStatus;
 import synod.lock.LockTable;
 import synod.replica.NodeStorage;
-import synod.replica.Ports;
 import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.ReplicaStart;
@@ -30,11 +29,10 @@ import synod.replica.lock.LockService;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CloseReason;
 import synod.sim.disk.SimDisk;
-import synod.snapshot.SnapshotInfo;
 import synod.wire.peer.PeerMessage;
 
 /** A complete production replica in a run of the lock service. Its disk takes no time, and runs are too short for snapshots. */
-final class ChubbyServer implements ChubbyProcess, Ports {
+final class ChubbyServer extends LabPorts implements ChubbyProcess {
     private final NodeStorage storage;
     private final Replica replica;
     private final ReplicaSettings settings;
@@ -195,61 +193,7 @@ final class ChubbyServer implements ChubbyProcess, Ports {
     }
 
     @Override
-    public void relink(NodeId peer) {
-        // The scenario decides which messages arrive.
-    }
-
-    private static IllegalStateException unused() {
-        return new IllegalStateException("the lab has no snapshots and no clients of ZooKeeper");
-    }
-
-    @Override
     public void close(long connection, CloseReason reason) {
-        throw unused();
-    }
-
-    @Override
-    public void logIn(long connection, Bytes token) {
-        throw unused();
-    }
-
-    @Override
-    public void setReading(long connection, boolean on) {
-        throw unused();
-    }
-
-    @Override
-    public void beginSnapshot(SnapshotInfo info) {
-        throw unused();
-    }
-
-    @Override
-    public void writeSnapshot(Bytes block) {
-        throw unused();
-    }
-
-    @Override
-    public void commitSnapshot() {
-        throw unused();
-    }
-
-    @Override
-    public void abortSnapshot() {
-        throw unused();
-    }
-
-    @Override
-    public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
-        throw unused();
-    }
-
-    @Override
-    public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
-        throw unused();
-    }
-
-    @Override
-    public void reopen(boolean discardSnapshots) {
-        throw unused();
+        throw new IllegalStateException("the lock service closes no connections");
     }
 }

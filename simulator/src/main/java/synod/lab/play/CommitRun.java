@@ -63,7 +63,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
             case THREE_PHASE_QUORUM -> threePhase(ThreePhaseVariant.QUORUM, scenario, recorder, seed);
             case THREE_PHASE_E3PC -> threePhase(ThreePhaseVariant.E3PC, scenario, recorder, seed);
             case PAXOS_COMMIT -> paxosCommit(scenario, recorder, seed);
-            case PAXOS, MULTI_PAXOS, ZAB, CHUBBY ->
+            case PAXOS, MULTI_PAXOS, ZAB, CHUBBY, SHIPPING ->
                 throw new IllegalArgumentException(scenario.protocol() + " commits nothing");
         };
     }

@@ -29,7 +29,9 @@ public enum PlayableProtocol {
     /** ZAB, the protocol of Apache ZooKeeper. */
     ZAB("zab", "ZAB"),
     /** The lock service, on Multi-Paxos. */
-    CHUBBY("chubby", "Chubby");
+    CHUBBY("chubby", "Chubby"),
+    /** An ensemble on Multi-Paxos that ships its log to a mirror. */
+    SHIPPING("shipping", "log shipping");
 
     private final String word;
     private final String title;
@@ -56,7 +58,7 @@ public enum PlayableProtocol {
 
     /** Returns true for protocols in which a leader orders a log. */
     public boolean isLog() {
-        return this == MULTI_PAXOS || this == ZAB || this == CHUBBY;
+        return this == MULTI_PAXOS || this == ZAB || this == CHUBBY || this == SHIPPING;
     }
 
     /** Returns the names of all protocols, as used on the command line. */

@@ -50,6 +50,7 @@ public final class RandomScenario {
                     case PAXOS -> "nodes    P Q A B C\nproposers P Q\nacceptors A B C\n";
                     case MULTI_PAXOS, ZAB -> "nodes    A B C\n";
                     case CHUBBY -> "nodes P Q A B C\nclients P Q\n";
+                    case SHIPPING -> "nodes A M\nmirror M\n";
                     case PAXOS_COMMIT -> "nodes    lead A B P Q R\nparticipants A B\nacceptors P Q R\n";
                     default -> "nodes    coord A B C\n";
                 };
@@ -65,6 +66,9 @@ public final class RandomScenario {
             case ZAB -> act("run 1s until C leads");
             case CHUBBY ->
                 List.of("hide", "run 2s until A master", "open P", "open Q", "run 1s until Q idle", "show the start")
+                        .forEach(this::act);
+            case SHIPPING ->
+                List.of("hide", "run 100ms", "follow M", "run 1s until M follows", "show the first copy")
                         .forEach(this::act);
             default -> act("begin");
         }
@@ -94,10 +98,13 @@ public final class RandomScenario {
         if (protocol.isLog() && random.nextInt(3) == 0) {
             commands++;
             act(
-                    protocol == PlayableProtocol.CHUBBY
-                            ? (random.nextInt(3) == 0 ? "release " : "acquire ")
-                                    + head.nodes().get(random.nextInt(2))
-                            : "propose " + anyNode() + " x=" + commands);
+                    switch (protocol) {
+                        case CHUBBY ->
+                            (random.nextInt(3) == 0 ? "release " : "acquire ")
+                                    + head.nodes().get(random.nextInt(2));
+                        case SHIPPING -> random.nextInt(3) == 0 ? "read M" : "write A v" + commands;
+                        default -> "propose " + anyNode() + " x=" + commands;
+                    });
             return;
         }
         List<Flight> flights = runner.protocolRun().inTransit().stream()

@@ -37,7 +37,8 @@ public record Scenario(
             "proposers",
             "direct",
             "clients",
-            "resource");
+            "resource",
+            "mirror");
 
     /** Copies the lists. */
     public Scenario {

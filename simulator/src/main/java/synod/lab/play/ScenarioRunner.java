@@ -58,6 +58,7 @@ public final class ScenarioRunner {
             case MULTI_PAXOS -> new MultiPaxosRun(scenario, recorder, seed);
             case ZAB -> new ZabRun(scenario, recorder, seed);
             case CHUBBY -> new ChubbyRun(scenario, recorder, seed);
+            case SHIPPING -> new ShippingRun(scenario, recorder, seed);
             default -> CommitRun.of(scenario, recorder, seed);
         };
     }

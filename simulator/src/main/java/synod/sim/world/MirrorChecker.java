@@ -98,6 +98,9 @@ final class MirrorChecker {
         if (comparesStates && !mirror.failure().isEmpty()) {
             throw new ViolationException(server + " has stopped its mirror: " + mirror.failure());
         }
+        if (mirror.config().filter().isWhole() && mirror.position().zxid() >= mirror.control().beforeZxid() && comparesStates) {
+            throw new ViolationException(server + " has passed the limit of its operator: " + mirror.position());
+        }
         if (now.equals(before) || now.position.isNone()) {
             return;
         }

@@ -30,7 +30,7 @@ import synod.wire.zookeeper.ClientRequest;
  * up, a promotion must succeed, and the old source must be able to follow its successor.
  */
 public final class MirrorWorld {
-    private static final long FAULT_NANOS = 30 * SECOND;
+    private static final long FAULT_NANOS = 20 * SECOND;
 
     private final Sites sites;
     private final SplittableRandom random;
@@ -171,7 +171,7 @@ public final class MirrorWorld {
     }
 
     private void operateLater() {
-        sites.timeline.after(random.nextLong(5 * SECOND), () -> {
+        sites.timeline.after(random.nextLong(4 * SECOND), () -> {
             if (!isOver) {
                 SiteServer server = mirror.servers().get(random.nextInt(mirror.servers().size()));
                 server.node.input(replica -> operate(replica.mirrors(), refusal -> mirror.world.trace(null, "the operator gets: " + refusal)));
@@ -187,7 +187,7 @@ public final class MirrorWorld {
 
     private void operate(MirrorTasks tasks, Consumer<@Nullable String> then) {
         String name = source.name;
-        int action = random.nextInt(promotes ? 14 : 10);
+        int action = random.nextInt(promotes ? 19 : 13);
         mirror.world.trace(null, "the operator takes action " + action);
         switch (action) {
             case 0 -> tasks.submit(new ShippingCommand.Control(name, new MirrorControl(random.nextBoolean(), random.nextBoolean(), MirrorControl.NEVER, MirrorControl.NEVER)), then);
@@ -195,8 +195,10 @@ public final class MirrorWorld {
             case 2 -> tasks.diff(name, Paths.ROOT, diff -> mirror.world.count("diff"));
             case 3 -> includeMore(tasks, then);
             case 4 -> tasks.status();
-            case 10 -> tasks.cancel(name, then);
-            case 11, 12, 13 -> promote(tasks, then);
+            case 5 -> tasks.submit(new ShippingCommand.Repair(name, Paths.ROOT, true), then);
+            case 6 -> tasks.submit(new ShippingCommand.Control(name, new MirrorControl(true, true, answeredZxid + random.nextInt(30), MirrorControl.NEVER)), then);
+            case 13 -> tasks.cancel(name, then);
+            case 14, 15, 16, 17, 18 -> promote(tasks, then);
             default -> tasks.submit(new ShippingCommand.Control(name, MirrorControl.RUNNING), then);
         }
     }
@@ -235,6 +237,8 @@ public final class MirrorWorld {
         if (mirror.isIn(MirrorPhase.FOLLOWING, source)) {
             mirror.submit(new ShippingCommand.Control(source.name, MirrorControl.RUNNING));
             if (!promotes) {
+                // After a jump of the source's clock, a delay can last a day.
+                mirror.submit(new ShippingCommand.Configure(source.config(config.filter(), Paths.text(config.under()), 0, config.isSemiSync()), true));
                 writers.forEach(SiteWriter::stop);
                 sites.awaitEqual(source, mirror);
                 return;

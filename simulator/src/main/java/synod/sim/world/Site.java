@@ -138,6 +138,9 @@ final class Site implements WorldVariant {
     @Override
     public boolean needsSession(Replica replica, long owner) {
         MirrorState whole = replica.mirrors().state().whole();
+        if (!sites.checker.comparesStates) {
+            return false;
+        }
         return whole == null
                 ? !replica.tree().ephemerals(owner, Bytes.EMPTY).isEmpty()
                 : whole.config().filter().hasSessions();

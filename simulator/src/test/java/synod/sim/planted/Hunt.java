@@ -17,6 +17,7 @@ import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
 import synod.sim.transactions.BankWorld;
 import synod.sim.world.LockWorld;
+import synod.sim.world.MirrorWorld;
 import synod.sim.world.MixedLevelWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
@@ -45,6 +46,11 @@ public final class Hunt {
     /** Simulates clients that share a fenced resource by means of a lock. Returns the first error, or null. */
     public static @Nullable String locks(long seed) {
         return LockWorld.run(seed, 0, null).failure();
+    }
+
+    /** Simulates a source and its mirror, mostly with one server each, which is faster. Returns the first error, or null. */
+    public static @Nullable String mirrors(long seed) {
+        return MirrorWorld.run(seed, seed % 4 == 0 ? 3 : 1, null).failure();
     }
 
     /** Simulates the log while its members change. Returns the first error, or null. */

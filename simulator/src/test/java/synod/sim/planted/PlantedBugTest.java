@@ -35,6 +35,7 @@ final class PlantedBugTest {
                 new BugList("membership", MembershipPlantedBugTest.bugs().toList()),
                 new BugList("upgrade", UpgradePlantedBugTest.bugs().toList()),
                 new BugList("locks", LockPlantedBugTest.bugs().toList()),
+                new BugList("mirrors", MirrorPlantedBugTest.bugs().toList()),
                 new BugList("twoPhases", CommitPlantedBugTest.bugsOfTwoPhases().toList()),
                 new BugList(
                         "threePhases", CommitPlantedBugTest.bugsOfThreePhases().toList()),

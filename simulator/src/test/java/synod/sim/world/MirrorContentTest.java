@@ -11,6 +11,7 @@ import static synod.sim.world.Sites.SECOND;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ import synod.changes.PathFilter;
 import synod.changes.PathRange;
 import synod.changes.Position;
 import synod.changes.TreeChunk;
+import synod.members.ServerList;
 import synod.replica.shipping.ShippingCommand;
 import synod.tree.Acl;
 import synod.tree.Changes;
@@ -86,6 +88,26 @@ final class MirrorContentTest {
         client.write(SimRequests.delete("/box/last"));
         assertThat(view(pair.mirror).znodes()).containsKey("/ttl");
         pair.sites.await("both lapse", () -> view(pair.mirror).znodes().keySet().stream().noneMatch(List.of("/ttl", "/box")::contains));
+    }
+
+    /** Each side has its own {@code /zookeeper/config}, and a change at the mirror takes no zxid. */
+    @Test
+    void bothSidesChangeTheirMembers() {
+        SitePair pair = new SitePair(3, 3).follow(WHOLE);
+        SiteWriter writer = pair.load(50);
+        for (String role : List.of("observer", "participant")) {
+            for (Site site : pair.sites.all) {
+                String list = "server.1=n1:1:2\nserver.2=n2:1:2\nserver.3=" + "n3:1:2:" + role + "\n";
+                SiteServer leader = site.leader();
+                leader.node.input(replica -> replica.members().beginSteadily(leader.node.clock(), ServerList.parse(list), 2 * SECOND, outcome -> {}));
+                pair.sites.run(3 * SECOND);
+                ZnodeRow config = Objects.requireNonNull(site.leader().replica().tree().rows().find(Paths.CONFIG));
+                assertThat(Paths.text(Objects.requireNonNull(config.data()))).contains("n3:1:2:" + role);
+                pair.kill(site.leader(), 1);
+            }
+        }
+        writer.stop();
+        pair.awaitEqual();
     }
 
     @Test

@@ -31,8 +31,10 @@ import synod.replica.shipping.MirrorControl;
 import synod.replica.shipping.MirrorPhase;
 import synod.replica.shipping.ShippingCommand;
 import synod.sim.world.SiteClient.Result;
+import synod.tree.Changes;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
+import synod.tree.FencePaths;
 import synod.tree.Paths;
 import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
@@ -209,6 +211,21 @@ final class MirrorPromotionTest {
     }
 
     @Test
+    void m45_fenceOfNamedLockLeapsAndIsFree() {
+        SitePair pair = new SitePair(1, 1);
+        String fence = Paths.text(FencePaths.of(Paths.of("/lock")));
+        pair.create("/synod");
+        // A new session takes a zxid that the tree does not have yet.
+        long zxid = pair.clientOf(pair.source).call(get("/")).zxid();
+        FencePaths.write(pair.source.leader().replica().tree(), Paths.of(fence), Paths.of("/lock"), true, zxid, 0, new Changes());
+        pair.follow(WHOLE).cut();
+        int held = row(pair.mirror, fence).version();
+        pair.promoteWithLoss();
+
+        assertThat(row(pair.mirror, fence).version()).isEven().isGreaterThan(held + 65_536);
+    }
+
+    @Test
     void m46_sessionsGetWholeTimeoutAfterPromotion() {
         SitePair pair = new SitePair(1, 3).follow(WHOLE);
         pair.write(SimRequests.create("/comes", "", CreateMode.EPHEMERAL));
@@ -274,7 +291,7 @@ final class MirrorPromotionTest {
         pair.create("/again");
         assertThat(pair.sites.now() - cutAt).isLessThan(15 * SECOND);
 
-        pair.sites.run(16 * SECOND);
+        pair.sites.run(30 * SECOND);
         pair.heal();
         pair.awaitPhase(MirrorPhase.FOLLOWING);
         assertThat(pair.state().cancellation()).isNotEmpty();

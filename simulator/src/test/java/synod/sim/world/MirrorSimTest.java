@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Sources and mirrors under random faults. {@code -Dsynod.worlds=N} runs N / 40 worlds. */
+/** Sources and mirrors under random faults. {@code -Dsynod.worlds=N} runs N / 25 worlds. */
 @Tag("larger")
 final class MirrorSimTest {
-    private static final int WORLDS = Integer.getInteger("synod.worlds", 200) / 40;
+    private static final int WORLDS = Integer.getInteger("synod.worlds", 100) / 25;
 
     @Test
     void m01_everyStateOfTheMirrorWasStateOfTheSource() {

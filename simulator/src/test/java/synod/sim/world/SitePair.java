@@ -26,7 +26,7 @@ final class SitePair {
     static final PathFilter WHOLE = PathFilter.whole(true);
 
     /** True in the full test level. */
-    static final boolean IS_FULL = Integer.getInteger("synod.worlds", 200) > 200;
+    static final boolean IS_FULL = Integer.getInteger("synod.worlds", 100) > 100;
 
     final Sites sites;
     final Site source;

@@ -1,0 +1,111 @@
+package synod.sim.planted;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Removes each safety rule of log shipping in turn. The simulation of mirrors must then fail. */
+@Tag("full")
+final class MirrorPlantedBugTest {
+    private static final String STATE = "replica/src/main/java/synod/replica/shipping/";
+    private static final String TASKS = "replica/src/main/java/synod/replica/mirror/";
+
+    static Stream<PlantedBug> bugs() {
+        return Stream.concat(bugsOfFollowing(), bugsOfPromotions());
+    }
+
+    private static Stream<PlantedBug> bugsOfFollowing() {
+        return Stream.of(
+                PlantedBug.of(
+                        "a copy misses the entries between its chunks",
+                        STATE + "MirrorApplier.java",
+                        "mirror.copy.add(entry, tree::find);",
+                        "mirror.copy.position = entry.position();"),
+                PlantedBug.of(
+                        "entries are applied at any position",
+                        STATE + "MirrorApplier.java",
+                        "mirror == null || mirror.position().zxid() != batch.from().zxid()",
+                        "mirror == null"),
+                PlantedBug.of(
+                        "a chunk is applied at any position",
+                        STATE + "MirrorApplier.java",
+                        "mirror == null || mirror.position().zxid() != chunk.position().zxid()",
+                        "mirror == null"),
+                PlantedBug.of(
+                        "a gap between batches is skipped",
+                        TASKS + "IoTask.java",
+                        "onBatch(((MirrorMessage.Batch) message).batch());",
+                        """
+                        {
+                            ChangeBatch sent = ((MirrorMessage.Batch) message).batch();
+                            onBatch(new ChangeBatch(relay.last(), sent.to(), sent.encoded()));
+                        }"""),
+                PlantedBug.of(
+                        "a gap within a batch is skipped",
+                        TASKS + "IoTask.java",
+                        "batch.check(config.filter().isWhole());",
+                        "batch.check(false);"),
+                PlantedBug.of(
+                        "a damaged record of a relay or change log is used",
+                        TASKS + "BatchFiles.java",
+                        "checksum(body, 0, length) == header.getInt(Integer.BYTES)",
+                        "true"),
+                PlantedBug.of(
+                        "a snapshot lacks the rows of a copy",
+                        STATE + "ShippingSection.java",
+                        "new ArrayDeque<>(mirror.copy.rows())",
+                        "new ArrayDeque<>()"),
+                PlantedBug.of(
+                        "semi-sync answers before the mirror has the write",
+                        TASKS + "SemiSync.java",
+                        "? confirmed : Long.MAX_VALUE",
+                        "? confirmed + 1 : Long.MAX_VALUE"),
+                PlantedBug.of(
+                        "a sync at a mirror uses an old heartbeat",
+                        TASKS + "RunningMirror.java",
+                        " && heartbeat.token() >= sync.token",
+                        ""));
+    }
+
+    private static Stream<PlantedBug> bugsOfPromotions() {
+        return Stream.of(
+                PlantedBug.of(
+                        "a promotion takes only the next epoch",
+                        STATE + "ChangeRecorder.java",
+                        ">>> 32) + LEAP) << 32",
+                        ">>> 32) + 1) << 32"),
+                PlantedBug.of(
+                        "a fenced source takes writes to a part",
+                        STATE + "ShippingState.java",
+                        "filter.covers(path) && filter.selects(path)",
+                        "false"),
+                PlantedBug.of(
+                        "a source ends its fence instead of confirming it",
+                        STATE + "ShippingState.java",
+                        "whole != null || hasWholeFence(SourceFence.State.FENCED)",
+                        "whole != null"),
+                PlantedBug.of(
+                        "a mirror takes writes before the source has confirmed its fence",
+                        TASKS + "PromotionTask.java",
+                        "(answer.state() == SourceFence.State.FENCED || !next.isWritable())",
+                        "true"),
+                PlantedBug.of(
+                        "a planned switch does not wait for the last entries",
+                        TASKS + "PromotionTask.java",
+                        "mirror.applied().zxid() >= answer.zxid()",
+                        "true")
+                        .and(TASKS + "PromotionTask.java", "advance(next, answer.zxid());", "advance(next, 0);"),
+                PlantedBug.of(
+                        "a source accepts a mirror with a branch",
+                        TASKS + "DumpTask.java",
+                        "} else if (common.isBefore(wanted)) {",
+                        "} else if (false) {"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isFound(PlantedBug bug) throws Exception {
+        BugSearch.assertFound("mirrors", bug);
+    }
+}
