@@ -387,7 +387,7 @@ public final class MirrorVerb {
             name = "forget",
             mixinStandardHelpOptions = true,
             description = "Stops keeping the change log of this source for a subscriber.",
-            footer = {"", "The change log ends with the last subscriber. A running mirror subscribes again."})
+            footer = {"", "The change log ends with the last subscriber. A running mirror returns."})
     int forget(
             @Parameters(paramLabel = "ID", description = "A subscriber, as synod mirror status prints it.") String id,
             @Mixin AdminOptions server)
