@@ -3,26 +3,28 @@ package synod.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import synod.it.audit.Load;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.ClusterLogs;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 
 /** Restarts each server as soon as the previous one answers {@code ruok}: item 62 of the operations. */
 @Tag("full")
 @ExtendWith(ClusterLogs.class)
 class PoliteStopIT {
-    @Test
-    void hastyRollingRestartKeepsTheQuorum() throws Exception {
-        try (Cluster cluster =
-                        Cluster.start(new Shape(Product.SYNOD, 3), 1_000, List.of("synod.stop.patienceMillis=600000"));
+    @ParameterizedTest
+    @EnumSource(names = {"SYNOD", "ZAB"})
+    void hastyRollingRestartKeepsTheQuorum(Product product) throws Exception {
+        List<String> settings = List.of("tickTime=1000", "synod.stop.patienceMillis=600000");
+        try (Cluster cluster = Cluster.startMixed(Collections.nCopies(3, product), List.of(), settings);
                 Load load = Load.start(cluster, 62)) {
             load.awaitAcknowledged(100);
             for (ServerProcess server : cluster.servers()) {

@@ -68,7 +68,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
             in.skipBytes(Integer.BYTES);
             byte[] frame = new byte[length];
             in.readBytes(frame);
-            links.onFrame(from, Bytes.wrap(frame));
+            links.onFrame(channel, from, Bytes.wrap(frame));
         }
     }
 

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,6 +40,16 @@ final class ElectionLinks {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int MAX_GUESTS = 64;
     private static final long WARNING_NANOS = 10_000_000_000L;
+
+    /** The state belongs to the connection, because a server can lose its data between two connections. */
+    private static final AttributeKey<Peer> PEER = AttributeKey.valueOf("synod.election.peer");
+
+    /** The server at the other end of a connection, as of its last message. */
+    private enum Peer {
+        APACHE,
+        IN_SYNC,
+        NOT_IN_SYNC
+    }
 
     private final Sockets sockets;
     private final ZabLinkSettings settings;
@@ -116,6 +127,29 @@ final class ElectionLinks {
     /** Returns the servers with a connection. */
     List<NodeId> linked() {
         return List.copyOf(open.keySet());
+    }
+
+    /**
+     * Asks another server if it is in sync with a leader, and returns its last answer. Apache ZooKeeper cannot be asked, and
+     * counts as in sync.
+     */
+    boolean askInSync(NodeId server) {
+        Channel channel = open.get(server);
+        if (channel == null) {
+            connect(server);
+            return false;
+        }
+        Peer peer = channel.attr(PEER).get();
+        if (peer != Peer.APACHE) {
+            sendSyncState(channel, true);
+        }
+        return peer == Peer.APACHE || peer == Peer.IN_SYNC;
+    }
+
+    private void sendSyncState(Channel channel, boolean wantsAnswer) {
+        if (channel.isWritable()) {
+            write(channel, NotificationCodec.encode(new ElectionMessage.SyncState(events.isServing(), wantsAnswer)));
+        }
     }
 
     /** Sends a message now, or as soon as there is a connection. Only a vote replaces a waiting message. */
@@ -240,9 +274,20 @@ final class ElectionLinks {
         open.remove(peer, channel);
     }
 
-    void onFrame(NodeId from, Bytes frame) {
+    void onFrame(Channel channel, NodeId from, Bytes frame) {
         try {
             ElectionMessage message = NotificationCodec.decode(frame);
+            if (message instanceof ElectionMessage.SyncState sync) {
+                channel.attr(PEER).set(sync.isInSync() ? Peer.IN_SYNC : Peer.NOT_IN_SYNC);
+                if (sync.wantsAnswer()) {
+                    sendSyncState(channel, false);
+                }
+                return;
+            }
+            if (message instanceof ElectionMessage.Vote vote) {
+                // An earlier answer is out of date if the server votes again.
+                channel.attr(PEER).set(vote.tag() == null ? Peer.APACHE : Peer.NOT_IN_SYNC);
+            }
             events.take("election", from.value(), node -> node.onElectionMessage(from, message));
         } catch (MalformedBytesException e) {
             warn("ignored a message from server " + from.value() + " to the election port: " + e.getMessage());

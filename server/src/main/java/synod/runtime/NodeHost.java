@@ -543,6 +543,11 @@ public final class NodeHost {
                 .count();
     }
 
+    /** Returns the progress of the connected servers; with ZAB as of the previous call. For the event loop only. */
+    public List<PeerProgress.Lag> askProgress() {
+        return protocol.askProgress(stats().peers());
+    }
+
     /** Visits every connected server. For the event loop only. */
     public void forEachLinkedPeer(Consumer<NodeId> visitor) {
         protocol.linked().forEach(visitor);

@@ -44,6 +44,15 @@ interface NodeProtocol {
      */
     default void setMembers(SortedMap<NodeId, HostPort> others) {}
 
+    /**
+     * Returns the progress of the connected servers, for a server that wants to stop. For the event loop only.
+     *
+     * @param reported the progress that the servers report by themselves with Multi-Paxos
+     */
+    default List<PeerProgress.Lag> askProgress(PeerProgress reported) {
+        return reported.lags(System.nanoTime());
+    }
+
     /** Returns the connected servers. For the event loop only. */
     List<NodeId> linked();
 

@@ -1,6 +1,7 @@
 package synod.runtime;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
@@ -98,16 +99,33 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
     }
 
     @Override
+    public List<PeerProgress.Lag> askProgress(PeerProgress reported) {
+        List<PeerProgress.Lag> lags = new ArrayList<>();
+        for (NodeId member : otherMembers()) {
+            boolean isInSync = elections.askInSync(member);
+            if (elections.linked().contains(member)) {
+                lags.add(new PeerProgress.Lag(member, isInSync, 0, 0));
+            }
+        }
+        return lags;
+    }
+
+    @Override
     public List<NodeId> linked() {
         return elections.linked();
     }
 
     @Override
     public List<NodeId> missing() {
-        Node node = loop.current();
-        List<NodeId> missing = (node == null ? replica.membership() : node.membership()).all();
-        missing.remove(replica.self());
+        List<NodeId> missing = otherMembers();
         missing.removeAll(elections.linked());
         return missing;
+    }
+
+    private List<NodeId> otherMembers() {
+        Node node = loop.current();
+        List<NodeId> others = (node == null ? replica.membership() : node.membership()).all();
+        others.remove(replica.self());
+        return others;
     }
 }

@@ -12,7 +12,6 @@ import synod.replica.Status;
 import synod.runtime.NodeHost;
 import synod.runtime.PeerProgress;
 import synod.runtime.Sockets;
-import synod.wire.quorum.ServerProtocol;
 
 /**
  * Steps of a voter between the signal to stop and its end. It serves until the other voters can continue without it,
@@ -24,6 +23,9 @@ import synod.wire.quorum.ServerProtocol;
 final class PoliteStop {
     private static final Logger log = LoggerFactory.getLogger("synod");
     private static final long STEP_NANOS = 20_000_000L;
+
+    /** With ZAB, the first steps only wait for the answers of the others. That needs no line in the log. */
+    private static final int SILENT_STEPS = 5;
 
     /** The time for each client to leave, so that a server with few clients ends at once. */
     private static final long CLIENT_NANOS = 5_000_000L;
@@ -59,12 +61,12 @@ final class PoliteStop {
 
     /** Returns false if the quorum still needs this server at the deadline. */
     private boolean awaitOthers(long deadline) {
-        if (onLoop(this::isNeeded)) {
-            log.info(
-                    "stopping when enough other voters have caught up, at the latest in {} ms (synod.stop.patienceMillis)",
-                    patienceMillis);
-        }
-        while (onLoop(this::isNeeded)) {
+        for (int step = 0; onLoop(this::isNeeded); step++) {
+            if (step == SILENT_STEPS) {
+                log.info(
+                        "stopping when enough other voters have caught up, at the latest in {} ms (synod.stop.patienceMillis)",
+                        TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadline - System.nanoTime())));
+            }
             if (System.nanoTime() - deadline >= 0) {
                 log.warn("stopping although the other voters have no quorum: start the missing servers");
                 return false;
@@ -89,11 +91,7 @@ final class PoliteStop {
 
     private boolean isNeeded() {
         Status status = node.status();
-        return node.protocol() == ServerProtocol.PAXOS
-                && status != null
-                && status.voting()
-                && isNeededBy(
-                        node.membership(), node.self(), node.stats().peers().lags(System.nanoTime()));
+        return status != null && status.voting() && isNeededBy(node.membership(), node.self(), node.askProgress());
     }
 
     /**

@@ -14,4 +14,11 @@ public sealed interface ElectionMessage {
 
     /** Tells a server that may have missed it that the ensemble has switched its protocol. */
     record Switched(ProtocolSwitch change) implements ElectionMessage {}
+
+    /**
+     * Tells a server of Synod whether the sender is in sync with a leader. A stopping server asks for it.
+     *
+     * @param wantsAnswer true if the receiver must send its own state
+     */
+    record SyncState(boolean isInSync, boolean wantsAnswer) implements ElectionMessage {}
 }

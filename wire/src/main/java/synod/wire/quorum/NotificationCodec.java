@@ -23,7 +23,7 @@ import synod.zab.Zxid;
  * {@link ServerTag}.
  *
  * <p>The report of a switch has a state of its own, zeros in the other fields, and the {@link ProtocolSwitch} after them.
- * Apache ZooKeeper ignores a frame with an unknown state.
+ * {@link ElectionMessage.SyncState} has the same form, with two booleans. Apache ZooKeeper ignores a frame with an unknown state.
  */
 public final class NotificationCodec {
     /** Maximum length of a frame without its length. */
@@ -31,6 +31,7 @@ public final class NotificationCodec {
 
     private static final int FORMAT = 2;
     private static final int SWITCHED = 0x5359;
+    private static final int SYNC_STATE = 0x535a;
     private static final int OLDEST_BYTES = 28;
     private static final int SHORT_BYTES = 40;
     private static final ServerState[] STATES = {
@@ -44,12 +45,21 @@ public final class NotificationCodec {
         if (message instanceof ElectionMessage.Vote vote) {
             return encodeVote(vote.notification(), vote.tag());
         }
-        Bytes change = ((ElectionMessage.Switched) message).change().encoded();
-        ByteWriter out = new ByteWriter(Integer.BYTES + SHORT_BYTES + change.length());
-        out.writeInt(SHORT_BYTES + change.length());
-        out.writeInt(SWITCHED);
+        if (message instanceof ElectionMessage.SyncState sync) {
+            ByteWriter flags = new ByteWriter(2);
+            flags.writeBoolean(sync.isInSync());
+            flags.writeBoolean(sync.wantsAnswer());
+            return encodeOwn(SYNC_STATE, flags.toBytes());
+        }
+        return encodeOwn(SWITCHED, ((ElectionMessage.Switched) message).change().encoded());
+    }
+
+    private static Bytes encodeOwn(int state, Bytes body) {
+        ByteWriter out = new ByteWriter(Integer.BYTES + SHORT_BYTES + body.length());
+        out.writeInt(SHORT_BYTES + body.length());
+        out.writeInt(state);
         out.write(Bytes.wrap(new byte[SHORT_BYTES - Integer.BYTES]));
-        out.write(change);
+        out.write(body);
         return out.toBytes();
     }
 
@@ -97,6 +107,9 @@ public final class NotificationCodec {
         int format = isOldest ? 0 : in.readInt();
         if (state == SWITCHED) {
             return new ElectionMessage.Switched(ProtocolSwitch.decode(in.readBytes(in.remaining())));
+        }
+        if (state == SYNC_STATE) {
+            return new ElectionMessage.SyncState(in.readBoolean(), in.readBoolean());
         }
         if (state < 0 || state >= STATES.length) {
             throw new MalformedBytesException("a vote has the state " + state);

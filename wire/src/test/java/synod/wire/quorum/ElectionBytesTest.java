@@ -65,6 +65,7 @@ class ElectionBytesTest {
         return List.of(
                 new ElectionMessage.Vote(VOTE, null),
                 new ElectionMessage.Vote(VOTE, new ServerTag(5, -7, new LevelRange(1, 2))),
+                new ElectionMessage.SyncState(true, false),
                 new ElectionMessage.Switched(new ProtocolSwitch(9, ServerProtocol.ZAB, MEMBERS, disks, 1)));
     }
 
