@@ -35,9 +35,6 @@ final class QuorumLinks {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int PIECE_BYTES = 256 << 10;
 
-    /** A connection that gets no answer for this time is closed. A learner then connects again. */
-    private static final int UNANSWERED_SECONDS = 30;
-
     /** Limits the memory for incomplete packets. It is above the largest number of members. */
     private static final int MAX_CONNECTIONS = 512;
 
@@ -121,8 +118,8 @@ final class QuorumLinks {
                                     context.close();
                                 }
                             },
-                            UNANSWERED_SECONDS,
-                            TimeUnit.SECONDS);
+                            settings.unansweredMillis(),
+                            TimeUnit.MILLISECONDS);
         }
 
         @Override

@@ -15,12 +15,14 @@ import synod.security.TlsOrPlain;
  * @param own the addresses of this server
  * @param listensOnAll true if this server listens on every address of the machine
  * @param maxQueuedBytes the maximum number of bytes that wait for one server; above it, the connection is closed
+ * @param unansweredMillis a connection that gets no answer for this time is closed; a learner then connects again
  * @param tls the TLS settings; null for connections without TLS
  */
 public record ZabLinkSettings(
         ServerLine own,
         boolean listensOnAll,
         long maxQueuedBytes,
+        int unansweredMillis,
         @Nullable PeerTls tls) {
 
     /** Adds TLS to an accepted connection, if it is configured. */

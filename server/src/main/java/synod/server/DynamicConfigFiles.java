@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.wire.quorum.ServerProtocol;
 
 /**
  * The files in which ZooKeeper stores changed members, for tools that read them: {@code zoo.cfg.dynamic.VERSION} has the server
  * lines, and {@code dynamicConfigFile} in {@code zoo.cfg} names it. The pointer is the last line, because some tools replace
  * exactly the last line. {@code zoo.cfg.bak} keeps the file as the operator wrote it.
  *
- * <p>Synod itself does not need these files: the log has the members.
+ * <p>With Multi-Paxos, Synod itself does not need these files: the log has the members.
  */
 final class DynamicConfigFiles {
     private static final Logger log = LoggerFactory.getLogger("synod");
@@ -34,6 +35,14 @@ final class DynamicConfigFiles {
     static long versionOf(String name) {
         String end = name.substring(name.lastIndexOf('.') + 1);
         return end.matches("[0-9a-f]{1,15}") ? Long.parseLong(end, 16) : 0;
+    }
+
+    /**
+     * Returns true if a server may write the members of its {@code /zookeeper/config}. With ZAB, the next start takes the members
+     * from the files. The znode is out of date until the server is in sync, and a server that joins needs its own line.
+     */
+    static boolean isReliable(ServerProtocol protocol, boolean isServing, boolean isMember) {
+        return protocol == ServerProtocol.PAXOS || (isServing && isMember);
     }
 
     /** Returns true if the files have these members, or need not have them. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminAnswer;
 import synod.admin.AdminCommand;
@@ -91,13 +92,22 @@ final class MigrationCommands {
                 ? 0
                 : replica.tree().approximateDataSize()
                         + ZNODE_BYTES * replica.tree().nodeCount();
+        return shortage(
+                tree,
+                Runtime.getRuntime().maxMemory(),
+                List.of(configuration.dataDirectory(), configuration.journalDirectory()),
+                folder -> folder.toFile().getUsableSpace());
+    }
+
+    /** Returns the missing resource for a tree of this many bytes, or null. */
+    static @Nullable String shortage(long tree, long heapBytes, List<Path> folders, ToLongFunction<Path> freeBytes) {
         // Two trees, and room for the garbage collector.
-        if (Runtime.getRuntime().maxMemory() < 3 * tree) {
+        if (heapBytes < 3 * tree) {
             return "needs a heap of " + 3 * tree / MIB + " MiB: restart it with a higher -Xmx";
         }
         long files = tree + 2L * JournalSettings.defaults().segmentBytes();
-        for (Path folder : List.of(configuration.dataDirectory(), configuration.journalDirectory())) {
-            if (folder.toFile().getUsableSpace() < files) {
+        for (Path folder : folders) {
+            if (freeBytes.applyAsLong(folder) < files) {
                 return "needs " + files / MIB + " MiB of free space in " + folder;
             }
         }

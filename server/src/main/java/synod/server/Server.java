@@ -231,10 +231,10 @@ public final class Server implements AutoCloseable {
                 .scheduleAtFixedRate(
                         () -> {
                             String members = node.membershipText();
-                            // With ZAB, the znode is out of date until the server is in sync. A server that joins needs
-                            // its own line.
-                            boolean isReliable = node.protocol() == ServerProtocol.PAXOS
-                                    || (node.isServing() && node.membership().contains(node.self()));
+                            boolean isReliable = DynamicConfigFiles.isReliable(
+                                    node.protocol(),
+                                    node.isServing(),
+                                    node.membership().contains(node.self()));
                             if (isReliable && !files.isCurrent(members)) {
                                 background.execute(() -> files.write(members));
                             }

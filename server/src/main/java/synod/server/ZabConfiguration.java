@@ -18,6 +18,7 @@ import synod.zab.ZabSettings;
 final class ZabConfiguration {
     private static final long MILLISECOND = 1_000_000L;
     private static final long MAX_QUEUED_BYTES = 256L << 20;
+    private static final int UNANSWERED_MILLIS = 30_000;
 
     /** Settings that must not be true, with the reasons. */
     private static final SortedMap<String, String> REFUSED = new TreeMap<>(Map.of(
@@ -73,7 +74,7 @@ final class ZabConfiguration {
         }
         return new ZabNodeSettings(
                 replica(configuration, ensemble, common),
-                new ZabLinkSettings(ensemble.own(), ensemble.listensOnAll(), MAX_QUEUED_BYTES, tls));
+                new ZabLinkSettings(ensemble.own(), ensemble.listensOnAll(), MAX_QUEUED_BYTES, UNANSWERED_MILLIS, tls));
     }
 
     private static ZabReplicaSettings replica(

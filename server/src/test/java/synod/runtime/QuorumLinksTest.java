@@ -2,27 +2,34 @@ package synod.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.members.ServerLine;
 
-/** Tests the limit of the bytes that wait for another server with ZAB. */
+/** Tests the limits for connections between servers with ZAB. */
+@Timeout(120)
 class QuorumLinksTest {
     private static final int LIMIT = 1 << 20;
     private static final int SNAPSHOT = 32 * LIMIT;
 
-    private record OneLeader(ServerLine line) implements ZabEvents {
+    private record OneLeader(ServerLine line, LongConsumer accepted) implements ZabEvents {
         @Override
         public ServerLine lineOf(NodeId server) {
             return line;
         }
 
         @Override
-        public void onQuorumAccepted(long connection) {}
+        public void onQuorumAccepted(long connection) {
+            accepted.accept(connection);
+        }
 
         @Override
         public void onQuorumBytes(long connection, Bytes bytes) {}
@@ -37,8 +44,11 @@ class QuorumLinksTest {
                 Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
                 Background names = new Background()) {
             ServerLine line = ServerLine.parse(NodeId.of(1), "127.0.0.1:" + port.getLocalPort() + ":1");
-            QuorumLinks links =
-                    new QuorumLinks(sockets, new ZabLinkSettings(line, false, LIMIT, null), new OneLeader(line), names);
+            QuorumLinks links = new QuorumLinks(
+                    sockets,
+                    new ZabLinkSettings(line, false, LIMIT, 30_000, null),
+                    new OneLeader(line, connection -> {}),
+                    names);
             sockets.loop()
                     .submit(() -> {
                         links.connect(line.id(), 1);
@@ -58,5 +68,50 @@ class QuorumLinksTest {
                 assertThat(other.getInputStream().readNBytes(SNAPSHOT).length).isEqualTo(SNAPSHOT);
             }
         }
+    }
+
+    /** Without this rule, silent strangers could take all connections of the port. */
+    @Test
+    void onlyConnectionsWithoutAnAnswerAreClosed() throws Exception {
+        int port = freePort();
+        ServerLine line = ServerLine.parse(NodeId.of(1), "127.0.0.1:" + port + ":1");
+        CompletableFuture<Long> first = new CompletableFuture<>();
+        try (Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
+                Background names = new Background()) {
+            QuorumLinks[] links = new QuorumLinks[1];
+            ZabEvents answersFirst = new OneLeader(line, connection -> {
+                if (first.complete(connection)) {
+                    links[0].write(connection, Bytes.wrap(new byte[] {1}));
+                }
+            });
+            links[0] = new QuorumLinks(sockets, new ZabLinkSettings(line, false, LIMIT, 50, null), answersFirst, names);
+            links[0].start();
+            try (Socket learner = connect(port)) {
+                assertThat(learner.getInputStream().read()).isOne();
+                try (Socket stranger = connect(port)) {
+                    assertThat(stranger.getInputStream().read()).isEqualTo(-1);
+                }
+
+                sockets.loop()
+                        .submit(() -> {
+                            links[0].write(first.join(), Bytes.wrap(new byte[] {2}));
+                            links[0].flush();
+                        })
+                        .get();
+                assertThat(learner.getInputStream().read()).isEqualTo(2);
+            }
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return probe.getLocalPort();
+        }
+    }
+
+    private static Socket connect(int port) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(60_000);
+        return socket;
     }
 }

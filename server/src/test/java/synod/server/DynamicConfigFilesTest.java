@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.wire.quorum.ServerProtocol;
 
 class DynamicConfigFilesTest {
     private static final String LINES = "server.1=a:1:2:participant\nserver.4=d:1:2:participant\n";
@@ -63,5 +64,19 @@ class DynamicConfigFilesTest {
         String members = LINES + "version=1";
         missing.write(members);
         assertThat(missing.isCurrent(members)).as("the file is not tried again").isTrue();
+    }
+
+    @Test
+    void withZabOnlyAMemberInSyncWrites() {
+        assertThat(DynamicConfigFiles.isReliable(ServerProtocol.ZAB, true, true))
+                .isTrue();
+        assertThat(DynamicConfigFiles.isReliable(ServerProtocol.ZAB, false, true))
+                .as("not in sync")
+                .isFalse();
+        assertThat(DynamicConfigFiles.isReliable(ServerProtocol.ZAB, true, false))
+                .as("not added yet")
+                .isFalse();
+        assertThat(DynamicConfigFiles.isReliable(ServerProtocol.PAXOS, false, false))
+                .isTrue();
     }
 }

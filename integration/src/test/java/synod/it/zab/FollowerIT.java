@@ -1,10 +1,12 @@
 package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
@@ -21,6 +23,8 @@ import synod.it.cluster.ServerProcess;
 @Tag("full")
 @ExtendWith(ClusterLogs.class)
 class FollowerIT {
+    private static final long LAST_COUNTER = 0xffff_fffeL;
+
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
@@ -46,7 +50,7 @@ class FollowerIT {
         Cluster cluster = Cluster.startMixed(
                 List.of(Product.ZAB, Product.APACHE, Product.APACHE),
                 List.of(),
-                List.of("minSessionTimeout=60000", "maxSessionTimeout=60000"));
+                List.of("minSessionTimeout=60000", "maxSessionTimeout=60000", "synod.stop.patienceMillis=600000"));
         ServerProcess own = cluster.servers().get(0);
         ServerProcess leader = cluster.moveLeadership(Product.APACHE);
         ServerProcess other = cluster.servers().get(leader.id() == 2 ? 2 : 1);
@@ -76,10 +80,49 @@ class FollowerIT {
         cluster.awaitServing();
         write(client, "/e");
         assertSameTrees(cluster);
-        own.kill();
+        assertThat(own.stop())
+                .as("a stop does not wait for answers of Apache ZooKeeper")
+                .isZero();
         own.start();
         cluster.awaitServing();
         assertSameTrees(cluster);
+        client.close();
+    }
+
+    /** The leader of Apache ZooKeeper begins near the last zxid of its epoch, and must resign there. */
+    @Test
+    void takesOverAtTheEndOfAnEpoch() throws Exception {
+        Cluster cluster = Cluster.prepareMixed(
+                List.of(Product.APACHE, Product.APACHE, Product.ZAB),
+                List.of(),
+                List.of("minSessionTimeout=60000", "maxSessionTimeout=60000"),
+                false);
+        List<ServerProcess> apache = cluster.servers().subList(0, 2);
+        ServerProcess own = cluster.servers().get(2);
+        for (ServerProcess server : apache) {
+            server.addJavaOptions(List.of("-Dzookeeper.testingonly.initialZxid=" + (LAST_COUNTER - 20)));
+            server.start();
+        }
+        cluster.awaitServing();
+        ServerProcess leader = cluster.awaitLeader();
+        // The jump of the counter violates I14. So Synod joins after it, with a snapshot.
+        ZooKeeper client = Clients.connect(leader.address());
+        own.start();
+        cluster.awaitServing();
+        // Synod has the higher number, and now every committed write. So it wins the next election.
+        apache.get(leader.id() == 1 ? 1 : 0).kill();
+        long last = 0;
+        while ((last & 0xffff_ffffL) != LAST_COUNTER) {
+            last = client.setData("/", bytes("old"), -1).getMzxid();
+        }
+
+        assertThatThrownBy(() -> client.setData("/", bytes("lost"), -1))
+                .isInstanceOf(KeeperException.ConnectionLossException.class);
+        assertThat(Clients.reconnected(client).exists("/", false).getMzxid()).isEqualTo(last);
+        long next = client.setData("/", bytes("new"), -1).getMzxid();
+        assertThat(next >>> 32).isGreaterThan(last >>> 32);
+        assertThat(own.mode()).isEqualTo("leader");
+        assertThat(TreeCopy.of(own)).isEqualTo(TreeCopy.of(leader));
         client.close();
     }
 }
