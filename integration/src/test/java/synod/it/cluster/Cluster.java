@@ -39,6 +39,7 @@ public final class Cluster implements AutoCloseable {
     private final List<Integer> peerPorts = new ArrayList<>();
     private final List<Integer> electionPorts = new ArrayList<>();
     private @Nullable PeerNet net;
+    private boolean isSearched;
 
     private Cluster(Shape shape, Path folder) {
         this.shape = shape;
@@ -261,12 +262,16 @@ public final class Cluster implements AutoCloseable {
         return text.toString();
     }
 
-    /** Kills every server. {@link ClusterLogs} removes the folder after the test. */
+    /** Kills every server, and searches the logs for secrets. {@link ClusterLogs} removes the folder after the test. */
     @Override
     public void close() {
         servers.forEach(ServerProcess::kill);
         if (net != null) {
             net.close();
+        }
+        if (!isSearched) {
+            isSearched = true;
+            servers.forEach(ServerProcess::assertNoSecretInLog);
         }
     }
 

@@ -5,9 +5,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.function.Executable;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -44,6 +46,8 @@ public final class ClusterLogs implements AfterEachCallback, AfterAllCallback {
                 .filter(reason -> !(reason instanceof TestAbortedException))
                 .isPresent();
         synchronized (ClusterLogs.class) {
+            // A secret in one log must not leave the servers of other clusters running.
+            List<Executable> ends = new ArrayList<>();
             Iterator<Cluster> opened = OPENED.iterator();
             while (opened.hasNext()) {
                 Cluster cluster = opened.next();
@@ -52,9 +56,10 @@ public final class ClusterLogs implements AfterEachCallback, AfterAllCallback {
                 }
                 if (!SHARED.containsValue(cluster)) {
                     opened.remove();
-                    finish(cluster, failed);
+                    ends.add(() -> finish(cluster, failed));
                 }
             }
+            Assertions.assertAll(ends);
         }
     }
 
@@ -62,8 +67,10 @@ public final class ClusterLogs implements AfterEachCallback, AfterAllCallback {
     public void afterAll(ExtensionContext context) {
         synchronized (ClusterLogs.class) {
             SHARED.clear();
-            OPENED.forEach(Cluster::discard);
+            List<Executable> ends =
+                    OPENED.stream().<Executable>map(cluster -> cluster::discard).toList();
             OPENED.clear();
+            Assertions.assertAll(ends);
         }
     }
 

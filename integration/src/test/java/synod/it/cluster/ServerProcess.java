@@ -31,6 +31,7 @@ public final class ServerProcess {
     private volatile @Nullable Process process;
     private boolean paused;
     private boolean mustRun;
+    private boolean hasRunApache;
     private List<String> javaOptions = List.of("-Xmx256m");
     private boolean isLogRead = true;
     private @Nullable Path changedClasses;
@@ -109,6 +110,7 @@ public final class ServerProcess {
                     + folder.resolveSibling("logback.xml").toUri());
         }
 
+        hasRunApache |= product == Product.APACHE;
         command.add(product.mainClass());
         command.add(folder.resolve("zoo.cfg").toString());
         try {
@@ -251,6 +253,13 @@ public final class ServerProcess {
             return String.join("\n", all.subList(Math.max(0, all.size() - lines), all.size()));
         } catch (IOException e) {
             return "no log: " + e;
+        }
+    }
+
+    /** Fails if Synod has logged a secret. A log with lines of Apache ZooKeeper is not searched. */
+    void assertNoSecretInLog() {
+        if (!hasRunApache) {
+            SecretSearch.assertNoneIn(log());
         }
     }
 
