@@ -69,15 +69,28 @@ final class AdminClient {
                 .append(name)
                 .append('=')
                 .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri(query.toString())).timeout(timeout);
+        HttpResponse<String> response = get(uri(query.toString()), timeout);
+        body = response.body();
+        return fields(response, command);
+    }
+
+    /** Returns the page {@code /metrics}. Fails as {@link #run(String)} does. */
+    String metrics() throws InterruptedException {
+        HttpResponse<String> response = get(uri("").resolve("/metrics"), TIMEOUT);
+        if (response.statusCode() != 200) {
+            String reason = response.statusCode() == 401 ? reason(401) : "status " + response.statusCode();
+            throw new AdminException(AdminException.FAILED, "no metrics from " + address + ": " + reason);
+        }
+        return response.body();
+    }
+
+    private HttpResponse<String> get(URI uri, Duration timeout) throws InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(timeout);
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
         try {
-            HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            body = response.body();
-            return fields(response, command);
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {
             throw new AdminException(
                     AdminException.NOT_CONNECTED,

@@ -1,7 +1,12 @@
 package synod.cli.admin;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,10 +25,11 @@ import picocli.CommandLine.Spec;
             "release. Then run \"synod upgrade finish\". From then on the ensemble uses the",
             "new features, and the old release cannot join it any more.",
             "",
-            "Exit codes: 0 success, 1 the level cannot rise, 2 invalid command line,",
-            "3 no answer from the server.",
+            "Exit codes: 0 success, 1 check found a problem or the level cannot rise,",
+            "2 invalid command line, 3 no answer from the server.",
             "",
             "Examples:",
+            "  synod upgrade check --admin db1:8080,db2:8080,db3:8080",
             "  synod upgrade status",
             "  synod upgrade status --admin db1:8080",
             "  synod upgrade finish --auth-file admin.auth"
@@ -51,6 +57,40 @@ public final class UpgradeVerb {
 
     private interface Action {
         int run() throws InterruptedException;
+    }
+
+    @Command(
+            name = "check",
+            mixinStandardHelpOptions = true,
+            description = "Checks that a server can be stopped now, and prints the order of the servers.")
+    int check(
+            @Option(
+                            names = "--admin",
+                            required = true,
+                            split = ",",
+                            paramLabel = "HOST:PORT",
+                            description = "HTTP ports of all servers.")
+                    List<String> addresses,
+            @Option(
+                            names = "--auth-file",
+                            paramLabel = "FILE",
+                            description = "File with your login, if the ports need one.")
+                    @Nullable
+                    Path authFile)
+            throws InterruptedException {
+        return run(() -> {
+            String login = AdminClient.authorization(authFile);
+            Map<String, String> metrics = new LinkedHashMap<>();
+            for (String address : addresses) {
+                metrics.put(address, new AdminClient(address, login).metrics());
+            }
+            UpgradeStatus status = UpgradeStatus.of(new AdminClient(addresses.get(0), login).run("upgrade"));
+            UpgradeCheck check = new UpgradeCheck(
+                    metrics,
+                    status.servers().stream().map(UpgradeStatus.Server::id).toList());
+            check.lines().forEach(out()::println);
+            return check.problems().isEmpty() ? 0 : AdminException.FAILED;
+        });
     }
 
     @Command(
