@@ -3,6 +3,8 @@ package synod.tree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 
 /**
@@ -18,6 +20,9 @@ public final class TreeLoader {
     private final SnapshotInput in = new SnapshotInput();
     private final Tree tree;
     private final PathCursor walk;
+
+    /** Receives the znodes instead of {@link #tree}; null to build the tree. */
+    private @Nullable Consumer<StoredZnode> visitor;
 
     /** The depth of the last znode; {@code walk} is at its parent. {@link #NOWHERE} if there is none. */
     private int siblingsDepth = NOWHERE;
@@ -50,6 +55,14 @@ public final class TreeLoader {
         tree = new Tree(placeholder(NO_NAME, 0, 0));
         walk = new PathCursor(tree.root);
         placeholders = 1;
+    }
+
+    /**
+     * Passes the znodes to a visitor, and keeps only the access lists. Call it before the first block, and do not call {@link
+     * #finish}. A znode can arrive before its parent, so the shape of the tree is not checked.
+     */
+    public void divertTo(Consumer<StoredZnode> znodes) {
+        visitor = znodes;
     }
 
     /**
@@ -193,7 +206,7 @@ public final class TreeLoader {
         }
         descend(znodeDepth, name.array(), name.offset(), name.length());
         siblingsDepth = NOWHERE;
-        if (!walk.to(currentPath())) {
+        if (visitor == null && !walk.to(currentPath())) {
             throw in.malformed("missing znode");
         }
         return true;
@@ -272,7 +285,7 @@ public final class TreeLoader {
 
     /** Creates placeholders for ancestors that have not arrived yet. */
     private void reserve(Bytes full) throws MalformedSnapshotException {
-        if (walk.toParent(full)) {
+        if (visitor != null || walk.toParent(full)) {
             return;
         }
         for (int end = 1; end < full.length(); end++) {
@@ -316,6 +329,10 @@ public final class TreeLoader {
      * @param isSibling true if {@code walk} is at the parent already
      */
     private void place(Bytes full, byte[] record, boolean isSibling) throws MalformedSnapshotException {
+        if (visitor != null) {
+            visitor.accept(stored(full, record));
+            return;
+        }
         if (full.length() == 1) {
             walk.to(full);
             fill(full, record);
@@ -334,6 +351,22 @@ public final class TreeLoader {
         // Copy the path, because the buffer is reused for the next one.
         boolean isKept = ZnodeRecord.owner(record) != Lifetime.STAYS;
         tree.countLoaded(isKept ? Bytes.wrap(full.toArray()) : full, record);
+    }
+
+    private StoredZnode stored(Bytes full, byte[] record) {
+        return new StoredZnode(
+                full.length() == 1 ? Bytes.EMPTY : Bytes.wrap(full.toArray()),
+                ZnodeRecord.data(record),
+                tree.acls.list(ZnodeRecord.acl(record)),
+                ZnodeRecord.czxid(record),
+                ZnodeRecord.mzxid(record),
+                ZnodeRecord.ctime(record),
+                ZnodeRecord.mtime(record),
+                ZnodeRecord.version(record),
+                ZnodeRecord.creates(record),
+                ZnodeRecord.aversion(record),
+                ZnodeRecord.owner(record),
+                ZnodeRecord.pzxid(record));
     }
 
     /** Puts the znode into the placeholder at the position of {@code walk}. */
@@ -373,6 +406,10 @@ public final class TreeLoader {
         }
         if (expectedZnodes != znodes) {
             throw in.malformed("expected " + expectedZnodes + " znodes, found " + znodes);
+        }
+        if (visitor != null) {
+            isComplete = true;
+            return true;
         }
         if (placeholders != 0) {
             throw in.malformed(placeholders + " znodes are missing");

@@ -52,6 +52,7 @@ final class SnapshotTest {
             assertThat(TreeModelTest.dump(loaded))
                     .as("seed %d round %d", seed, round)
                     .isEqualTo(then);
+            assertThat(pathsOf(blocks)).containsExactlyInAnyOrderElementsOf(then.keySet());
             assertThat(loaded.lastZxid()).isEqualTo(then64).isEqualTo(cursor.zxid());
             assertThat(loaded.digest()).isEqualTo(digest);
             assertThat(loaded.contentDigest()).isEqualTo(content);
@@ -62,6 +63,17 @@ final class SnapshotTest {
             changes.clear();
             tree = random.nextBoolean() ? loaded : tree;
         }
+    }
+
+    private static List<String> pathsOf(List<Bytes> blocks) throws MalformedSnapshotException {
+        List<String> paths = new ArrayList<>();
+        TreeLoader loader = new TreeLoader();
+        loader.divertTo(znode -> paths.add(znode.path().length() == 0 ? "/" : Znode.text(znode.path())));
+        for (Bytes block : blocks) {
+            loader.accept(block);
+        }
+        assertThat(loader.isComplete()).isTrue();
+        return paths;
     }
 
     private static void assertSame(Tree one, Tree other) {

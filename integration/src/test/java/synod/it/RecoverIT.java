@@ -2,8 +2,11 @@ package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +19,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import synod.cli.transfer.RecoverVerb;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.Product;
@@ -78,6 +83,7 @@ class RecoverIT {
                     List.of("recover", "apply", plan + "", "--data-dir", data + "", "-o", backup + "", "--accept-loss");
             assertThat(run(commands, apply, "00000000").code()).isEqualTo(1);
             assertThat(backup).doesNotExist();
+            assertWrongFilesAreRefused(data, found);
             Commands.Outcome applied = run(commands, apply, code.group(1));
             assertThat(applied.code()).as(applied.err()).isZero();
             assertThat(files(data)).as("the old folder").isEqualTo(before);
@@ -105,6 +111,36 @@ class RecoverIT {
             assertThat(zk.exists("/new", false).getCzxid() >>> 32).isGreaterThanOrEqualTo((seen >>> 32) + 1_000);
             zk.close();
         }
+    }
+
+    private void assertWrongFilesAreRefused(Path data, Path otherServer) throws Exception {
+        Path facts = scratch.resolve("3.json");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(facts)))
+                .isEqualTo("rw-------");
+        assertThat(recover("plan", facts + "", "-o", facts + "")).contains("exists already");
+
+        String good = Files.readString(facts);
+        assertThat(planAndApply(good, otherServer)).contains("the plan needs the disk of server 3");
+        assertThat(planAndApply(good.replaceFirst("(\"ensemble\": ?\")\\w+", "$1e"), data))
+                .contains("the plan needs the disk of server 3 of ensemble e,");
+        assertThat(planAndApply(good.replaceFirst("(\"chosen\": ?)\\d+", "$1999999"), data))
+                .contains("has changed since the plan was made");
+        assertThat(scratch.resolve("wrong.backup")).doesNotExist();
+    }
+
+    private String planAndApply(String facts, Path data) throws Exception {
+        String plan = scratch + "/wrong-plan";
+        String text = recover("plan", Files.writeString(scratch.resolve("wrong"), facts) + "", "-o", plan);
+        String code = text.substring(text.lastIndexOf(' ')).strip();
+        return recover("apply", plan, "--data-dir", data + "", "-o", scratch + "/wrong.backup", "--accept-loss", code);
+    }
+
+    /** Runs a command in this process, and returns all its output. */
+    private static String recover(String... words) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        new CommandLine(new RecoverVerb()).setOut(out).setErr(out).execute(words);
+        return text.toString();
     }
 
     private static Commands.Outcome run(Commands commands, List<String> words, String last) throws Exception {

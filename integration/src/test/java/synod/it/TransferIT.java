@@ -202,7 +202,8 @@ class TransferIT {
             for (ServerProcess server : cluster.servers()) {
                 assertThat(TreeCopy.of(server)).isEqualTo(expected);
             }
-            cluster.awaitFollower().kill();
+            ServerProcess behind = cluster.awaitFollower();
+            behind.kill();
             ServerProcess leader = cluster.awaitLeader();
             ZooKeeper zk = Clients.connect(leader.address());
             zk.create("/tail", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -213,7 +214,12 @@ class TransferIT {
                 server.use(Product.ZAB);
                 server.configure("synod.protocol=zab");
             }
-            cluster.startAndWait();
+            // The two folders without the last leader are a quorum, and one of them lacks the tail.
+            cluster.servers().stream().filter(server -> server != leader).forEach(ServerProcess::start);
+            cluster.awaitServing();
+            assertThat(TreeCopy.of(behind)).containsKey("/tail");
+            cluster.startAll();
+            cluster.awaitServing();
             for (ServerProcess server : cluster.servers()) {
                 assertThat(TreeCopy.of(server)).containsKey("/tail").isEqualTo(withTail);
             }
@@ -223,16 +229,33 @@ class TransferIT {
     /** Item 88. ZooKeeper's own code writes the snapshot, whose znodes share one array. */
     @Test
     void dumpOfAGibibyteNeedsASmallHeap() throws Exception {
-        int count = 4_096;
+        Path snapshot = writeLargeSnapshot(4_096);
+        assertThat(Files.size(snapshot)).isGreaterThan(1L << 30);
+        assertDumpFitsIn64Mebibytes(snapshot, 4_096);
+    }
+
+    /** Item 88. An import needs the memory of a server, so this file has only twice the size of the heap. */
+    @Test
+    void dumpOfABackupNeedsASmallHeap() throws Exception {
+        int count = Integer.getInteger("synod.it.znodes", 512);
+        Path backup = scratch.resolve("backup");
+        SavedState.read(writeLargeSnapshot(count), null).writeBackup(backup);
+        assertDumpFitsIn64Mebibytes(backup, count);
+    }
+
+    private Path writeLargeSnapshot(int count) throws Exception {
         byte[] data = new byte[256 << 10];
         data[0] = -1;
         DataTree tree = new DataTree();
         for (int i = 1; i <= count; i++) {
             tree.createNode("/n" + i, data, Ids.OPEN_ACL_UNSAFE, 0, i, i, 0);
         }
-        Path file = scratch.resolve("snapshot.1000");
+        Path file = scratch.resolve("snapshot." + Integer.toHexString(count));
         new FileSnap(scratch.toFile()).serialize(tree, Map.of(), file.toFile(), false);
-        assertThat(Files.size(file)).isGreaterThan(1L << 30);
+        return file;
+    }
+
+    private static void assertDumpFitsIn64Mebibytes(Path file, int count) throws Exception {
         Process dump = new ProcessBuilder(
                         JavaCommand.of("-Xmx64m", "synod.cli.Main", "snapshot", "dump", file.toString()))
                 .redirectErrorStream(true)
@@ -251,5 +274,28 @@ class TransferIT {
         assertThatThrownBy(() -> SavedState.read(empty, null))
                 .isInstanceOf(TransferException.class)
                 .hasMessageContaining("has no folder version-2: name the dataDir of a ZooKeeper server");
+    }
+
+    @Test
+    void fullDiskLeavesNothingBehind() throws Exception {
+        Path snapshot = writeLargeSnapshot(1);
+        Path backup = scratch.resolve("backup");
+        SavedState.read(snapshot, null).writeBackup(backup);
+        Path target = Files.createDirectories(scratch.resolve("target"));
+        for (List<String> words : List.of(
+                List.of("seed", "--from", backup + "", "--data-dir", target + ""),
+                List.of("snapshot", "export", "--from", backup + "", "-o", target + "", "--myid", "1"),
+                List.of("snapshot", "import", "--from", snapshot + "", "-o", target + "/new"))) {
+            // Writes beyond this size fail, as they do on a full disk.
+            List<String> command = new ArrayList<>(List.of("sh", "-c", "ulimit -f 128 && exec \"$@\"", "sh"));
+            command.addAll(JavaCommand.ofSynod());
+            command.addAll(words);
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.waitFor()).as(output).isOne();
+            assertThat(output).contains(target.toString(), "free space").doesNotContain("another copy");
+            assertThat(target).isEmptyDirectory();
+        }
     }
 }

@@ -1,13 +1,16 @@
 package synod.replica;
 
+import java.util.function.Consumer;
 import synod.journal.DiskFile;
 import synod.kernel.FeatureLevel;
 import synod.replica.log.LogApplier;
 import synod.replica.snapshot.StateLoader;
+import synod.replica.zookeeper.ZnodeScan;
 import synod.replica.zookeeper.ZooKeeperSettings;
 import synod.replica.zookeeper.ZooKeeperState;
 import synod.snapshot.SnapshotFile;
 import synod.snapshot.SnapshotInfo;
+import synod.tree.StoredZnode;
 
 /**
  * State of a snapshot file, for tools that work without a server.
@@ -36,5 +39,21 @@ public record LoadedSnapshot(LogApplier applier, ZooKeeperState zookeeper) {
         loader.begin(info);
         SnapshotFile.read(from, name, loader::block);
         return new LoadedSnapshot(loader.finish(), services.zookeeper());
+    }
+
+    /** Visits the znodes of a snapshot file with little memory, or none if the file is damaged. Fails as {@link #read} does. */
+    public static void visitZnodes(DiskFile from, String name, Consumer<StoredZnode> visitor) {
+        SnapshotInfo info = SnapshotFile.read(from, name, block -> {});
+        Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
+        StateLoader head = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
+        head.begin(info);
+        ZnodeScan znodes = new ZnodeScan(visitor);
+        SnapshotFile.read(from, name, block -> {
+            if (head.hasHead()) {
+                znodes.accept(block);
+            } else {
+                head.block(block);
+            }
+        });
     }
 }

@@ -65,7 +65,7 @@ final class DataFolder implements AutoCloseable {
      */
     static DataFolder open(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
         try {
-            refuseApacheData(dataDirectory);
+            refuseApacheData(dataDirectory, expected != null);
         } catch (IOException | TransferException e) {
             throw new DataFolderException("the data folder " + dataDirectory + " cannot be opened: " + e);
         }
@@ -155,16 +155,16 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
-    private static void refuseApacheData(Path dataDirectory) throws IOException, TransferException {
+    private static void refuseApacheData(Path dataDirectory, boolean isMember) throws IOException, TransferException {
         if (isOfZooKeeperAlone(dataDirectory) && !new VoterFolder(dataDirectory, dataDirectory).isBlocked()) {
+            String direct = isMember
+                    ? "set synod.protocol=zab (see synod migrate --help); synod.import is only for a server alone"
+                    : "set synod.import=auto";
             throw new DataFolderException(dataDirectory.resolve("version-2")
-                    + " has data of Apache ZooKeeper. To use it, stop all ZooKeeper servers, run \"synod"
-                    + " snapshot import --from " + dataDirectory + " -o zk.backup\" on one of them, and \"synod seed"
-                    + " --from zk.backup --data-dir " + dataDirectory
-                    + "\" on every voter. For a server alone, you can set"
-                    + " synod.import=auto instead. "
-                    + "To replace the servers of an ensemble while it runs, see synod migrate --help."
-                    + " To start without data, choose another dataDir");
+                    + " has data of Apache ZooKeeper. To use it, "
+                    + direct + ". Or stop all ZooKeeper servers, run \"synod snapshot import --from " + dataDirectory
+                    + " -o zk.backup\" on one of them, and \"synod seed --from zk.backup --data-dir " + dataDirectory
+                    + "\" on every voter. To start without data, choose another dataDir");
         }
     }
 

@@ -10,7 +10,7 @@ import synod.transfer.TransferException;
 
 /**
  * Import of ZooKeeper's data at the first start of a server alone ({@code synod.import=auto}). The servers of an ensemble can
- * have different data, so they need one common backup instead.
+ * have different data, so they start with ZAB instead, or from one common backup.
  */
 final class FirstImport {
     private static final Logger log = LoggerFactory.getLogger("synod");

@@ -1,5 +1,6 @@
 package synod.server;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import synod.journal.DiskFailureException;
@@ -9,6 +10,8 @@ import synod.replica.EnsembleSeed;
 import synod.replica.log.UnusableStateException;
 import synod.runtime.FileDisk;
 import synod.snapshot.DamagedSnapshotException;
+import synod.transfer.SavedState;
+import synod.transfer.TransferException;
 
 /** Command that prepares the data folder of a new server with a snapshot. */
 public final class SeedCommand {
@@ -30,24 +33,53 @@ public final class SeedCommand {
      * @param dataDirectory the server's {@code dataDir}, which no server has used; it is created if it is missing
      * @param journalDirectory the server's {@code dataLogDir}, or {@code dataDir} if there is none
      * @return a description of the data in the snapshot
-     * @throws SeedException if the file is damaged or the folder was used; the folder is then unchanged
+     * @throws SeedException if the file is damaged, the folder was used or the disk is full; the folder is then unchanged
      */
     public static EnsembleSeed seed(Path from, Path dataDirectory, Path journalDirectory) throws SeedException {
         Path file = from.toAbsolutePath().normalize();
-        if (!Files.isRegularFile(file)) {
-            throw new SeedException("there is no file " + file);
-        }
+        refuseOtherFiles(file);
         try (DiskFile source = FileDisk.readOnly(file)) {
             // Check the file before the folder is created.
             EnsembleSeed.check(source, file.toString());
-            try (FileDisk target = FileDisk.open(DataFolder.forSeed(dataDirectory, journalDirectory))) {
-                return EnsembleSeed.plant(source, file.toString(), target);
-            }
+            return plant(source, file, DataFolder.forSeed(dataDirectory, journalDirectory), dataDirectory);
         } catch (DamagedSnapshotException | UnusableFormatException | UnusableStateException e) {
             throw new SeedException(
                     e.getMessage() + ". Nothing was changed. Use another copy of the file, or another snapshot");
         } catch (DataFolderException | DiskFailureException e) {
             throw new SeedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void refuseOtherFiles(Path file) throws SeedException {
+        try {
+            if (Files.isDirectory(file) || (Files.isRegularFile(file) && SavedState.isOfZooKeeper(file))) {
+                throw new SeedException(file + " is no backup. Name one file. For data of Apache ZooKeeper, run synod"
+                        + " snapshot import first");
+            }
+        } catch (TransferException e) {
+            throw new SeedException(String.valueOf(e.getMessage()));
+        }
+        if (!Files.isRegularFile(file)) {
+            throw new SeedException("there is no file " + file);
+        }
+    }
+
+    private static EnsembleSeed plant(DiskFile source, Path file, Path snapshots, Path dataDirectory)
+            throws SeedException {
+        try (FileDisk target = FileDisk.open(snapshots)) {
+            return EnsembleSeed.plant(source, file.toString(), target);
+        } catch (DamagedSnapshotException | DiskFailureException e) {
+            // The reader of the good file also reports the failures of the copy.
+            String reason = e.getCause() instanceof DiskFailureException disk ? disk.getMessage() : e.getMessage();
+            try {
+                // A server would start without data on the rest.
+                DataFolder.deleteUnfinishedSeed(dataDirectory);
+            } catch (IOException cleanup) {
+                throw new SeedException(reason + ". Delete " + dataDirectory.resolve("synod") + " (" + cleanup
+                        + "), and run this command again");
+            }
+            throw new SeedException(
+                    reason + ". Nothing was changed. Check the disk and its free space, and run this command again");
         }
     }
 }

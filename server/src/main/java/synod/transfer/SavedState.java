@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFailureException;
@@ -61,8 +63,21 @@ public record SavedState(ZooKeeperState state, String source) {
         if (isOfZooKeeper(path)) {
             return ZooKeeperFolder.readSnapshot(path);
         }
+        return readBackup(
+                path,
+                file -> new SavedState(
+                        LoadedSnapshot.read(file, path.toString()).zookeeper(), path.toString()));
+    }
+
+    /** Returns true if the folder of a ZooKeeper server has a transaction log. */
+    public static boolean hasLog(Path folder) throws TransferException {
+        return ZooKeeperFolder.hasLog(folder);
+    }
+
+    /** Opens a backup for a reader, and turns its failures into advice. */
+    static <T> T readBackup(Path path, Function<DiskFile, T> reader) throws TransferException {
         try (DiskFile file = FileDisk.readOnly(path)) {
-            return new SavedState(LoadedSnapshot.read(file, path.toString()).zookeeper(), path.toString());
+            return reader.apply(file);
         } catch (DamagedSnapshotException e) {
             throw new TransferException(e.getMessage() + ". Use another copy of the file, or another backup");
         } catch (UnusableFormatException | UnusableStateException | DiskFailureException e) {
@@ -70,7 +85,8 @@ public record SavedState(ZooKeeperState state, String source) {
         }
     }
 
-    static boolean isOfZooKeeper(Path file) throws TransferException {
+    /** Returns true if a file is a snapshot of ZooKeeper. */
+    public static boolean isOfZooKeeper(Path file) throws TransferException {
         String name = file.getFileName().toString();
         try (InputStream in = Files.newInputStream(file)) {
             boolean hasMagic = new String(in.readNBytes(4), StandardCharsets.ISO_8859_1).equals("ZKSN");
@@ -106,20 +122,23 @@ public record SavedState(ZooKeeperState state, String source) {
         refuseExisting(target);
         Path scratch = target.resolveSibling("." + target.getFileName() + ".tmp");
         try {
-            Files.createDirectories(scratch);
+            // A killed command may have left a complete file there.
+            delete(scratch);
+            restrictToOwner(Files.createDirectories(scratch));
             try (FileDisk disk = FileDisk.open(scratch)) {
                 content.accept(SnapshotStore.open(disk));
             }
             try (Stream<Path> written = Files.list(scratch)) {
                 for (Path each : written.toList()) {
                     if (each.getFileName().toString().startsWith("snapshot-")) {
+                        restrictToOwner(each);
                         Files.move(each, target, StandardCopyOption.ATOMIC_MOVE);
                     }
                 }
             }
             force(target.getParent());
         } catch (IOException | DiskFailureException e) {
-            throw new TransferException(file + " cannot be written: " + e.getMessage());
+            throw unwritable(file, e);
         } finally {
             delete(scratch);
         }
@@ -128,14 +147,19 @@ public record SavedState(ZooKeeperState state, String source) {
     /**
      * Writes a data folder from which ZooKeeper 3.9 starts.
      *
-     * @param folder the {@code dataDir}; it must be empty or missing
+     * @param folder the {@code dataDir}; it must have no data of a server
      * @param myid the number for the file of this name; null for none
      */
     public void writeZooKeeper(Path folder, @Nullable Integer myid) throws TransferException {
         Path version = folder.resolve("version-2");
         refuseExisting(version);
+        if (Files.exists(folder.resolve("synod"))) {
+            throw new TransferException(
+                    folder
+                            + " is the dataDir of a Synod server: choose another folder, or stop that server and move its folder synod away");
+        }
+        Path next = folder.resolve("version-2.tmp");
         try {
-            Path next = folder.resolve("version-2.tmp");
             delete(next);
             Files.createDirectories(next);
             String epoch = Long.toString(state.zxid() >>> EPOCH_BITS);
@@ -148,7 +172,22 @@ public record SavedState(ZooKeeperState state, String source) {
             Files.move(next, version, StandardCopyOption.ATOMIC_MOVE);
             force(folder);
         } catch (IOException e) {
-            throw new TransferException(folder + " cannot be written: " + e.getMessage());
+            throw unwritable(folder, e);
+        } finally {
+            delete(next);
+        }
+    }
+
+    private static TransferException unwritable(Path path, Exception cause) {
+        return new TransferException(path + " cannot be written (" + cause.getMessage()
+                + "): check the permissions and the free space, or choose another place");
+    }
+
+    /** Lets only the owner read a file or folder. A backup has all data, whatever its access lists say, and private keys. */
+    public static void restrictToOwner(Path path) throws IOException {
+        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(
+                    path, PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwx------" : "rw-------"));
         }
     }
 

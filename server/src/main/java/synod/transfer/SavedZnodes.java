@@ -10,13 +10,14 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.replica.LoadedSnapshot;
 import synod.tree.Acl;
 import synod.tree.Stat;
 import synod.tree.StoredZnode;
 import synod.tree.TreeExport;
 import synod.wire.quorum.SnapshotStreamReader;
 
-/** Reader for the znodes of a file, each parent before its children. */
+/** Reader for the znodes of a file, in the order of the file. */
 public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.Sink {
     private final Consumer<StoredZnode> visitor;
     private final Map<Long, List<Acl>> lists = new HashMap<>(Map.of(TreeExport.OPEN_LIST, Acl.OPEN));
@@ -26,12 +27,19 @@ public final class SavedZnodes implements SnapshotStreamReader.Sink, TreeExport.
     }
 
     /**
-     * Visits all znodes, or none if the file is damaged. Of a snapshot of ZooKeeper, only the access lists stay in
-     * memory. A backup or a folder is loaded completely.
+     * Visits all znodes, or none if the file is damaged. The znodes of a file do not stay in memory. A folder is
+     * loaded completely, because its log changes them.
      */
     public static void visit(Path file, Consumer<StoredZnode> visitor) throws TransferException {
-        if (!Files.isRegularFile(file) || !SavedState.isOfZooKeeper(file)) {
+        if (!Files.isRegularFile(file)) {
             TreeExport.write(SavedState.read(file, null).state().tree(), new SavedZnodes(visitor));
+            return;
+        }
+        if (!SavedState.isOfZooKeeper(file)) {
+            SavedState.readBackup(file, backup -> {
+                LoadedSnapshot.visitZnodes(backup, file.toString(), visitor);
+                return file;
+            });
             return;
         }
         try {

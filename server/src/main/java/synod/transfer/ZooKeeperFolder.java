@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.MalformedBytesException;
 import synod.replica.transfer.ZooKeeperImport;
 import synod.replica.zookeeper.ZooKeeperState;
+import synod.wire.zookeeper.TransactionCodec;
+import synod.zab.Zxid;
 
 /** Data folder of a stopped ZooKeeper server. It is only read. */
 final class ZooKeeperFolder {
@@ -38,7 +40,13 @@ final class ZooKeeperFolder {
      * @param logDirectory its {@code dataLogDir}; null if it has none
      */
     static SavedState read(Path dataDirectory, @Nullable Path logDirectory) throws TransferException {
-        return read(dataDirectory, logDirectory, ZooKeeperFolder::replay);
+        long newest = snapshots(dataDirectory).stream().findFirst().orElse(0L);
+        return read(
+                dataDirectory, logDirectory, (log, logs, name, damaged) -> replay(log, logs, name, damaged, newest));
+    }
+
+    static boolean hasLog(Path folder) throws TransferException {
+        return !numbered(files(folder), LOG).isEmpty();
     }
 
     /** Continues with a snapshot that was read. */
@@ -72,7 +80,7 @@ final class ZooKeeperFolder {
                         : ", only a log. Start ZooKeeper once on this folder, so that it writes one"));
     }
 
-    /** Returns the zxids in the names of all snapshots. */
+    /** Returns the zxids in the names of all snapshots, the newest first. */
     static List<Long> snapshots(Path folder) throws TransferException {
         return isOne(folder)
                 ? numbered(files(folder), SNAPSHOT).stream().map(Numbered::zxid).toList()
@@ -91,9 +99,25 @@ final class ZooKeeperFolder {
         }
     }
 
-    private static SavedState replay(ZooKeeperImport.Log log, Path logs, String snapshot, List<String> damaged)
+    /** @param newest the zxid of the newest snapshot, which can be a damaged one */
+    private static SavedState replay(
+            ZooKeeperImport.Log log, Path logs, String snapshot, List<String> damaged, long newest)
             throws TransferException {
-        readLogs(logs, log.zxid(), log::apply);
+        readLogs(logs, log.zxid(), data -> {
+            long last = log.zxid();
+            long zxid = TransactionCodec.decode(data).zxid();
+            // A standalone server has no epochs, and only counts.
+            if (zxid > last + 1 && !Zxid.isNext(last, zxid)) {
+                throw new MalformedBytesException(
+                        "transactions are missing between " + Zxid.text(last) + " and " + Zxid.text(zxid));
+            }
+            log.apply(data);
+        });
+        if (!damaged.isEmpty() && log.zxid() < newest) {
+            throw new TransferException(
+                    damaged.get(0) + ", and the log in " + logs + " ends before it, at " + Zxid.text(log.zxid())
+                            + ". Use the folder of another server, or move that file away to accept the loss");
+        }
         String source = snapshot + " and " + log.applied() + " later transactions";
         ZooKeeperState finished = log.finish(System.currentTimeMillis());
         return new SavedState(finished, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")");

@@ -38,4 +38,14 @@ final class SeedCommandTest {
                 .hasMessageContainingAll(file.toString(), "newer release", "use that release");
         assertThat(data).doesNotExist();
     }
+
+    @Test
+    void dataOfZooKeeperNeedsAnImport() throws Exception {
+        new SavedState(ZooKeeperImport.empty().log().finish(0), "test").writeZooKeeper(folder, null);
+
+        Path data = folder.resolve("data");
+        for (Path from : new Path[] {folder, folder.resolve("version-2/snapshot.0")}) {
+            assertThatThrownBy(() -> SeedCommand.seed(from, data, data)).hasMessageContaining("synod snapshot import");
+        }
+    }
 }

@@ -209,9 +209,15 @@ final class ServerTest {
         Path old = folder.resolve("synod");
         StoppedFolder stopped = StoppedFolder.read(folder, null);
         stopped.content().apply(new TreeMap<>());
-        new SavedState(stopped.content().zookeeper(), "test").writeZooKeeper(folder, null);
         Files.move(old, folder.resolve("old"));
+        new SavedState(stopped.content().zookeeper(), "test").writeZooKeeper(folder, null);
         assertThatThrownBy(() -> alone("")).hasMessageContaining("synod.import=auto");
+        Files.writeString(folder.resolve("myid"), "1");
+        assertThatThrownBy(() -> alone("synod.import=auto\nserver.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4\n"))
+                .as("item 86: a member of an ensemble")
+                .isInstanceOf(DataFolderException.class)
+                .hasMessageContaining("set synod.protocol=zab");
+        assertThat(old).doesNotExist();
         // A process that ended too early has left this folder.
         Files.createDirectories(old.resolve("snapshots"));
         assertThatThrownBy(() -> alone("")).hasMessageContaining("synod.import=auto");

@@ -1,13 +1,17 @@
 package synod.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import synod.kernel.Bytes;
 
 final class BackupFolderTest {
     private static final long DAY = 86_400_000L;
@@ -46,5 +50,15 @@ final class BackupFolderTest {
         assertThat(names()).containsExactly(third, second, other);
         BackupFolder.prune(folder, 1, 9, 100 * DAY);
         assertThat(names()).containsExactly(third, other);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void fullDiskLeavesNoFile() throws Exception {
+        Files.createSymbolicLink(folder.resolve("new" + BackupWriter.UNFINISHED), Path.of("/dev/full"));
+        try (BackupWriter writer = BackupWriter.open(folder.resolve("new"))) {
+            assertThatThrownBy(() -> writer.write(Bytes.wrap(new byte[1]))).hasMessageContaining("free disk space");
+        }
+        assertThat(folder).isEmptyDirectory();
     }
 }

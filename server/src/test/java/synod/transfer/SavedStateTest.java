@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -98,6 +99,8 @@ final class SavedStateTest {
         ZooKeeperState state = state(transactions());
         Path backup = folder.resolve("backup");
         new SavedState(state, "test").writeBackup(backup);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)))
+                .isEqualTo("rw-------");
         Path exported = folder.resolve("exported");
         SavedState.read(backup, null).writeZooKeeper(exported, 3);
         assertThat(Files.readString(exported.resolve("myid"))).isEqualTo("3\n");
@@ -141,6 +144,20 @@ final class SavedStateTest {
         assertThat(read.state().zxid()).isEqualTo(4);
     }
 
+    @Test
+    void missingTransactionsAreRefused() throws Exception {
+        new SavedState(state(transactions().subList(0, 2)), "test").writeZooKeeper(folder, null);
+        Path version = folder.resolve("version-2");
+        writeLog(version.resolve("log.4"), transactions().subList(3, 4), 0);
+        assertThatThrownBy(() -> SavedState.read(folder, null))
+                .hasMessageContainingAll("log.4", "missing between (0,2) and (0,4)", "another server");
+
+        Files.delete(version.resolve("log.4"));
+        Files.writeString(version.resolve("snapshot.4"), "damaged");
+        assertThatThrownBy(() -> SavedState.read(folder, null))
+                .hasMessageContainingAll("snapshot.4 cannot be used", "ends before it, at (0,2)");
+    }
+
     /** Items 64 and 90. */
     @Test
     void everyChangedBitAndEveryMissingByteIsFound() throws Exception {
@@ -154,7 +171,7 @@ final class SavedStateTest {
             // The last 34 bytes of ZooKeeper's snapshot are optional, and an older release does not write them.
             int checked = file.equals(backup) ? good.length : good.length - 67;
             Path damaged = folder.resolve(file.getFileName().toString());
-            for (int i = 0; i < 300; i++) {
+            for (int i = 0; i < 500; i++) {
                 byte[] bad = good.clone();
                 bad[random.nextInt(checked)] ^= (byte) (1 << random.nextInt(8));
                 Files.write(damaged, bad);
@@ -213,7 +230,7 @@ final class SavedStateTest {
         List<String> ofSnapshot = new ArrayList<>();
         SavedZnodes.visit(folder.resolve("backup"), znode -> ofBackup.add(znode.toString()));
         SavedZnodes.visit(snapshot, znode -> ofSnapshot.add(znode.toString()));
-        assertThat(ofSnapshot).hasSize(7).isEqualTo(ofBackup);
+        assertThat(ofSnapshot).hasSize(7).containsExactlyInAnyOrderElementsOf(ofBackup);
 
         byte[] good = Files.readAllBytes(snapshot);
         Files.write(snapshot, Arrays.copyOf(good, good.length - 100));

@@ -133,15 +133,27 @@ public final class RecoverVerb {
             out.printf(
                     "Decided now:  %d later values that these disks have accepted. They are kept, because clients may%n"
                             + "              have got a success reply%s%n",
-                    saved.decided().size(), times(saved));
+                    saved.decided().size() - plan.holes().size(), times(saved));
             out.printf(
                     "Lost:         every write after %s that only the servers %s have. Nobody here can%n"
                             + "              know how many there are. If one of these disks can be read, inspect it first%n",
                     time(plan.lossBeginsMillis(disks)), missing);
+            printHoles(plan.holes(), out);
             out.printf("%nTo accept this, run on the machine of server %d:%n", saved.server());
             out.printf(
                     "  synod recover apply %s --data-dir DIR -o saved.backup --accept-loss %s%n", target, saved.code());
         });
+    }
+
+    private static void printHoles(List<Long> holes, PrintWriter out) {
+        if (!holes.isEmpty()) {
+            out.printf(
+                    "Missing:      %d slots before that time, which no disk has: %s%s%n"
+                            + "              Their writes are lost. Later writes through the same servers can be lost too%n",
+                    holes.size(),
+                    holes.stream().limit(SHOWN).map(String::valueOf).collect(Collectors.joining(", ")),
+                    holes.size() > SHOWN ? ", ..." : "");
+        }
     }
 
     private static String times(RecoveryFiles.Plan plan) {
@@ -184,6 +196,10 @@ public final class RecoverVerb {
                         + " of ensemble " + Long.toHexString(plan.ensemble()) + ", and this is server "
                         + before.server()
                         + " of ensemble " + Long.toHexString(before.content().ensembleId()));
+            }
+            if (before.content().chosenUpTo() != plan.chosen()) {
+                throw new TransferException("nothing was written: " + folder + " has changed since the plan was made."
+                        + " Run synod recover inspect and plan again");
             }
             before.content().apply(Collections.emptySortedMap());
             StoppedFolder after = StoppedFolder.read(folder, logDirectory);

@@ -1,10 +1,13 @@
 package synod.cli.transfer;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,6 +25,7 @@ import synod.kernel.MalformedBytesException;
 import synod.multipaxos.Entry;
 import synod.paxos.Ballot;
 import synod.replica.transfer.RecoveryPlan;
+import synod.transfer.SavedState;
 import synod.transfer.TransferException;
 import synod.wire.peer.ValueCodec;
 
@@ -52,7 +56,7 @@ final class RecoveryFiles {
         object.put("chosen", disk.chosen());
         object.put("last_write", disk.lastMillis());
         object.put("undecided", entries(disk.undecided()));
-        write(file, JsonText.line(object));
+        write(file, object);
     }
 
     static void write(Path file, Plan plan) throws TransferException {
@@ -62,11 +66,24 @@ final class RecoveryFiles {
         object.put("ensemble", Long.toHexString(plan.ensemble));
         object.put("chosen", plan.chosen);
         object.put("decided", entries(plan.decided.values()));
-        write(file, JsonText.line(object));
+        write(file, object);
     }
 
-    private static void write(Path file, String text) throws TransferException {
+    /** Replaces only a file of the same kind: a wrong name must not destroy a backup. The values have data and logins. */
+    private static void write(Path file, Map<String, @Nullable Object> object) throws TransferException {
+        String text = JsonText.line(object);
+        byte[] kind = text.substring(0, text.indexOf(',')).getBytes(StandardCharsets.UTF_8);
         try {
+            if (Files.exists(file)) {
+                try (InputStream old = Files.newInputStream(file)) {
+                    byte[] beginning = old.readNBytes(kind.length);
+                    if (beginning.length > 0 && !Arrays.equals(beginning, kind)) {
+                        throw new TransferException(file + " exists already, with other content: choose another name");
+                    }
+                }
+            } else {
+                SavedState.restrictToOwner(Files.createFile(file));
+            }
             Files.writeString(file, text + "\n");
         } catch (IOException e) {
             throw new TransferException("cannot write " + file + ": " + e);
@@ -121,10 +138,10 @@ final class RecoveryFiles {
             if (kind.equals(object.get("kind"))) {
                 return object;
             }
+        } catch (CharacterCodingException | IllegalArgumentException e) {
+            // The message below says what to use.
         } catch (IOException e) {
             throw new TransferException("cannot read " + file + ": " + e);
-        } catch (IllegalArgumentException e) {
-            // The message below says what to use.
         }
         throw new TransferException(file + " is not a file of " + command);
     }

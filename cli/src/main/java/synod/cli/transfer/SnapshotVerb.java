@@ -2,6 +2,7 @@ package synod.cli.transfer;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.shell.JsonText;
@@ -84,6 +86,11 @@ public final class SnapshotVerb {
                     Path target) {
         return run(out -> {
             SavedState saved = SavedState.read(from, logDirectory);
+            if (logDirectory == null && Files.isDirectory(from) && !SavedState.hasLog(from)) {
+                throw new TransferException(from + " has no transaction log, so all changes after its last snapshot"
+                        + " would be lost. Name the dataLogDir of the server with --log-dir. If no server has run on this"
+                        + " folder, add --log-dir " + from);
+            }
             saved.writeBackup(target);
             out.println("read " + saved.source());
             out.println(target + " contains " + summary(saved));
@@ -109,6 +116,9 @@ public final class SnapshotVerb {
                     Path target,
             @Option(names = "--myid", paramLabel = "N", description = "Number of the server in its ensemble.") @Nullable
                     Integer myid) {
+        if (myid != null && myid < 0) {
+            throw new ParameterException(spec.commandLine(), "--myid must not be negative");
+        }
         return run(out -> {
             SavedState saved = SavedState.read(from, null);
             saved.writeZooKeeper(target, myid);
@@ -155,8 +165,8 @@ public final class SnapshotVerb {
             @Option(names = "--path", defaultValue = "/", paramLabel = "PATH", description = "Only this subtree.")
                     String path,
             @Option(names = "--json", description = "Prints one JSON object per line.") boolean isJson) {
+        Bytes below = subtree(spec, path);
         return run(out -> {
-            Bytes below = Paths.of(path);
             SavedZnodes.visit(file, node -> {
                 Bytes visited = node.path();
                 if (TreeDifference.isBelow(visited, below)) {
@@ -165,6 +175,17 @@ public final class SnapshotVerb {
             });
             return 0;
         });
+    }
+
+    /** Checks the value of {@code --path}. An invalid path would match nothing, and look like a result. */
+    static Bytes subtree(CommandSpec command, String path) {
+        Bytes bytes = Paths.of(path);
+        if (!Paths.isValid(bytes)) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "--path must start with a slash and must not end with one, for example /app");
+        }
+        return bytes;
     }
 
     private static String name(Bytes path) {
@@ -211,10 +232,11 @@ public final class SnapshotVerb {
             @Parameters(index = "1", paramLabel = "AFTER", description = "File or dataDir.") Path after,
             @Option(names = "--path", defaultValue = "/", paramLabel = "PATH", description = "Only this subtree.")
                     String path) {
+        Bytes below = subtree(spec, path);
         return run(out -> {
             SavedState one = SavedState.read(before, null);
             SavedState other = SavedState.read(after, null);
-            return printDifferences(one.state(), other.state(), Paths.of(path), out) == 0 ? 0 : FAILED;
+            return printDifferences(one.state(), other.state(), below, out) == 0 ? 0 : FAILED;
         });
     }
 

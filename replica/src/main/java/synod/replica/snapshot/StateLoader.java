@@ -110,6 +110,11 @@ public final class StateLoader {
         in.end();
     }
 
+    /** Returns true if the next blocks belong to the services. */
+    public boolean hasHead() {
+        return hasHead;
+    }
+
     /** Returns true if a snapshot was loaded. */
     public boolean hasSnapshot() {
         return snapshot != null;

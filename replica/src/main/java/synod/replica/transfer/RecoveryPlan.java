@@ -111,6 +111,14 @@ public record RecoveryPlan(Disk base, SortedMap<Long, Entry> decided, List<Integ
         return missing;
     }
 
+    /** Returns the slots of {@link #decided} whose values no disk has. They get a value without effect. */
+    public List<Long> holes() {
+        return decided.values().stream()
+                .filter(entry -> entry.ballot().equals(Ballot.ZERO))
+                .map(Entry::slot)
+                .toList();
+    }
+
     /** Returns the time after which the lost disks may have acknowledged writes; 0 if it is unknown. */
     public long lossBeginsMillis(List<Disk> disks) {
         return disks.stream().mapToLong(Disk::lastMillis).max().orElse(0);

@@ -1,5 +1,6 @@
 package synod.replica.zookeeper;
 
+import java.util.function.Consumer;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -9,6 +10,7 @@ import synod.replica.shipping.ShippingState;
 import synod.session.Sessions;
 import synod.session.SessionsLoader;
 import synod.tree.MalformedSnapshotException;
+import synod.tree.StoredZnode;
 import synod.tree.Tree;
 import synod.tree.TreeLoader;
 
@@ -34,6 +36,11 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     ZooKeeperLoader(Bytes sessionSecret) {
         this.sessionSecret = sessionSecret;
         this.sessions = new SessionsLoader(sessionSecret);
+    }
+
+    /** See {@link TreeLoader#divertTo}. */
+    void divertZnodesTo(Consumer<StoredZnode> visitor) {
+        tree.divertTo(visitor);
     }
 
     @Override

@@ -37,6 +37,7 @@ final class RecoveryPlanTest {
         assertThat(plan.valueAt(12)).isEqualTo(value(3));
         assertThat(plan.valueAt(13)).isEqualTo(Value.NO_OP);
         assertThat(plan.valueAt(14)).isEqualTo(value(4));
+        assertThat(plan.holes()).containsExactly(13L);
         assertThat(plan.missing()).containsExactly(1, 3, 4);
         assertThat(plan.lossBeginsMillis(disks)).isEqualTo(500);
     }

@@ -1,0 +1,4 @@
+@NullMarked
+package synod.cli.transfer;
+
+import org.jspecify.annotations.NullMarked;
