@@ -93,11 +93,11 @@ class TransferIT {
         }
     }
 
-    private static SortedMap<String, Long> sizes(Path folder) throws IOException {
-        SortedMap<String, Long> sizes = new TreeMap<>();
+    private static SortedMap<String, String> sizesAndTimes(Path folder) throws IOException {
+        SortedMap<String, String> sizes = new TreeMap<>();
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.toList()) {
-                sizes.put(file.toString(), Files.isDirectory(file) ? -1 : Files.size(file));
+                sizes.put(file.toString(), Files.size(file) + " " + Files.getLastModifiedTime(file));
             }
         }
         return sizes;
@@ -169,9 +169,9 @@ class TransferIT {
             apache.awaitServing();
             expected = TreeCopy.of(server);
         }
-        SortedMap<String, Long> before = sizes(folder);
+        SortedMap<String, String> before = sizesAndTimes(folder);
         SavedState.read(folder, null).writeBackup(backup);
-        assertThat(sizes(folder)).isEqualTo(before);
+        assertThat(sizesAndTimes(folder)).isEqualTo(before);
         assertThat(seeded(backup, server -> {})).isEqualTo(expected);
         seeded(backup, server -> continueSession(server, session, password));
 
@@ -189,6 +189,29 @@ class TransferIT {
         if (compression.isEmpty()) {
             moveThreeServers(backup, expected);
         }
+    }
+
+    /** Item 80 for older releases. The jars of their clients contain the server. */
+    @ParameterizedTest
+    @ValueSource(strings = {"3.6", "3.8"})
+    void dataOfAnOlderReleaseIsImported(String release) throws Exception {
+        Path backup = scratch.resolve("backup");
+        SortedMap<String, String> expected;
+        try (Cluster apache = Cluster.prepare(
+                APACHE, List.of("tickTime=" + TICK_MILLIS, "extendedTypesEnabled=true", "snapCount=100"))) {
+            ServerProcess server = apache.servers().get(0);
+            server.install(Path.of("../third-party/zookeeper-" + release, "target/lib/*")
+                    .toAbsolutePath());
+            apache.startAndWait();
+            assertThat(server.ask("srvr").orElseThrow()).contains("version: " + release + ".");
+            ZooKeeper zk = Clients.connect(server.address(), TIMEOUT_MILLIS, event -> {});
+            write(zk);
+            expected = TreeCopy.of(server);
+            server.kill();
+            zk.close();
+            SavedState.read(data(server), null).writeBackup(backup);
+        }
+        assertThat(seeded(backup, server -> {})).isEqualTo(expected);
     }
 
     /** Items 84 and 85: three servers of ZooKeeper start from an export, and Synod from their different folders. */

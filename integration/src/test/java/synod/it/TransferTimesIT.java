@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.Cluster;
+import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
@@ -70,6 +71,8 @@ class TransferTimesIT {
         Path exported = scratch.resolve("zookeeper");
         Path backup = scratch.resolve("backup");
         SavedState state = znodes();
+        // The first use creates the class archive, which must not count for the first server.
+        assertThat(JavaCommand.of()).isNotEmpty();
         System.out.println(ZNODES + " znodes");
         time("export to a folder of ZooKeeper", () -> state.writeZooKeeper(exported, null));
         time("import from this folder", () -> SavedState.read(exported, null).writeBackup(backup));
