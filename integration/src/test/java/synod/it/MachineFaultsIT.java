@@ -18,6 +18,7 @@ import synod.it.cluster.ClusterLogs;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
+import synod.runtime.ExitCode;
 
 /** Clocks, memory, logs and data folders of servers fail, and operators restart servers, while clients write. */
 @Tag("full")
@@ -73,9 +74,9 @@ class MachineFaultsIT {
         }
     }
 
-    /** The server learns the missing entries from the others, as after a long downtime. */
+    /** The others know a later start of the server. It joins again with an empty folder. */
     @Test
-    void aServerWithAnOldBackupCatchesUp() throws Exception {
+    void aServerWithAnOldBackupStops() throws Exception {
         try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of("snapCount=400"));
                 Load load = Load.start(cluster, 36)) {
             load.awaitAcknowledged(BEFORE);
@@ -88,6 +89,13 @@ class MachineFaultsIT {
             victim.kill();
             victim.restoreData();
             load.awaitAcknowledged(AFTER);
+            for (String witness : List.of("server ", "another server")) {
+                victim.start();
+                victim.expectEnd();
+                assertThat(victim.awaitEnd()).isEqualTo(ExitCode.DATA_FOLDER.code());
+                assertThat(victim.logTail(20)).contains("is an old copy: " + witness);
+            }
+            victim.wipe();
             victim.start();
             cluster.awaitServing();
             // The leader is down. If the restored server voted for entries that it does not have, writes could be lost.

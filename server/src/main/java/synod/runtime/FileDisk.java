@@ -181,7 +181,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         return folder.resolve(name);
     }
 
-    private static void fsyncFolder(Path folder) throws IOException {
+    static void fsyncFolder(Path folder) throws IOException {
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -46,7 +46,11 @@ final class PaxosProtocol implements NodeProtocol {
                 loop::ensembleId,
                 loop::featureLevel,
                 loop,
-                names);
+                names,
+                new StartHistory(
+                        settings.journalFolder().toAbsolutePath().resolveSibling("starts"),
+                        names,
+                        process.fatalExit()));
         loop.connect(peers);
         ZabNodeSettings zab = settings.zab();
         if (zab != null && since != null) {

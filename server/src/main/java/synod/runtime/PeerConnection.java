@@ -46,6 +46,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     private boolean isOpen;
     private boolean isFlushPending;
     private boolean hasReceivedMessages;
+    private PeerHello.Start start = PeerHello.Start.NONE;
     private long heardAtNanos;
     private final FrameCutter cutter;
     private final CRC32C checksum = new CRC32C();
@@ -158,6 +159,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
             return;
         }
         peer = said.from();
+        start = said.start();
         isOpen = true;
         links.onOpen(this, said);
     }
@@ -182,6 +184,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
             links.onMalformed(this, String.valueOf(e.getMessage()));
             channel.close();
             return false;
+        }
+        if (!hasReceivedMessages) {
+            // Only now has the peer checked its folder. An old copy must not replace the start that reveals it.
+            links.starts().remember(from, start);
         }
         hasReceivedMessages = true;
         links.events().onPeerMessage(from, message);

@@ -95,6 +95,7 @@ public final class PeerLinks implements ServerLinks {
     private final IntSupplier featureLevel;
     private final PeerEvents events;
     private final Executor background;
+    private final StartHistory starts;
     private final SortedMap<NodeId, Link> links = new TreeMap<>();
     private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final long incarnation = ThreadLocalRandom.current().nextLong() | 1;
@@ -114,14 +115,16 @@ public final class PeerLinks implements ServerLinks {
      * @param featureLevel supplies the feature level of this server's state, or 0 if it has none yet
      * @param background runs work that may block, such as name lookups
      */
-    public PeerLinks(
+    PeerLinks(
             Sockets sockets,
             PeerSettings settings,
             VoterList voters,
             LongSupplier ensembleId,
             IntSupplier featureLevel,
             PeerEvents events,
-            Executor background) {
+            Executor background,
+            StartHistory starts) {
+        this.starts = starts;
         this.sockets = sockets;
         this.settings = settings;
         this.voters = voters;
@@ -413,6 +416,9 @@ public final class PeerLinks implements ServerLinks {
             return "belongs to another ensemble (" + Long.toHexString(said.ensembleId()) + ", not "
                     + Long.toHexString(own) + "): correct the dataDir of one of the two";
         }
+        if (!starts.check(said.from(), said.known())) {
+            return "knows a start that is missing in the data folder of this server";
+        }
         if (!links.containsKey(said.from()) && guests() >= MAX_GUESTS) {
             return "is no member, and " + MAX_GUESTS + " other servers without membership are connected";
         }
@@ -451,7 +457,9 @@ public final class PeerLinks implements ServerLinks {
                 voters.voters(),
                 quorums,
                 incarnation,
-                linkedIncarnation(to));
+                linkedIncarnation(to),
+                starts.own(),
+                starts.of(to));
     }
 
     void onRefused(PeerConnection connection, PeerHello said, String objection) {
@@ -556,6 +564,10 @@ public final class PeerLinks implements ServerLinks {
 
     PeerSettings settings() {
         return settings;
+    }
+
+    StartHistory starts() {
+        return starts;
     }
 
     PeerEvents events() {

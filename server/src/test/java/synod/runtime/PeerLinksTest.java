@@ -12,6 +12,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,6 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -45,8 +51,12 @@ final class PeerLinksTest {
     private static final NodeId TWO = NodeId.of(2);
     private static final NodeId THREE = NodeId.of(3);
     private static final VoterList VOTERS = VoterList.of(Membership.ofVoters(1, 2, 3));
+    private static final PeerHello.Start NONE = PeerHello.Start.NONE;
     private static final long ENSEMBLE = 0xabcL;
     private static final int MAX_FRAME_BYTES = 1 << 20;
+
+    @TempDir
+    private Path folder;
 
     private final List<Side> sides = new ArrayList<>();
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -62,7 +72,7 @@ final class PeerLinksTest {
         final PeerLinks links;
         private boolean isFlushAsked;
 
-        Side(NodeId self, int port, long ensemble, SortedMap<NodeId, HostPort> peers, long maxQueued) {
+        Side(Path starts, NodeId self, int port, long ensemble, SortedMap<NodeId, HostPort> peers, long maxQueued) {
             links = new PeerLinks(
                     sockets,
                     new PeerSettings(self, new HostPort("127.0.0.1", port), peers, MAX_FRAME_BYTES, maxQueued, null),
@@ -70,7 +80,8 @@ final class PeerLinksTest {
                     () -> ensemble,
                     () -> LEVEL,
                     this,
-                    background);
+                    background,
+                    new StartHistory(starts, Runnable::run, (code, line, cause) -> events.add(code)));
         }
 
         void send(NodeId to, PeerMessage message) {
@@ -142,6 +153,10 @@ final class PeerLinksTest {
         }
     }
 
+    private Path starts(NodeId server) {
+        return folder.resolve(server.toString());
+    }
+
     private static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
@@ -155,7 +170,7 @@ final class PeerLinksTest {
     }
 
     private Side side(NodeId self, int port, long ensemble, NodeId peer, int peerPort) throws IOException {
-        Side side = new Side(self, port, ensemble, peers(peer, peerPort), 64 << 20);
+        Side side = new Side(starts(self), self, port, ensemble, peers(peer, peerPort), 64 << 20);
         sides.add(side);
         side.links.start();
         return side;
@@ -223,7 +238,7 @@ final class PeerLinksTest {
     void closesConnectionOfPeerThatDoesNotRead() throws Exception {
         int first = freePort();
         int second = freePort();
-        Side one = new Side(ONE, first, 0, peers(TWO, second), 2 << 20);
+        Side one = new Side(starts(ONE), ONE, first, 0, peers(TWO, second), 2 << 20);
         sides.add(one);
         one.links.start();
         try (Socket peer = hello(first, said(0, TWO, ONE))) {
@@ -248,7 +263,9 @@ final class PeerLinksTest {
                 VOTERS.voters(),
                 PeerHello.checksum(VOTERS.quorums()),
                 1,
-                0);
+                0,
+                NONE,
+                NONE);
     }
 
     private static Socket hello(int port, PeerHello hello) throws IOException {
@@ -284,7 +301,17 @@ final class PeerLinksTest {
 
     private static PeerHello ofRelease(LevelRange supported, int level) {
         return new PeerHello(
-                supported, level, ENSEMBLE, TWO, ONE, VOTERS.voters(), PeerHello.checksum(VOTERS.quorums()), 1, 0);
+                supported,
+                level,
+                ENSEMBLE,
+                TWO,
+                ONE,
+                VOTERS.voters(),
+                PeerHello.checksum(VOTERS.quorums()),
+                1,
+                0,
+                NONE,
+                NONE);
     }
 
     @Test
@@ -333,7 +360,7 @@ final class PeerLinksTest {
     void lowerServerDialsIfTheHigherOneDoesNotKnowIt() throws Exception {
         int first = freePort();
         int second = freePort();
-        Side two = new Side(TWO, second, ENSEMBLE, new TreeMap<>(), 64 << 20);
+        Side two = new Side(starts(TWO), TWO, second, ENSEMBLE, new TreeMap<>(), 64 << 20);
         sides.add(two);
         two.links.start();
         Side one = side(ONE, first, 0, TWO, second);
@@ -348,7 +375,7 @@ final class PeerLinksTest {
         int third = freePort();
         Side one = side(ONE, first, ENSEMBLE, TWO, second);
         Side two = side(TWO, second, ENSEMBLE, ONE, first);
-        Side three = new Side(THREE, third, ENSEMBLE, new TreeMap<>(), 64 << 20);
+        Side three = new Side(starts(THREE), THREE, third, ENSEMBLE, new TreeMap<>(), 64 << 20);
         sides.add(three);
         three.links.start();
         assertThat(one.next()).isEqualTo("up n2");
@@ -384,7 +411,9 @@ final class PeerLinksTest {
                     other.voters(),
                     PeerHello.checksum(other.quorums()),
                     1,
-                    0);
+                    0,
+                    NONE,
+                    NONE);
             try (Socket peer = hello(port, hello)) {
                 assertThat(isClosed(peer)).isTrue();
             }
@@ -489,5 +518,32 @@ final class PeerLinksTest {
             assertThat(one.next()).isEqualTo("down n2");
             awaitLogLine("a frame of 2147483647 bytes");
         }
+    }
+
+    /** The old copy dials as server 2, and accepts as server 1. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void oldCopyOfFolderGetsNoLink(int number) throws Exception {
+        NodeId copied = NodeId.of(number);
+        NodeId other = NodeId.of(3 - number);
+        int port = freePort();
+        int otherPort = freePort();
+        new StartHistory(starts(copied), Runnable::run, (code, line, cause) -> {});
+        Path copy = Files.copy(starts(copied), folder.resolve("copy"));
+        Side witness = side(other, otherPort, ENSEMBLE, copied, port);
+        Side later = side(copied, port, ENSEMBLE, other, otherPort);
+        assertThat(later.next()).isEqualTo("up " + other);
+        later.send(other, submit(1, 1));
+        assertThat(witness.next()).isEqualTo("up " + copied);
+        assertThat(witness.next()).isEqualTo(submit(1, 1));
+        sides.remove(later);
+        later.stop();
+        assertThat(witness.next()).isEqualTo("down " + copied);
+
+        Files.copy(copy, starts(copied), StandardCopyOption.REPLACE_EXISTING);
+        Side old = side(copied, port, ENSEMBLE, other, otherPort);
+
+        assertThat(old.next()).isEqualTo(ExitCode.DATA_FOLDER);
+        assertThat(old.next()).as("the witness keeps the later start").isEqualTo(ExitCode.DATA_FOLDER);
     }
 }

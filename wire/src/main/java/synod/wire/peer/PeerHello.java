@@ -18,6 +18,11 @@ import synod.kernel.Quorums;
  *  +-------+--------+---------+-------+-------------+------+----+-------+--------+---------+-------------+--------+
  *  | magic | lowest | highest | level | ensemble id | from | to | count | voters | quorums | incarnation | linked |
  *  +-------+--------+---------+-------+-------------+------+----+-------+--------+---------+-------------+--------+
+ *
+ *  175     191     207
+ *  +-------+-------+
+ *  | start | known |
+ *  +-------+-------+
  * </pre>
  *
  * <p>Every release understands the first 14 bytes. The rest may depend on the feature level.
@@ -32,6 +37,8 @@ import synod.kernel.Quorums;
  * @param quorums the {@link #checksum} of the sender's quorums
  * @param incarnation a random number of the sender's process, not 0
  * @param linked the incarnation of the process with the receiver's number from which the sender gets messages; 0 for none
+ * @param start the present start of the sender
+ * @param known the last start of the receiver that the sender knows
  */
 public record PeerHello(
         LevelRange supported,
@@ -42,9 +49,22 @@ public record PeerHello(
         List<NodeId> voters,
         int quorums,
         long incarnation,
-        long linked) {
+        long linked,
+        Start start,
+        Start known) {
+    /**
+     * One start of a server.
+     *
+     * @param folder a random number of its data folder
+     * @param number grows with each start on this folder
+     */
+    public record Start(long folder, long number) {
+        /** No start is known. */
+        public static final Start NONE = new Start(0, 0);
+    }
+
     /** The length of a hello in bytes. */
-    public static final int LENGTH = 175;
+    public static final int LENGTH = 207;
 
     /** The number of bytes that {@link #checkMagic} reads. */
     public static final int MAGIC_LENGTH = 8;
@@ -82,6 +102,10 @@ public record PeerHello(
         out.writeInt(quorums);
         out.writeLong(incarnation);
         out.writeLong(linked);
+        for (Start each : List.of(start, known)) {
+            out.writeLong(each.folder());
+            out.writeLong(each.number());
+        }
     }
 
     /**
@@ -130,7 +154,9 @@ public record PeerHello(
                 voters,
                 in.readInt(),
                 in.readLong(),
-                in.readLong());
+                in.readLong(),
+                new Start(in.readLong(), in.readLong()),
+                new Start(in.readLong(), in.readLong()));
     }
 
     private static void writeShort(int value, ByteWriter out) {

@@ -385,8 +385,18 @@ class PeerCodecTest {
     @Test
     void helloIsReadAsWritten() throws MalformedBytesException {
         List<NodeId> voters = List.of(NodeId.of(0), NodeId.of(3), NodeId.of(64), NodeId.of(1003));
-        PeerHello hello =
-                new PeerHello(new LevelRange(2, 300), 7, 99, NodeId.of(0), NodeId.of(1003), voters, -7, 5, -6);
+        PeerHello hello = new PeerHello(
+                new LevelRange(2, 300),
+                7,
+                99,
+                NodeId.of(0),
+                NodeId.of(1003),
+                voters,
+                -7,
+                5,
+                -6,
+                new PeerHello.Start(1, 2),
+                new PeerHello.Start(3, 4));
         ByteWriter out = new ByteWriter(1);
         hello.encode(out);
         assertThat(out.length()).isEqualTo(PeerHello.LENGTH);
