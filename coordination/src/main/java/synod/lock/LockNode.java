@@ -10,6 +10,7 @@ import synod.tree.Hash64;
  * @param path the absolute path within the cell
  * @param isDirectory true for a directory, which has no content
  * @param isEphemeral true if the master deletes the node when no client has it open
+ * @param owner the {@link LockSession#owner} of the creator, whose quota the node uses; empty for none
  * @param acl the names of the access lists
  * @param aclGeneration the number of changes of {@code acl}
  * @param content the content; empty for a directory
@@ -23,6 +24,7 @@ public record LockNode(
         Bytes path,
         boolean isDirectory,
         boolean isEphemeral,
+        Bytes owner,
         AclNames acl,
         long aclGeneration,
         Bytes content,
@@ -34,9 +36,26 @@ public record LockNode(
     public static final int MAX_CONTENT_BYTES = 256 * 1024;
 
     static LockNode create(
-            long instance, Bytes path, boolean isDirectory, boolean isEphemeral, AclNames acl, Bytes content) {
+            long instance,
+            Bytes path,
+            boolean isDirectory,
+            boolean isEphemeral,
+            Bytes owner,
+            AclNames acl,
+            Bytes content) {
         return new LockNode(
-                instance, path, isDirectory, isEphemeral, acl, 0, content, 0, checksum(content), 0, NodeLock.FREE);
+                instance,
+                path,
+                isDirectory,
+                isEphemeral,
+                owner,
+                acl,
+                0,
+                content,
+                0,
+                checksum(content),
+                0,
+                NodeLock.FREE);
     }
 
     /** Returns the checksum of a file's content. Clients use it to compare files. */
@@ -50,6 +69,7 @@ public record LockNode(
                 path,
                 isDirectory,
                 isEphemeral,
+                owner,
                 acl,
                 aclGeneration,
                 next,
@@ -65,6 +85,7 @@ public record LockNode(
                 path,
                 isDirectory,
                 isEphemeral,
+                owner,
                 next,
                 aclGeneration + 1,
                 content,
@@ -80,6 +101,7 @@ public record LockNode(
                 path,
                 isDirectory,
                 isEphemeral,
+                owner,
                 acl,
                 aclGeneration,
                 content,
@@ -95,6 +117,7 @@ public record LockNode(
                 path,
                 isDirectory,
                 isEphemeral,
+                owner,
                 acl,
                 aclGeneration,
                 content,

@@ -32,8 +32,28 @@ public record LockSession(long id, long key, boolean isSuper, List<Bytes> princi
     /** The longest label. */
     public static final int MAX_LABEL_BYTES = 256;
 
+    private static final Bytes ADDRESS = Bytes.wrap(new byte[] {'i', 'p', ':'});
+
     /** Copies the list. */
     public LockSession {
         principals = List.copyOf(principals);
+    }
+
+    /**
+     * Returns the principal whose quota this session uses: its certificate or password, and without those its address. The result
+     * is empty for a super user, who has no quota of its own.
+     */
+    public Bytes owner() {
+        if (isSuper || principals.isEmpty()) {
+            return Bytes.EMPTY;
+        }
+        for (Bytes principal : principals) {
+            if (!principal
+                    .slice(0, Math.min(principal.length(), ADDRESS.length()))
+                    .equals(ADDRESS)) {
+                return principal;
+            }
+        }
+        return principals.get(0);
     }
 }

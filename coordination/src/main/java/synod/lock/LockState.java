@@ -161,10 +161,10 @@ final class LockState {
         LockNode before = nodes.put(node.instance(), node);
         if (before == null) {
             names.put(node.path(), node.instance());
-            usage.add(node.path(), LockUsage.cost(node.path(), node.content()));
+            usage.add(node, 1);
         } else {
             sum -= hash(before);
-            usage.add(node.path(), node.content().length() - before.content().length());
+            usage.resize(node, node.content().length() - before.content().length());
         }
         sum += hash(node);
         requests += node.lock().size() - (before == null ? 0 : before.lock().size());
@@ -173,7 +173,7 @@ final class LockState {
     void remove(LockNode node) {
         nodes.remove(node.instance());
         names.remove(node.path());
-        usage.add(node.path(), -LockUsage.cost(node.path(), node.content()));
+        usage.add(node, -1);
         sum -= hash(node);
     }
 

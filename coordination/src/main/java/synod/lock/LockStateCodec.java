@@ -13,8 +13,9 @@ import synod.tree.Hash64;
  *
  * <pre>
  * session = id:8  key:8  is super:1  count:4  principal*  label  lease:4
- * node    = instance:8  path  is directory:1  is ephemeral:1  read  write  change  acl generation:8
+ * node    = instance:8  path  is directory:1  flags:1  (owner)  read  write  change  acl generation:8
  *           content generation:8  checksum:8  children:4  lock generation:8  count:4  hold*  count:4  waiter*
+ * flags   = 1 if the node is ephemeral, plus 2 if it has an owner
  * hold    = session:8  handle:8  mode:1  delay:4  is delayed:1  has fence:1  since:8
  * </pre>
  *
@@ -23,6 +24,8 @@ import synod.tree.Hash64;
  */
 public final class LockStateCodec {
     private static final int HOLD_BYTES = 31;
+    private static final int EPHEMERAL = 1;
+    private static final int OWNED = 2;
 
     private LockStateCodec() {}
 
@@ -50,7 +53,11 @@ public final class LockStateCodec {
         out.writeLong(node.instance());
         out.writeSized(node.path());
         out.writeBoolean(node.isDirectory());
-        out.writeBoolean(node.isEphemeral());
+        boolean isOwned = node.owner().length() > 0;
+        out.writeByte((node.isEphemeral() ? EPHEMERAL : 0) | (isOwned ? OWNED : 0));
+        if (isOwned) {
+            out.writeSized(node.owner());
+        }
         LockCommandCodec.writeAcl(out, node.acl());
         out.writeLong(node.aclGeneration());
         out.writeLong(node.contentGeneration());
@@ -69,6 +76,7 @@ public final class LockStateCodec {
                 node.path(),
                 node.isDirectory(),
                 node.isEphemeral(),
+                node.owner(),
                 node.acl(),
                 node.aclGeneration(),
                 LockCommandCodec.readString(in),
@@ -83,7 +91,11 @@ public final class LockStateCodec {
         long instance = in.readLong();
         Bytes path = LockCommandCodec.readString(in);
         boolean isDirectory = in.readBoolean();
-        boolean isEphemeral = in.readBoolean();
+        int flags = in.readByte();
+        if ((flags & ~(EPHEMERAL | OWNED)) != 0) {
+            throw new MalformedBytesException("node " + instance + " has the flags " + flags);
+        }
+        Bytes owner = (flags & OWNED) == 0 ? Bytes.EMPTY : LockCommandCodec.readString(in);
         AclNames acl = LockCommandCodec.readAcl(in);
         long aclGeneration = in.readLong();
         long contentGeneration = in.readLong();
@@ -94,7 +106,8 @@ public final class LockStateCodec {
                 instance,
                 path,
                 isDirectory,
-                isEphemeral,
+                (flags & EPHEMERAL) != 0,
+                owner,
                 acl,
                 aclGeneration,
                 Bytes.EMPTY,

@@ -40,7 +40,7 @@ public enum LockStatus {
     TAKING_OVER(17),
     /** The client observes too many nodes, or the cell has too many sessions, keys or requests for locks. */
     TOO_MANY(18),
-    /** The subtree or the cell would exceed its quota. */
+    /** The subtree, the owner or the cell would exceed its quota. */
     OVER_QUOTA(19),
     /** The bytes are no sequencer, or this cell has not signed them. */
     BAD_SEQUENCER(20),

@@ -2,6 +2,7 @@ package synod.lock;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
@@ -36,10 +37,11 @@ public final class LockTable implements StateMachine {
     /** Creates the state of a new cell: the root directory, and the directory of the access lists. */
     public LockTable(LockFences fences) {
         this(new LockState(), fences);
-        state.put(LockNode.create(state.nextInstance(), Paths.ROOT, true, false, AclNames.OPEN, Bytes.EMPTY)
-                .withChildren(1));
+        state.put(
+                LockNode.create(state.nextInstance(), Paths.ROOT, true, false, Bytes.EMPTY, AclNames.OPEN, Bytes.EMPTY)
+                        .withChildren(1));
         state.put(LockNode.create(
-                state.nextInstance(), AclNames.DIRECTORY, true, false, AclNames.READ_ONLY, Bytes.EMPTY));
+                state.nextInstance(), AclNames.DIRECTORY, true, false, Bytes.EMPTY, AclNames.READ_ONLY, Bytes.EMPTY));
     }
 
     LockTable(LockState state, LockFences fences) {
@@ -171,7 +173,7 @@ public final class LockTable implements StateMachine {
         if (!isListed(session, parent.acl().write())) {
             return LockStatus.NO_PERMISSION;
         }
-        if (!state.usage.hasRoom(path, LockUsage.cost(path, create.content()))) {
+        if (!state.usage.hasRoom(path, session.owner(), LockUsage.cost(path, session.owner(), create.content()))) {
             return LockStatus.OVER_QUOTA;
         }
         long last = state.lastInstance();
@@ -181,6 +183,7 @@ public final class LockTable implements StateMachine {
                 path,
                 create.isDirectory(),
                 create.isEphemeral(),
+                session.owner(),
                 acl == null ? parent.acl() : acl,
                 create.content());
         if (node.instance() <= last) {
@@ -249,7 +252,9 @@ public final class LockTable implements StateMachine {
             return LockStatus.CHANGED;
         }
         if (!state.usage.hasRoom(
-                node.path(), set.content().length() - node.content().length())) {
+                node.path(),
+                node.owner(),
+                set.content().length() - node.content().length())) {
             return LockStatus.OVER_QUOTA;
         }
         LockNode next = node.withContent(set.content());
@@ -416,6 +421,11 @@ public final class LockTable implements StateMachine {
     /** Returns the bytes that all nodes count against the quota of the cell. */
     public long usedBytes() {
         return state.usage.total();
+    }
+
+    /** Returns the bytes and nodes that each owner has. */
+    public SortedMap<Bytes, LockUsage.Share> shares() {
+        return state.usage.shares();
     }
 
     /** Returns true if a session may read a node. */

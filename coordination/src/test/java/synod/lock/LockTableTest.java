@@ -298,6 +298,50 @@ class LockTableTest {
         assertThat(own.apply(grow)).isEqualTo(LockStatus.OK);
     }
 
+    /** Creates files of the largest size in several directories until the quota is used up. Returns their number. */
+    private static int fill(LockCell own, long session, String prefix) {
+        String largest = "x".repeat(LockNode.MAX_CONTENT_BYTES);
+        for (int i = 0; ; i++) {
+            String directory = prefix + i / 100;
+            own.apply(new LockCommand.Create(session, Paths.of(directory), true, false, Bytes.EMPTY, null));
+            own.create(session, directory + "/" + i, largest);
+            if (own.status != LockStatus.OK) {
+                assertThat(own.status).isEqualTo(LockStatus.OVER_QUOTA);
+                return i;
+            }
+        }
+    }
+
+    @Test
+    void quotaOfPrincipalCoversAllItsSessionsAndSubtrees() throws MalformedBytesException {
+        LockCell before = new LockCell();
+        long ann = before.open("ip:10.0.0.1", "x509:CN=ann");
+        long small = before.create(ann, "/small", "");
+        assertThat(fill(before, ann, "/a")).isEqualTo(255);
+
+        LockCell own = new LockCell(LockCell.load(LockCell.blocks(before.table.snapshot(), 100)));
+        assertThat(own.table.shares()).isEqualTo(before.table.shares());
+        assertThat(fill(own, own.open("ip:10.0.0.2", "x509:CN=ann"), "/b")).isZero();
+        long neighbour = own.open("ip:10.0.0.1");
+        Bytes largest = Paths.of("x".repeat(LockNode.MAX_CONTENT_BYTES));
+        LockCommand grow = new LockCommand.SetContent(neighbour, small, largest, LockCommand.ANY_GENERATION);
+        assertThat(own.apply(grow)).as("the creator pays").isEqualTo(LockStatus.OVER_QUOTA);
+        long other = own.create(neighbour, "/other", "x".repeat(LockNode.MAX_CONTENT_BYTES));
+        assertThat(own.status).isEqualTo(LockStatus.OK);
+
+        own.apply(new LockCommand.Delete(neighbour, own.node("/a0/0").instance()));
+        assertThat(own.apply(grow)).isEqualTo(LockStatus.OK);
+        own.apply(new LockCommand.Delete(neighbour, other));
+        assertThat(own.table.shares().keySet()).containsExactly(Bytes.EMPTY, Paths.of("x509:CN=ann"));
+    }
+
+    @Test
+    void superUserHasOnlyQuotaOfCell() {
+        LockCell own = new LockCell();
+        own.apply(new LockCommand.OpenSession(7, true, List.of(Paths.of("ip:10.0.0.1")), Bytes.EMPTY, 1_000));
+        assertThat(fill(own, own.value, "/a")).isEqualTo(511);
+    }
+
     @Test
     void queueOfLockHasLimit() {
         long lock = cell.create(session, "/lock", "");

@@ -44,6 +44,8 @@ import synod.locks.v1.ListLocksReply;
 import synod.locks.v1.ListLocksRequest;
 import synod.locks.v1.ListReply;
 import synod.locks.v1.ListRequest;
+import synod.locks.v1.ListUsageReply;
+import synod.locks.v1.ListUsageRequest;
 import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.OpenSessionReply;
 import synod.locks.v1.OpenSessionRequest;
@@ -415,6 +417,20 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
                 LockRequest.number(request.getAfter()),
                 observer,
                 reply -> Messages.locks(reply.readLocks()));
+    }
+
+    @Override
+    public void listUsage(ListUsageRequest request, StreamObserver<ListUsageReply> observer) {
+        send(
+                LockOperation.USAGE,
+                request.getSession(),
+                Bytes.EMPTY,
+                observer,
+                reply -> ListUsageReply.newBuilder()
+                        .addAllPrincipals(
+                                reply.readUsage().stream().map(Messages::usage).toList())
+                        .setOmitted((int) reply.value())
+                        .build());
     }
 
     @Override

@@ -18,7 +18,9 @@ import synod.locks.v1.Mode;
 import synod.locks.v1.Node;
 import synod.locks.v1.ReadReply;
 import synod.locks.v1.Request;
+import synod.locks.v1.Usage;
 import synod.replica.lock.LockReply;
+import synod.replica.lock.PrincipalUsage;
 
 /** Translates the types of the lock service to protobuf messages, and back. */
 final class Messages {
@@ -125,6 +127,18 @@ final class Messages {
                     .setLeaseMillis(Math.max(0, session.leaseNanos() / MILLISECOND)));
         }
         return reply.build();
+    }
+
+    static Usage usage(PrincipalUsage usage) {
+        return Usage.newBuilder()
+                .setPrincipal(principal(usage.principal()))
+                .setSessions(usage.sessions())
+                .setNodes(usage.nodes())
+                .setBytes(usage.bytes())
+                .setLocks(usage.locks())
+                .setCached(usage.cached())
+                .setObserved(usage.observed())
+                .build();
     }
 
     private static List<Request> requests(List<LockHold> holds) {

@@ -8,7 +8,8 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,20 +46,25 @@ final class PendingCalls {
     }
 
     private record Call<R>(
-            LockOperation operation, int bytes, StreamObserver<R> observer, Translation<R> translation) {}
+            LockOperation operation,
+            int bytes,
+            RepeatedFailures.@Nullable Attempt attempt,
+            StreamObserver<R> observer,
+            Translation<R> translation) {}
 
     /** A signature takes about a millisecond, and must not delay KeepAlives. */
     private final Background signatures = new Background("synod-signatures");
 
     private final Map<Long, Call<?>> calls = new ConcurrentHashMap<>();
     private final AtomicLong waitingBytes = new AtomicLong();
+    private final RepeatedFailures failures = new RepeatedFailures();
     private final AtomicLong last = new AtomicLong();
     private @Nullable NodeHost node;
-    private @Nullable Executor executor;
+    private @Nullable ScheduledExecutorService executor;
     private Supplier<@Nullable HostPort> master = () -> null;
 
     /** Connects the node, and the thread that sends replies. Call it before all other methods. */
-    void connect(NodeHost toNode, Executor ofReplies, Supplier<@Nullable HostPort> leader) {
+    void connect(NodeHost toNode, ScheduledExecutorService ofReplies, Supplier<@Nullable HostPort> leader) {
         master = leader;
         node = toNode;
         executor = ofReplies;
@@ -83,7 +89,9 @@ final class PendingCalls {
         if (request.operation() == LockOperation.KEEP_ALIVE && observer instanceof ServerCallStreamObserver<R> call) {
             call.setOnCancelHandler(() -> take(number));
         }
-        calls.put(number, new Call<>(request.operation(), length, observer, translation));
+        calls.put(
+                number,
+                new Call<>(request.operation(), length, RepeatedFailures.attempt(request), observer, translation));
         List<Identity> identities = CallerInterceptor.IDENTITIES.get();
         Bytes bytes = request.encode(number);
         to.toService(
@@ -106,6 +114,18 @@ final class PendingCalls {
 
     /** A reply has arrived, on the event loop of the server. */
     void onReply(long number, Bytes frame) {
+        Call<?> call = calls.get(number);
+        RepeatedFailures.Attempt attempt = call == null ? null : call.attempt();
+        long delay = attempt == null ? 0 : failures.delayNanos(attempt, frame, System.nanoTime());
+        if (delay > 0 && executor != null) {
+            // The call counts against the limits meanwhile.
+            var unused = executor.schedule(() -> deliver(number, frame), delay, TimeUnit.NANOSECONDS);
+        } else {
+            deliver(number, frame);
+        }
+    }
+
+    private void deliver(long number, Bytes frame) {
         Call<?> call = take(number);
         if (call == null) {
             return;

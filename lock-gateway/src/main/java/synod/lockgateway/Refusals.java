@@ -85,7 +85,9 @@ final class Refusals {
             case TOO_MANY ->
                 "a limit is reached: 10000 observed nodes per client, 2000 requests per lock,"
                         + " 500000 requests for all locks, 100000 sessions or 1000 keys";
-            case OVER_QUOTA -> "nodes may need 32 MiB below a top-level name and 128 MiB in all: delete unused ones";
+            case OVER_QUOTA ->
+                "nodes may need 32 MiB below a top-level name, 64 MiB for one creator and 128 MiB in all:"
+                        + " delete unused ones; \"synod locks usage\" shows the creators";
             case BAD_SEQUENCER -> "the sequencer is not valid";
             case UNKNOWN_CELL -> "this server belongs to another cell";
             case OTHER_VERSION -> "the client needs another version of the protocol";

@@ -20,6 +20,7 @@ import synod.locks.v1.KeepAliveRequest;
 import synod.locks.v1.ListKeysRequest;
 import synod.locks.v1.ListLocksRequest;
 import synod.locks.v1.ListRequest;
+import synod.locks.v1.ListUsageRequest;
 import synod.locks.v1.ReadRequest;
 import synod.locks.v1.ReleaseRequest;
 import synod.locks.v1.RotateKeyRequest;
@@ -86,7 +87,7 @@ final class StreamedCalls implements StreamObserver<StreamCall> {
             case "Delete" -> endpoint.delete(DeleteRequest.parseFrom(request), new Result<>(number));
             case "CloseNode" -> endpoint.closeNode(CloseNodeRequest.parseFrom(request), new Result<>(number));
             case "ListLocks" -> endpoint.listLocks(ListLocksRequest.parseFrom(request), new Result<>(number));
-
+            case "ListUsage" -> endpoint.listUsage(ListUsageRequest.parseFrom(request), new Result<>(number));
             default ->
                 new Result<>(number).onError(Refusals.of(LockStatus.OTHER_VERSION, "a stream has no such method"));
         }

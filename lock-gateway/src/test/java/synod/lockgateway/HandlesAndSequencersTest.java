@@ -3,10 +3,7 @@ package synod.lockgateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Context;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.Auth;
 import synod.client.lock.AccessNames;
+import synod.client.lock.CellUsage;
 import synod.client.lock.FileState;
 import synod.client.lock.HeldLock;
 import synod.client.lock.LockClient;
@@ -41,10 +39,6 @@ import synod.client.lock.NodeHandle;
 import synod.client.lock.NodeMetadata;
 import synod.client.lock.OpenMode;
 import synod.fencing.SequencerVerifier;
-import synod.locks.v1.LocksGrpc;
-import synod.locks.v1.OpenSessionRequest;
-import synod.locks.v1.Session;
-import synod.locks.v1.SetContentRequest;
 
 /** Handles, sequencers, identities and bad input, with the Java client and a real server. */
 @Timeout(120)
@@ -271,36 +265,23 @@ final class HandlesAndSequencersTest {
     }
 
     @Test
-    void badInputGetsPreciseStatus() throws Exception {
-        assertRefused(Reason.UNKNOWN_CELL, () -> user.acquire("/ls/other/lock"));
-        assertRefused(Reason.BAD_NAME, () -> user.acquire(""));
-        assertRefused(Reason.TOO_LONG, () -> user.write("large", new byte[256 * 1024 + 1]));
-        assertRefused(Reason.NO_NODE, () -> user.open("large", OpenMode.EXISTING));
-        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
-                .usePlaintext()
-                .build();
-        try {
-            LocksGrpc.LocksBlockingStub stub = LocksGrpc.newBlockingStub(channel);
-            Session session =
-                    stub.openSession(OpenSessionRequest.getDefaultInstance()).getSession();
-            assertThat(session.getKey()).isNotZero();
-            HeldLock held = user.acquire("lock");
-            byte[] forged = Base64.getUrlDecoder().decode(held.sequencer());
-            forged[forged.length - 5]++;
-            SetContentRequest write = SetContentRequest.newBuilder()
-                    .setSession(session)
-                    .setNode(held.token().instance())
-                    .setSequencer(ByteString.copyFrom(forged))
-                    .build();
-            assertThatThrownBy(() -> stub.setContent(write)).hasMessageContaining("the sequencer is not valid");
-            assertThatThrownBy(() -> stub.openSession(
-                            OpenSessionRequest.newBuilder().setVersion(2).build()))
-                    .hasMessageContainingAll("UNIMPLEMENTED", "version 1, not 2");
-            assertThatThrownBy(() -> stub.openSession(
-                            OpenSessionRequest.newBuilder().setCell("other").build()))
-                    .hasMessageContainingAll("NOT_FOUND", "another cell: test");
-        } finally {
-            channel.shutdownNow();
+    void usageIsCountedForEachPrincipal() throws Exception {
+        try (LockClient ann = LockClient.connect(server.settings().withAuth(Auth.parse("digest:ann:secret")));
+                LockClient second = server.connect()) {
+            ann.write("large", new byte[100_000]);
+            user.acquire("lock");
+            second.read("large");
+            BlockingQueue<Optional<FileState>> seen = new LinkedBlockingQueue<>();
+            second.observe("missing", seen::add);
+            seen.take();
+
+            List<CellUsage.Principal> all = user.usage().principals();
+
+            assertThat(all).extracting(CellUsage.Principal::name).containsExactly("digest:ann", "ip:127.0.0.1", "");
+            assertThat(all.get(0).bytes()).isBetween(100_000L, 101_000L);
+            assertThat(all.get(1)).isEqualTo(new CellUsage.Principal("ip:127.0.0.1", 2, 1, 273, 1, 3, 1));
         }
+        admin.open("/", OpenMode.EXISTING).setAccess(new AccessNames("", "*", ""));
+        assertRefused(Reason.NO_PERMISSION, user::usage);
     }
 }

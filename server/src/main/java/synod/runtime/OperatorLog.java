@@ -13,6 +13,7 @@ import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
 import synod.replica.admission.AdmissionNote;
+import synod.replica.lock.BusyNode;
 import synod.replica.log.LogNote;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MembersNote;
@@ -69,6 +70,13 @@ final class OperatorLog {
             zab.onNote(zabNote, now);
         } else if (note instanceof MirrorNote mirror) {
             (mirror.isWarning() ? log.atWarn() : log.atInfo()).log("{}", mirror.text());
+        } else if (note instanceof BusyNode busy) {
+            log.warn(
+                    "changes of {} in the lock service caused {} events for clients in {} s. Locks are no message queue: change the"
+                            + " node less often, or read it from fewer clients. \"synod locks usage\" shows the readers",
+                    new String(busy.path().toArray(), StandardCharsets.UTF_8),
+                    busy.events(),
+                    busy.seconds());
         } else {
             log.info("{}", note);
         }

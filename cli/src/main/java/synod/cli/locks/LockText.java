@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.shell.JsonText;
+import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
 
 /** Texts about the locks in use. */
@@ -32,6 +34,52 @@ final class LockText {
                 place++;
             }
         }
+        return aligned(rows);
+    }
+
+    /** Returns a table with one line for each principal. */
+    static String table(CellUsage usage) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("PRINCIPAL", "SESSIONS", "NODES", "BYTES", "LOCKS", "CACHED", "OBSERVED"));
+        for (CellUsage.Principal each : usage.principals()) {
+            String name = each.name().isEmpty() ? "(super user)" : printable(each.name());
+            rows.add(Stream.<Object>of(
+                            name,
+                            each.sessions(),
+                            each.nodes(),
+                            each.bytes(),
+                            each.locks(),
+                            each.cached(),
+                            each.observed())
+                    .map(String::valueOf)
+                    .toList());
+        }
+        return aligned(rows)
+                + (usage.omitted() == 0 ? "" : usage.omitted() + " principals that use less are not shown.\n");
+    }
+
+    /** Returns one JSON object per principal. */
+    static List<String> json(CellUsage usage) {
+        return usage.principals().stream()
+                .map(each -> {
+                    Map<String, @Nullable Object> object = new LinkedHashMap<>();
+                    object.put("principal", each.name());
+                    object.put("sessions", each.sessions());
+                    object.put("nodes", each.nodes());
+                    object.put("bytes", each.bytes());
+                    object.put("locks", each.locks());
+                    object.put("cached", each.cached());
+                    object.put("observed", each.observed());
+                    return JsonText.line(object);
+                })
+                .toList();
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cntrl}", "?");
+    }
+
+    private static String aligned(List<List<String>> rows) {
         StringBuilder text = new StringBuilder();
         int[] widths = new int[rows.get(0).size()];
         for (List<String> row : rows) {
@@ -61,7 +109,7 @@ final class LockText {
     /** Returns the label of a session, without control characters. */
     static String client(LockList list, long session) {
         LockList.Owner owner = list.owners().get(session);
-        String label = owner == null ? "" : owner.label().replaceAll("\\p{Cntrl}", "?");
+        String label = owner == null ? "" : printable(owner.label());
         return "session " + session + (label.isEmpty() ? "" : " (" + label + ")");
     }
 

@@ -18,7 +18,7 @@ import synod.client.tls.TlsConfigurationException;
         name = "locks",
         description = "Shows the locks in use, with their holders and queues.",
         mixinStandardHelpOptions = true,
-        subcommands = KeysVerb.class,
+        subcommands = {KeysVerb.class, UsageVerb.class},
         footer = {
             "",
             "If clients wait for each other in a circle, the command names them.",

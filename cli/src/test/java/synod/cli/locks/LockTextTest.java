@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
 import synod.client.lock.LockList.Lock;
 import synod.client.lock.LockList.Owner;
@@ -77,5 +78,21 @@ class LockTextTest {
         assertThat(LockServers.beside("a:2181,b:2182")).hasToString("a:2281,b:2282");
 
         assertThat(LockServers.beside(null)).hasToString("127.0.0.1:2281");
+    }
+
+    @Test
+    void usageHasOneLineForEachPrincipal() {
+        CellUsage usage = new CellUsage(
+                List.of(
+                        new CellUsage.Principal("digest:a\n", 1, 2, 3_000, 4, 5, 6),
+                        new CellUsage.Principal("", 0, 2, 517, 0, 0, 0)),
+                7);
+        assertThat(LockText.table(usage)).isEqualTo("""
+                        PRINCIPAL     SESSIONS  NODES  BYTES  LOCKS  CACHED  OBSERVED
+                        digest:a?     1         2      3000   4      5       6
+                        (super user)  0         2      517    0      0       0
+                        7 principals that use less are not shown.
+                        """);
+        assertThat(LockText.json(usage).get(0)).contains("\"bytes\":3000", "\"observed\":6");
     }
 }

@@ -23,6 +23,7 @@ import synod.locks.v1.Handles;
 import synod.locks.v1.ListKeysRequest;
 import synod.locks.v1.ListLocksReply;
 import synod.locks.v1.ListLocksRequest;
+import synod.locks.v1.ListUsageRequest;
 import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.RotateKeyRequest;
 import synod.locks.v1.Session;
@@ -304,6 +305,12 @@ public final class LockClient implements AutoCloseable {
             after = reply.getNext();
         } while (after != 0);
         return collector.list();
+    }
+
+    /** Returns the resources that each principal uses. The client must be allowed to read the root directory. */
+    public CellUsage usage() throws InterruptedException {
+        return CellUsage.of(calls.repeat((stub, current) ->
+                stub.listUsage(ListUsageRequest.newBuilder().setSession(current).build())));
     }
 
     /** Ends the session. Its locks are free at once. */

@@ -51,7 +51,7 @@ public class LockServiceException extends RuntimeException {
         BAD_ARGUMENT,
         /** The client observes too many nodes, or the cell has too many sessions, keys or requests for locks. */
         TOO_MANY,
-        /** The subtree or the cell would exceed its quota. */
+        /** The subtree, the creator of the node or the cell would exceed its quota. */
         OVER_QUOTA,
         /** The sequencer is malformed or forged. */
         BAD_SEQUENCER,

@@ -52,6 +52,7 @@ final class CacheInvalidation {
     }
 
     private final Events events;
+    private final FrequentChanges changes;
     private final TreeMap<Bytes, TreeMap<Long, SessionLease>> cached = new TreeMap<>(BytesComparator.BY_BYTES);
     private final TreeMap<Bytes, TreeMap<Long, SessionLease>> observed = new TreeMap<>(BytesComparator.BY_BYTES);
 
@@ -61,7 +62,8 @@ final class CacheInvalidation {
     /** The number of changes of each node that have begun and not ended. */
     private final TreeMap<Bytes, Integer> changing = new TreeMap<>(BytesComparator.BY_BYTES);
 
-    CacheInvalidation(Events events) {
+    CacheInvalidation(Events events, FrequentChanges changes) {
+        this.changes = changes;
         this.events = events;
     }
 
@@ -115,6 +117,7 @@ final class CacheInvalidation {
         }
         TreeMap<Long, SessionLease> readers = cached.remove(path);
         if (readers != null) {
+            changes.count(path, readers.size());
             for (SessionLease reader : readers.values()) {
                 reader.cached.remove(path);
                 change.awaited++;
@@ -158,6 +161,7 @@ final class CacheInvalidation {
     private void report(Bytes path) {
         TreeMap<Long, SessionLease> observers = observed.remove(path);
         if (observers != null) {
+            changes.count(path, observers.size());
             for (SessionLease observer : observers.values()) {
                 observer.observed.remove(path);
                 events.add(observer, LockEventKind.CHANGED, path, null);

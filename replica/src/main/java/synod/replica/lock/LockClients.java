@@ -208,7 +208,7 @@ final class LockClients implements ClientSide, LockObserver {
                     submit(LockCall.of(caller).waiting(limitMillis, now), acquire.withWaiting(limitMillis != 0));
                 }
             }
-            case READ, LIST, CHECK, LOCKS, SEQUENCER, KEYS -> {
+            case READ, LIST, CHECK, LOCKS, SEQUENCER, KEYS, USAGE -> {
                 LockReads.Answer answer = reads.answer(operation, in);
                 await(LockCall.of(caller).reading(() -> answerRead(caller, answer)));
             }
@@ -545,6 +545,11 @@ final class LockClients implements ClientSide, LockObserver {
                     lease.onAnswered();
                 }
             }));
+        }
+
+        @Override
+        public void warn(BusyNode note) {
+            port.note(note);
         }
 
         @Override

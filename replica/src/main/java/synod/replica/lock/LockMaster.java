@@ -42,13 +42,17 @@ final class LockMaster {
 
         /** The client does not want to wait for a lock any longer. */
         void giveUp(SessionLease lease, SessionLease.WaitingRequest request);
+
+        /** Reports a node that changes too often for its readers. */
+        void warn(BusyNode note);
     }
 
     private final LockTable table;
     private final long epoch;
     private final Actions actions;
     private final LeaseStretch stretch;
-    private final CacheInvalidation caches = new CacheInvalidation(this::add);
+    private final FrequentChanges changes;
+    private final CacheInvalidation caches;
     private final TreeMap<Long, SessionLease> leases = new TreeMap<>();
     private final List<Delay> delays = new ArrayList<>();
 
@@ -84,6 +88,8 @@ final class LockMaster {
         this.epoch = epoch;
         this.actions = actions;
         this.scanAt = now;
+        this.changes = new FrequentChanges(now);
+        this.caches = new CacheInvalidation(this::add, changes);
         this.stretch = new LeaseStretch(table, now);
         for (LockSession session : table.sessions()) {
             SessionLease lease = new SessionLease(session, now);
@@ -229,6 +235,7 @@ final class LockMaster {
             return;
         }
         stretch.onTick(now, actions::submit);
+        changes.onTick(now, actions::warn);
         if (isStalled) {
             isStalled = false;
             for (SessionLease lease : leases.values()) {

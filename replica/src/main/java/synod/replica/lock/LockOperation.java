@@ -25,7 +25,9 @@ public enum LockOperation {
     /** Describes the lock that a handle holds. */
     SEQUENCER(10),
     /** Reads the keys for sequencers. */
-    KEYS(11);
+    KEYS(11),
+    /** Lists the resources that each principal uses. */
+    USAGE(12);
 
     private final int code;
 

@@ -1,5 +1,7 @@
 package synod.replica.lock;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.function.LongUnaryOperator;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
@@ -10,9 +12,12 @@ import synod.lock.LockSession;
 import synod.lock.LockStatus;
 import synod.lock.LockTable;
 import synod.lock.Sequencer;
+import synod.tree.Paths;
 
 /** The requests that only read. The master answers them when its state contains everything that was chosen before. */
 final class LockReads {
+    private static final int MAX_PRINCIPALS = 1_000;
+
     /** Answers a request from the state. */
     interface Answer {
         void write(LockSession session, LockCaller caller);
@@ -47,6 +52,9 @@ final class LockReads {
             case KEYS -> {
                 return (session, caller) -> answers.send(caller, LockStatus.OK, 0, table.cell()::write);
             }
+            case USAGE -> {
+                return this::answerUsage;
+            }
             case SEQUENCER -> {
                 long instance = in.readLong();
                 long handle = in.readLong();
@@ -70,6 +78,19 @@ final class LockReads {
         answers.send(caller, LockStatus.OK, 0, out -> {
             table.cell().write(out);
             out.writeSized(new Sequencer(node.path(), instance, node.lock().generation(), hold.mode()).encode());
+        });
+    }
+
+    private void answerUsage(LockSession session, LockCaller caller) {
+        if (!table.mayRead(session, Objects.requireNonNull(table.node(Paths.ROOT)))) {
+            answers.send(caller, LockStatus.NO_PERMISSION, 0);
+            return;
+        }
+        List<PrincipalUsage> all = PrincipalUsage.of(table, caller.master());
+        List<PrincipalUsage> largest = all.subList(0, Math.min(all.size(), MAX_PRINCIPALS));
+        answers.send(caller, LockStatus.OK, all.size() - largest.size(), out -> {
+            out.writeInt(largest.size());
+            largest.forEach(usage -> usage.write(out));
         });
     }
 

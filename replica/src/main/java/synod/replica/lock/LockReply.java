@@ -23,6 +23,7 @@ import synod.lock.SigningKey;
  * read         = may cache:1  exists:1  (node  length:4  content)
  * list         = may cache:1  count:4  (content length:4  node)*
  * locks        = continue after:8  count:4  node*  count:4  (session:8  lease:8  label  count:4  principal*)*
+ * usage        = count:4  {@link PrincipalUsage}*; the value is the number of omitted principals
  * keys         = cell state
  * check        = cell state; the value is 1 if the lock is held, otherwise 0
  * sequencer    = cell state length:4 sequencer
@@ -131,6 +132,15 @@ public record LockReply(long call, LockStatus status, long epoch, long value, By
             children.add(new Child(LockStateCodec.readNodeWithoutContent(fields), length));
         }
         return new Children(mayCache, children);
+    }
+
+    /** Reads the usage of the principals. */
+    public List<PrincipalUsage> readUsage() throws MalformedBytesException {
+        List<PrincipalUsage> all = new ArrayList<>();
+        for (int left = fields.readCount(1); left > 0; left--) {
+            all.add(PrincipalUsage.read(fields));
+        }
+        return all;
     }
 
     /** Reads the fields of a list of locks. */

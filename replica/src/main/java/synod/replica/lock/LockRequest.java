@@ -22,7 +22,7 @@ import synod.lock.SigningKey;
  * close node   = instance:8
  * check        = length:4  sequencer
  * sequencer    = instance:8 handle:8
- * keys         = nothing
+ * keys, usage  = nothing
  * locks        = instance after which the list begins:8
  * </pre>
  *

@@ -25,6 +25,9 @@ class LockMasterTest {
     private static final LockSession LAST = new LockSession(1, 7, false, List.of(), Bytes.EMPTY, 1_000);
     private static final LockMaster.Actions NOTHING = new LockMaster.Actions() {
         @Override
+        public void warn(BusyNode note) {}
+
+        @Override
         public void submit(LockCommand command) {}
 
         @Override

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.lock.LockCommand;
@@ -312,5 +314,34 @@ class LockRequestsTest {
                         .status())
                 .isEqualTo(LockStatus.NO_NODE);
         assertThat(server.slot()).isEqualTo(slot);
+    }
+
+    /** Changes the file for a minute. All readers observe it, and keep their sessions. */
+    private void publish(int readers, int changesPerSecond) {
+        List<Long> sessions = new ArrayList<>();
+        for (int i = 0; i < readers; i++) {
+            sessions.add(server.open());
+        }
+        for (int change = 0; change <= 60 * changesPerSecond; change++) {
+            sessions.forEach(session -> server.read(session, "/file", LockRequest.OBSERVE));
+            write();
+            sessions.forEach(session -> server.keepAlive(session, Long.MAX_VALUE));
+            server.keepAlive(writer, 0);
+            server.tick(SECOND / changesPerSecond);
+        }
+    }
+
+    @Test
+    void masterWarnsOfFrequentChangesWithManyReaders() {
+        publish(30, 5);
+        assertThat(server.notes).containsExactly(new BusyNode(Paths.of("/file"), 9_000, 60));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"150, 1", "3, 20"})
+    void rareChangesAndFewReadersAreNormal(int readers, int changesPerSecond) {
+        publish(readers, changesPerSecond);
+        assertThat(generation()).isEqualTo(60L * changesPerSecond + 1);
+        assertThat(server.notes).isEmpty();
     }
 }

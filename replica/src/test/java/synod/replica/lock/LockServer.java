@@ -31,6 +31,7 @@ final class LockServer implements CommandLog, Turn, ClientPort {
 
     final LockTable table = new LockTable(LockFences.NONE);
     final LockClients clients = new LockClients(table, this, this);
+    final List<Note> notes = new ArrayList<>();
     final List<CloseReason> closed = new ArrayList<>();
     private final ArrayDeque<LockReply> replies = new ArrayDeque<>();
     private final ArrayDeque<Submitted> submitted = new ArrayDeque<>();
@@ -226,6 +227,6 @@ final class LockServer implements CommandLog, Turn, ClientPort {
 
     @Override
     public void note(Note note) {
-        throw new AssertionError(note.toString());
+        notes.add(note);
     }
 }
