@@ -150,6 +150,8 @@ public final class Main implements Runnable {
             return CommandLine.ExitCode.SOFTWARE;
         });
         line.setParameterExceptionHandler(new UnknownVerbs(line.getParameterExceptionHandler()));
+        // An argument such as @body.json is data, or it belongs to the command of "synod lock".
+        line.setExpandAtFiles(false);
         verbs.addTo(line, isWanted);
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList());

@@ -36,6 +36,24 @@ final class MainTest {
     }
 
     @Test
+    void lockPassesArgumentsWithAtSignUnchanged(@TempDir Path folder) throws IOException {
+        String argument = "@" + Files.writeString(folder.resolve("body.json"), "secret");
+        assertThat(Main.line()
+                        .parseArgs("lock", "a", "--", "curl", argument)
+                        .subcommand()
+                        .<List<String>>matchedPositionalValue(1, List.of()))
+                .containsExactly("curl", argument);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a backup --shared", "a backup --wait 0 files", "a git checkout -- file"})
+    void lockTakesNoOptionsFromItsCommand(String words) {
+        assertThat(run(("lock --locks 127.0.0.1:1 --connect-timeout 0 " + words).split(" ", -1)))
+                .isEqualTo(2);
+        assertThat(err.toString()).contains("put -- before the command");
+    }
+
+    @Test
     void listsEveryCommandOnce() {
         run("--help");
         List<String> listed = out.toString()

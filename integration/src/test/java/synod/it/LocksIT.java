@@ -40,6 +40,7 @@ class LocksIT {
     private static final String DATA = "/report";
 
     private static final int LOST = 4;
+    private static final int REFUSED = 5;
 
     @TempDir
     private Path folder;
@@ -92,6 +93,13 @@ class LocksIT {
             assertThat(two.tryAcquire(LOCK, Duration.ofMinutes(1))).isPresent();
             assertThatThrownBy(() -> write(fence, "late")).isInstanceOf(KeeperException.BadVersionException.class);
         }
+    }
+
+    @Test
+    void commandReportsRefusalWithItsOwnExitCode() throws Exception {
+        Process refused =
+                new Commands(folder, cluster.connectString()).start("lock", "--locks", addresses, "acl", "--", "true");
+        assertThat(refused.waitFor()).isEqualTo(REFUSED);
     }
 
     /** The holder is stopped until its session has ended, like a virtual machine that is paused. */

@@ -62,10 +62,13 @@ final class LockServers {
      */
     LockClientSettings settings(String command, @Nullable String cell) {
         silence();
+        if (connectSeconds < 0 || Double.isNaN(connectSeconds)) {
+            throw new IllegalArgumentException("--connect-timeout must not be negative");
+        }
         LockClientSettings settings = LockClientSettings.of(servers(cell))
                 .withLabel(host() + " pid " + ProcessHandle.current().pid() + " "
                         + command.substring(0, Math.min(LABEL_CHARS, command.length())))
-                .withConnectTimeout(Duration.ofMillis((long) (connectSeconds * 1_000)))
+                .withConnectTimeout(Duration.ofNanos((long) (connectSeconds * 1e9)))
                 .withTls(tls.forLocks());
         String credentials = auth == null ? System.getenv("SYNOD_LOCKS_AUTH") : auth;
         return credentials == null ? settings : settings.withAuth(Auth.parse(credentials));

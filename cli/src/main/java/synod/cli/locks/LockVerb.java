@@ -44,8 +44,8 @@ import synod.client.tls.TlsConfigurationException;
             "after the lock delay, but after 10 seconds at the latest.",
             "",
             "Exit codes: that of the command; 1 the lock is not free, 2 invalid command",
-            "line, 3 no answer from the lock service, 4 the lock was lost, 127 the command",
-            "cannot be started.",
+            "line, 3 no answer from the lock service, 4 the lock was lost, 5 the lock",
+            "service refuses, as without permission, 127 the command cannot be started.",
             "",
             "Examples:",
             "  synod lock backup -- ./backup.sh",
@@ -58,6 +58,7 @@ public final class LockVerb implements Callable<Integer> {
     private static final int USAGE = 2;
     private static final int NO_ANSWER = 3;
     private static final int LOST = 4;
+    private static final int REFUSED = 5;
     private static final int NOT_STARTED = 127;
     private static final long STOP_MILLIS = 10_000;
     private static final long MIN_STOP_MILLIS = 20;
@@ -117,6 +118,11 @@ public final class LockVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        List<String> words = spec.root().commandLine().getParseResult().originalArgs();
+        if (!words.subList(words.size() - command.size(), words.size()).equals(command)) {
+            // In "lock a backup --shared", the option is probably meant for the command.
+            return fail(USAGE, "put -- before the command, and the options of the lock before the --");
+        }
         LockClientSettings settings;
         LockOptions options;
         try {
@@ -143,10 +149,17 @@ public final class LockVerb implements Callable<Integer> {
                             "the lock " + name + " is not free" + LockText.holders(client.locks(), client.path(name)))
                     : run(client, lock.get());
         } catch (LockServiceException e) {
-            return fail(
-                    e.reason() == LockServiceException.Reason.BAD_NAME ? USAGE : NO_ANSWER,
-                    String.valueOf(e.getMessage()));
+            return fail(exitCode(e.reason()), String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Separates the failures that a script can repeat from those that need a person. */
+    private static int exitCode(LockServiceException.Reason reason) {
+        return switch (reason) {
+            case BAD_NAME, BAD_ARGUMENT -> USAGE;
+            case NO_PERMISSION, NO_DIRECTORY, OVER_QUOTA, TOO_MANY, OTHER_VERSION -> REFUSED;
+            default -> NO_ANSWER;
+        };
     }
 
     private int run(LockClient client, HeldLock lock) throws InterruptedException {

@@ -119,7 +119,7 @@ final class KeepAlives implements Runnable {
                     "no master of the lock service answers at " + settings.servers() + " ("
                             + Objects.requireNonNullElse(failure.getCause(), failure)
                                     .getMessage()
-                            + "). Check the addresses, and synod.locks.port in the configuration of the servers");
+                            + "). List all servers, and check synod.locks.port in their configuration");
         }
         if (reason == Reason.TAKING_OVER || channels.isRoundOver()) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

@@ -22,7 +22,8 @@ public record LockOptions(boolean isShared, Duration lockDelay, boolean hasFence
     /** Checks the lock delay. */
     public LockOptions {
         if (lockDelay.isNegative() || lockDelay.toMillis() > MAX_DELAY_MILLIS) {
-            throw new IllegalArgumentException("a lock delay must be 0 to 60 seconds, not " + lockDelay);
+            throw new IllegalArgumentException(
+                    "a lock delay must be 0 to 60 seconds, not " + lockDelay.toMillis() + " ms");
         }
     }
 
