@@ -34,6 +34,7 @@ public final class GrpcGateway implements ServiceGateway {
 
     @Override
     public int open(Settings settings, NodeHost node) throws IOException {
+        GrpcLog.install();
         HostPort address = settings.address();
         SecurePort tls = settings.tls();
         Sockets opened = Sockets.open(settings.transport(), "synod-locks");

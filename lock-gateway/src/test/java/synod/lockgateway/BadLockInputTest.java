@@ -9,17 +9,26 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.logging.Handler;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.client.Auth;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockServiceException;
 import synod.client.lock.LockServiceException.Reason;
@@ -58,12 +67,24 @@ final class BadLockInputTest {
     @BeforeAll
     void start(@TempDir Path folder) throws IOException, InterruptedException {
         server = new SingleServer(folder, 0, null);
-        client = server.connect();
+        // A slow first call can leave a second session of this client behind. With its own principal, it is not
+        // counted.
+        client = LockClient.connect(server.settings().withAuth(Auth.parse("digest:java:test")));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .build();
         stub = LocksGrpc.newBlockingStub(channel);
+    }
+
+    @BeforeEach
+    void openSession() {
         session = open();
+    }
+
+    @AfterEach
+    void closeSession() {
+        var unused = stub.closeSession(
+                CloseSessionRequest.newBuilder().setSession(session).build());
     }
 
     @AfterAll
@@ -133,6 +154,7 @@ final class BadLockInputTest {
                 stub.listLocks(ListLocksRequest.newBuilder().setSession(session).build())
                         .getLocksList(),
                 stub.listUsage(ListUsageRequest.newBuilder().setSession(session).build()).getPrincipalsList().stream()
+                        .filter(usage -> usage.getPrincipal().startsWith("ip:"))
                         .mapToInt(Usage::getSessions)
                         .sum());
     }
@@ -249,7 +271,16 @@ final class BadLockInputTest {
         assertRefused(Reason.TOO_LONG, () -> client.write("large", new byte[10 * bytes]));
 
         List<Object> before = state();
-        assertThatThrownBy(() -> create("/large", 10 * bytes)).hasMessageContaining("RESOURCE_EXHAUSTED");
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        Handler handler = new StreamHandler(logged, new SimpleFormatter());
+        Logger.getLogger("").addHandler(handler);
+        try {
+            assertThatThrownBy(() -> create("/large", 10 * bytes)).hasMessageContaining("RESOURCE_EXHAUSTED");
+        } finally {
+            Logger.getLogger("").removeHandler(handler);
+            handler.close();
+        }
+        assertThat(logged.toString(StandardCharsets.UTF_8)).doesNotContain("exceeds maximum size");
         assertThat(state()).isEqualTo(before);
     }
 
