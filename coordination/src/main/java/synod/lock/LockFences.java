@@ -25,4 +25,14 @@ public interface LockFences {
 
     /** Returns the version of the fence of a lock, which is odd while the lock is exclusively held; -1 if there is no fence. */
     int version(Bytes lock);
+
+    /** Returns true if another ensemble takes the writes: this one is a whole mirror, or a fenced source. */
+    default boolean isReadOnly() {
+        return false;
+    }
+
+    /** Returns a number above all instances that an earlier ensemble can have used, if this one has taken its place; else 0. */
+    default long instanceFloor() {
+        return 0;
+    }
 }

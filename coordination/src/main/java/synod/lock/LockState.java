@@ -93,8 +93,10 @@ final class LockState {
         return ++sessionsOpened;
     }
 
-    long nextInstance() {
-        return ++lastInstance;
+    /** Returns a number above the floor and above all earlier instances. */
+    long nextInstance(long floor) {
+        lastInstance = Math.max(lastInstance, floor) + 1;
+        return lastInstance;
     }
 
     long digest() {

@@ -49,7 +49,9 @@ public enum LockStatus {
     /** The client needs another version of the protocol. */
     OTHER_VERSION(22),
     /** Too many calls wait at this server. The client can send the call again. */
-    BUSY(23);
+    BUSY(23),
+    /** The ensemble is a mirror or a fenced source. */
+    READ_ONLY(24);
 
     private final int code;
 

@@ -38,10 +38,10 @@ public final class LockTable implements StateMachine {
     public LockTable(LockFences fences) {
         this(new LockState(), fences);
         state.put(
-                LockNode.create(state.nextInstance(), Paths.ROOT, true, false, Bytes.EMPTY, AclNames.OPEN, Bytes.EMPTY)
+                LockNode.create(state.nextInstance(0), Paths.ROOT, true, false, Bytes.EMPTY, AclNames.OPEN, Bytes.EMPTY)
                         .withChildren(1));
         state.put(LockNode.create(
-                state.nextInstance(), AclNames.DIRECTORY, true, false, Bytes.EMPTY, AclNames.READ_ONLY, Bytes.EMPTY));
+                state.nextInstance(0), AclNames.DIRECTORY, true, false, Bytes.EMPTY, AclNames.READ_ONLY, Bytes.EMPTY));
     }
 
     LockTable(LockState state, LockFences fences) {
@@ -72,7 +72,18 @@ public final class LockTable implements StateMachine {
         observer.onLeadership();
     }
 
+    /** Returns true for the commands of clients that take a lock or change a node. Holders can always release. */
+    private static boolean isWrite(LockCommand.Kind kind) {
+        return switch (kind) {
+            case CREATE, DELETE, SET_CONTENT, SET_ACL, ACQUIRE -> true;
+            case OPEN_SESSION, END_SESSION, DELETE_UNUSED, RELEASE, END_DELAY, ADD_KEY, SET_STRETCH, FENCED -> false;
+        };
+    }
+
     private LockStatus apply(LockCommand command) {
+        if (isWrite(command.kind()) && fences.isReadOnly()) {
+            return LockStatus.READ_ONLY;
+        }
         return switch (command.kind()) {
             case OPEN_SESSION -> openSession((LockCommand.OpenSession) command);
             case END_SESSION -> endSession((LockCommand.EndSession) command);
@@ -179,7 +190,7 @@ public final class LockTable implements StateMachine {
         long last = state.lastInstance();
 
         LockNode node = LockNode.create(
-                state.nextInstance(),
+                state.nextInstance(fences.instanceFloor()),
                 path,
                 create.isDirectory(),
                 create.isEphemeral(),

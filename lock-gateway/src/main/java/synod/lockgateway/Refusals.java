@@ -53,7 +53,7 @@ final class Refusals {
             case NO_SESSION -> Status.UNAUTHENTICATED;
             case NO_NODE, NO_DIRECTORY, UNKNOWN_CELL -> Status.NOT_FOUND;
             case EXISTS -> Status.ALREADY_EXISTS;
-            case LOCKED, NOT_HELD, NOT_EMPTY -> Status.FAILED_PRECONDITION;
+            case LOCKED, NOT_HELD, NOT_EMPTY, READ_ONLY -> Status.FAILED_PRECONDITION;
             case NO_PERMISSION -> Status.PERMISSION_DENIED;
             case BAD_NAME, TOO_LONG, BAD_ARGUMENT, BAD_SEQUENCER -> Status.INVALID_ARGUMENT;
             case OTHER_VERSION -> Status.UNIMPLEMENTED;
@@ -91,6 +91,7 @@ final class Refusals {
             case BAD_SEQUENCER -> "the sequencer is not valid";
             case UNKNOWN_CELL -> "this server belongs to another cell";
             case OTHER_VERSION -> "the client needs another version of the protocol";
+            case READ_ONLY -> "this ensemble is a mirror or fenced: use the one that takes the writes";
             case BUSY -> "too many calls wait at this server: try again later";
         };
     }

@@ -75,7 +75,8 @@ final class RepeatedFailures {
                         TOO_LONG,
                         BAD_ARGUMENT,
                         TOO_MANY,
-                        OVER_QUOTA -> true;
+                        OVER_QUOTA,
+                        READ_ONLY -> true;
                 case WAITING,
                         LOCKED,
                         OTHER_LEADERSHIP,

@@ -23,4 +23,14 @@ final class ZnodeFences implements LockFences {
     public int version(Bytes lock) {
         return zookeeper.get().fenceVersion(lock);
     }
+
+    @Override
+    public boolean isReadOnly() {
+        return zookeeper.get().state().shipping().isReadOnly();
+    }
+
+    @Override
+    public long instanceFloor() {
+        return zookeeper.get().state().shipping().leapZxid();
+    }
 }

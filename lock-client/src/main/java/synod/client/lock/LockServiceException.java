@@ -61,6 +61,8 @@ public class LockServiceException extends RuntimeException {
         OTHER_VERSION,
         /** Too many calls wait at the server. */
         BUSY,
+        /** The ensemble is a mirror or a fenced source. */
+        READ_ONLY,
         /** The handle is closed or poisoned. */
         BAD_HANDLE,
         /** The connection broke before the reply. The call may have had an effect. */
