@@ -19,7 +19,7 @@ final class AdaptiveLimit {
     private static final double SMOOTHING = 0.2;
     private static final double REFUSED_FACTOR = 0.9;
 
-    private static final long CALM_AFTER = TimeUnit.SECONDS.toNanos(10);
+    static final long CALM_AFTER = TimeUnit.SECONDS.toNanos(10);
 
     private final @Nullable Vegas vegas;
     private double limit = START;

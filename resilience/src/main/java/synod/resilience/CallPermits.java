@@ -10,6 +10,8 @@ final class CallPermits {
     private final Bulkhead bulkhead;
     private final int max;
     private final @Nullable AdaptiveLimit adaptive;
+    private volatile boolean wasRefused;
+    private volatile long refusedNanos;
 
     CallPermits(String name, int max, @Nullable AdaptiveLimit adaptive) {
         this.max = max;
@@ -49,13 +51,18 @@ final class CallPermits {
 
     /** Reports a finished attempt, before its permit is returned. */
     void record(long now, long nanos, CallOutcome outcome) {
+        if (outcome == CallOutcome.REFUSED) {
+            refusedNanos = now;
+            wasRefused = true;
+        }
         if (adaptive != null) {
             adaptive.record(now, nanos, outcome, running());
         }
     }
 
-    /** Returns true if an adaptive limit fell in the last 10 seconds. */
-    boolean hasFallen(long now) {
-        return adaptive != null && adaptive.hasFallen(now);
+    /** Returns true if the service refused a call, or an adaptive limit fell, in the last 10 seconds. */
+    boolean isServiceBusy(long now) {
+        return (wasRefused && now - refusedNanos < AdaptiveLimit.CALM_AFTER)
+                || (adaptive != null && adaptive.hasFallen(now));
     }
 }

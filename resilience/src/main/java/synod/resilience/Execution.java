@@ -75,7 +75,7 @@ final class Execution<A, R> {
         if (rule != null && delay >= 0 && !result.isDone()) {
             Runnable timer = command.environment().schedule(delay, () -> {
                 if (isWaiting()
-                        && !command.permits().hasFallen(now())
+                        && !command.permits().isServiceBusy(now())
                         && rule.tryTake()
                         && command.budget().tryTake()) {
                     hedge(rule.otherServer());

@@ -109,8 +109,17 @@ class ReadsTest {
         assertThat(second).isEmpty();
         assertThat(command.parts()
                         .permits()
-                        .hasFallen(time.nanoTime() + Duration.ofSeconds(10).toNanos()))
+                        .isServiceBusy(time.nanoTime() + Duration.ofSeconds(10).toNanos()))
                 .isFalse();
+    }
+
+    @Test
+    void r32_noHedgeAfterARefusalAlsoWithAFixedLimit() {
+        AsyncCommand<String, String> command = hedged();
+        assertThat(command.start("x")).isNotDone();
+        first.get(0).completeExceptionally(new RefusedException("busy", Duration.ZERO));
+        assertThat(late(command)).isNotDone();
+        assertThat(second).isEmpty();
     }
 
     private CompletableFuture<CallResult<String>> late(AsyncCommand<String, String> command) {
