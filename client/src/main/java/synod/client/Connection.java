@@ -235,7 +235,7 @@ final class Connection {
         Call<T> call = pending.call();
         WatchList watch = call.watch();
         if (reply.error() != 0) {
-            ServerErrorException refused = new ServerErrorException(reply.error(), call);
+            ServerErrorException refused = error(pending, reply);
             if (watch == WatchList.EXISTS && refused.code() == ServerError.NO_NODE) {
                 listener.onWatch(WatchList.EXISTS, call.path());
             }
@@ -249,6 +249,18 @@ final class Connection {
                 listener.onWatch(watch == WatchList.EXISTS ? WatchList.DATA : watch, call.path());
             }
             pending.reply().complete(value);
+        } catch (MalformedBytesException e) {
+            pending.reply().completeExceptionally(lost());
+            throw e;
+        }
+    }
+
+    private ServerErrorException error(Pending<?> pending, ReplyDecoder reply) throws MalformedBytesException {
+        if (ServerError.of(reply.error()) != ServerError.THROTTLED || !reply.hasMore()) {
+            return new ServerErrorException(reply.error(), pending.call());
+        }
+        try {
+            return ServerErrorException.busy(pending.call(), reply.readInt(), reply.readInt());
         } catch (MalformedBytesException e) {
             pending.reply().completeExceptionally(lost());
             throw e;

@@ -12,7 +12,7 @@ import synod.resilience.RefusedException;
  * <ul>
  *   <li>A read is repeated if its connection breaks. If most reads fail, further ones fail at once for a few seconds.
  *   <li>A write is never repeated after its connection broke, because the server may have executed it.
- *   <li>A request that a busy server has refused was not executed, so both are repeated after a pause.
+ *   <li>A request that a busy server has refused was not executed, so both are repeated after the time that the server names.
  * </ul>
  */
 final class GuardedCalls {
@@ -20,8 +20,6 @@ final class GuardedCalls {
     interface Sender {
         Object send(Call<?> request) throws InterruptedException;
     }
-
-    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Sender sender;
     private final Command<Call<?>, Object> reads;
@@ -48,7 +46,7 @@ final class GuardedCalls {
         private static final long serialVersionUID = 1L;
 
         ServerBusyException(ServerErrorException cause) {
-            super("the server is busy", PAUSE);
+            super("the server is busy", cause.retryAfter());
             initCause(cause);
         }
     }

@@ -18,7 +18,8 @@ class GuardedCallsTest {
 
     private final ArrayDeque<Object> replies = new ArrayDeque<>();
     private int sent;
-    private final GuardedCalls calls = new GuardedCalls(Commands.with(new VirtualTime(1)), 10_000, request -> {
+    private final VirtualTime time = new VirtualTime(1);
+    private final GuardedCalls calls = new GuardedCalls(Commands.with(time), 10_000, request -> {
         sent++;
         Object reply = replies.removeFirst();
         if (reply instanceof RuntimeException failure) {
@@ -53,6 +54,14 @@ class GuardedCallsTest {
     void repeatsWhatABusyServerHasRefused() throws InterruptedException {
         assertThat(call(WRITE, busy, "done")).isEqualTo("done");
         assertThat(sent).isEqualTo(2);
+    }
+
+    @Test
+    void waitsForTheTimeThatABusyServerNames() throws InterruptedException {
+        long began = time.nanoTime();
+        assertThat(call(WRITE, ServerErrorException.busy(WRITE, 700, 2), "done"))
+                .isEqualTo("done");
+        assertThat((time.nanoTime() - began) / 1_000_000).isBetween(700L, 1_050L);
     }
 
     @Test

@@ -65,10 +65,27 @@ public final class Watches {
                         || (watched.children.modesOf(connection) & childModes(kind)) != 0);
     }
 
-    /** Returns the number of connections that watch the data at exactly this path. */
-    public int dataWatchers(Bytes path) {
+    /**
+     * Estimates the number of events for a change of a znode. The path need not be valid.
+     *
+     * @param changesParent true if the znode is created or deleted
+     */
+    public int countEvents(Bytes path, boolean changesParent) {
+        if (isEmpty() || !Paths.isValid(path)) {
+            return 0;
+        }
+        told.clear();
+        if (recursiveWatches > 0) {
+            addRecursive(path);
+        }
         WatchedPath watched = find(path.array(), path.offset(), path.length());
-        return watched == null ? 0 : watched.data.size();
+        int events = told.size() + (watched == null ? 0 : watched.data.size());
+        if (changesParent && childWatches > 0 && path.length() > 1) {
+            Bytes parent = Paths.parent(path);
+            WatchedPath above = find(parent.array(), parent.offset(), parent.length());
+            events += above == null ? 0 : above.children.size();
+        }
+        return events;
     }
 
     /** Removes such watches of the connection on exactly this path. Returns false if there were none. */

@@ -285,7 +285,7 @@ public final class Replica extends ZooKeeperNode {
             isLevelNew = false;
         }
         batches.endOfBatch(now);
-        snapshots.advance();
+        snapshots.advance(admission.delaysSnapshots());
         sides.endOfBatch();
     }
 

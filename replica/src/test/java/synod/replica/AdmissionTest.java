@@ -20,61 +20,7 @@ import synod.wire.zookeeper.OpCode;
  * The admission of requests, with the bytes of clients and in virtual time. The names begin with the numbers of the rules in {@code
  * docs/conformance/resilience.md}.
  */
-class AdmissionTest {
-    private static final Identity SUPER = Identity.of("super", "");
-    private static final int TIMEOUT = 1_000;
-    private static final long MINUTE = 60_000_000_000L;
-
-    private final Ensemble ensemble = new Ensemble(Membership.ofVoters(1), settings -> settings, FlowSettings.TINY);
-    private final Ensemble.Node server = ensemble.node(1);
-    private final TestClient operator;
-
-    AdmissionTest() {
-        ensemble.runUntilServing();
-        operator = TestClient.connectAs(ensemble, server, 8_000, List.of(SUPER));
-    }
-
-    private TestClient connect(String user) {
-        return TestClient.connectAs(ensemble, server, TIMEOUT, List.of(Identity.of("digest", user + ":x")));
-    }
-
-    private Admission admission() {
-        return server.replica().admission();
-    }
-
-    private void limit(String place, String text) {
-        StringBuilder path = new StringBuilder();
-        String[] names = ("synod/limits/" + place).split("/", -1);
-        for (int i = 0; i < names.length; i++) {
-            path.append('/').append(names[i]);
-            int error = operator.create(path.toString(), i < names.length - 1 ? "" : text, 0)
-                    .error();
-            assertThat(error).isIn(0, ErrorCode.NODE_EXISTS.code());
-        }
-    }
-
-    /** Sends this many requests at once, every third a write. */
-    private static List<Integer> sendMany(TestClient client, int count) {
-        List<Integer> xids = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            xids.add(
-                    i % 3 == 0
-                            ? client.send(OpCode.SET_DATA, TestClient.setBody("/a", "" + i, -1))
-                            : client.send(OpCode.GET_DATA, TestClient.readBody("/a", false)));
-        }
-        return xids;
-    }
-
-    private void pass(long millis, TestClient... pinging) {
-        for (long i = 0; i < millis; i += 200) {
-            for (TestClient client : pinging) {
-                client.ping();
-            }
-            operator.ping();
-            ensemble.run(200);
-        }
-    }
-
+class AdmissionTest extends AdmissionFixture {
     @Test
     void r52_aNewTreeHasOnlyTheZnodesOfZooKeeper() {
         assertThat(server.replica().tree().nodeCount()).isEqualTo(5);
@@ -109,22 +55,6 @@ class AdmissionTest {
     }
 
     @Test
-    void r58_aLockIsReleasedInEachOverloadStep() {
-        for (OverloadStep step : OverloadStep.values()) {
-            TestClient owner = connect("owner");
-            assertThat(owner.create("/lock", "", 1).error()).isZero();
-            admission().forceSteps(step, step, MINUTE);
-            ByteWriter body = new ByteWriter(16);
-            body.writeInt(5);
-            body.write("/lock".getBytes(java.nio.charset.StandardCharsets.US_ASCII), 0, 5);
-            body.writeInt(-1);
-            assertThat(owner.call(OpCode.DELETE, body).error()).as("%s", step).isZero();
-            owner.disconnect();
-            admission().forceSteps(OverloadStep.NORMAL, OverloadStep.RELEASE_ONLY, 0);
-        }
-    }
-
-    @Test
     void r59_clientsWithOneRequestAtATimeDoNotStarveAClientWithMany() {
         List<TestClient> singles = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
@@ -144,30 +74,6 @@ class AdmissionTest {
                 .as("the server is still busy")
                 .isPositive();
         assertThat(many.answers).hasSize(5);
-    }
-
-    private static void sendReads(TestClient client, int count) {
-        for (int i = 0; i < count; i++) {
-            client.send(OpCode.GET_DATA, TestClient.readBody("/a", false));
-        }
-    }
-
-    @Test
-    void r62_aWritePaysForItsWatchers() {
-        operator.create("/a", "", 0);
-        operator.create("/watched", "", 0);
-        for (int i = 0; i < 64; i++) {
-            TestClient.connect(ensemble, server, 8_000).addWatch("/watched", false);
-        }
-        TestClient watched = connect("one");
-        TestClient plain = connect("two");
-        for (int i = 0; i < 60; i++) {
-            watched.send(OpCode.SET_DATA, TestClient.setBody("/watched", "", -1));
-            plain.send(OpCode.SET_DATA, TestClient.setBody("/a", "", -1));
-        }
-        ensemble.runUntil("the plain writes are answered", () -> plain.answers.size() == 60);
-        // 64 events cost as much as the write itself.
-        assertThat(watched.answers.size()).isBetween(27, 35);
     }
 
     @Test
@@ -293,6 +199,12 @@ class AdmissionTest {
         assertThat(slow.answers).hasSize(30);
         assertThat(admission().stats().limits())
                 .anySatisfy(usage -> assertThat(usage.exceeded()).isBetween(28L, 30L));
+        slow.disconnect();
+        pass(2_000);
+        assertThat(admission().stats().limits()).singleElement().satisfies(usage -> {
+            assertThat(usage.name()).isEqualTo("(earlier clients)");
+            assertThat(usage.exceeded()).isBetween(28L, 30L);
+        });
     }
 
     @Test
@@ -309,10 +221,44 @@ class AdmissionTest {
         for (int i = 0; i < 300; i++) {
             busy.send(OpCode.GET_DATA, TestClient.readBody("/a", false));
         }
-        three.run(3_000);
-        int before = busy.answers.size();
-        three.run(4_000);
-        assertThat(busy.answers.size() - before).isBetween(100, 125);
+        runWithPings(three, 3_000, List.of(busy));
+        busy.answers.clear();
+        runWithPings(three, 4_000, List.of(busy));
+        assertThat(busy.answers.size()).isBetween(118, 122);
+
+        busy.disconnect();
+        TestClient moved = TestClient.connectAs(three, three.leader(), 4_000, busy.proved);
+        sendReads(moved, 300);
+        runWithPings(three, 3_000, List.of(moved));
+        moved.answers.clear();
+        runWithPings(three, 2_000, List.of(moved));
+        assertThat(moved.answers.size()).as("after a move").isBetween(58, 62);
+    }
+
+    private static void runWithPings(Ensemble servers, int millis, List<TestClient> clients) {
+        for (int i = 0; i < millis; i += 500) {
+            clients.forEach(TestClient::ping);
+            servers.run(500);
+        }
+    }
+
+    @Test
+    void r67_severalBusyServersKeepTheRateTogether() {
+        Ensemble three = new Ensemble(Membership.ofVoters(1, 2, 3), settings -> settings, FlowSettings.TINY);
+        three.runUntilServing();
+        TestClient admin = TestClient.connectAs(three, three.leader(), 8_000, List.of(SUPER));
+        admin.create("/synod", "", 0);
+        admin.create("/synod/limits", "", 0);
+        admin.create("/synod/limits/default", "rate=30 burst=1", 0);
+        List<TestClient> busy = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            busy.add(TestClient.connect(three, three.node(id), 8_000));
+            sendReads(busy.get(id - 1), 50 * id * id * id);
+        }
+        runWithPings(three, 10_000, busy);
+        assertThat(busy).allSatisfy(client -> assertThat(client.answers).isNotEmpty());
+        assertThat(busy.stream().mapToInt(client -> client.answers.size()).sum())
+                .isBetween(270, 330);
     }
 
     @Test
@@ -338,6 +284,15 @@ class AdmissionTest {
         assertThat(client.set("/synod/limits/default", "rate=1000", -1).error()).isEqualTo(refused);
         assertThat(client.create("/synod/limits/principal", "", 0).error()).isEqualTo(refused);
         assertThat(client.create("/synod/limits", "", 0).error()).isEqualTo(refused);
+    }
+
+    @Test
+    void r68_theAclOfALimitHidesItFromOtherClients() {
+        limit("principal", "");
+        assertThat(operator.auth("digest", "operator:secret").error()).isZero();
+        ByteWriter body = TestClient.createBody("/synod/limits/default", "rate=100", 0, "auth", "");
+        assertThat(operator.call(OpCode.CREATE, body).error()).isZero();
+        assertThat(connect("one").get("/synod/limits/default", false).error()).isEqualTo(ErrorCode.NO_AUTH.code());
     }
 
     @Test
@@ -473,14 +428,6 @@ class AdmissionTest {
         assertThat(operator.get("/e", false).error()).isZero();
         pass(1_400);
         assertThat(operator.get("/e", false).error()).isEqualTo(ErrorCode.NO_NODE.code());
-    }
-
-    @Test
-    void r82_aServerWithoutFiguresOfItsHostHasNoLoad() {
-        pass(2_000);
-        assertThat(admission().stats().load())
-                .allSatisfy(load -> assertThat(load).isLessThan(0.5));
-        assertThat(admission().step()).isEqualTo(OverloadStep.NORMAL);
     }
 
     @Test

@@ -188,6 +188,9 @@ final class Ensemble {
         MemoryDisk disk = new MemoryDisk();
         boolean cut;
 
+        /** No fsync ends before this time. */
+        long diskStalledUntil;
+
         /** True if the test has damaged the state of this node, and the node has not discarded it yet. */
         boolean hasWrongState;
 
@@ -309,7 +312,7 @@ final class Ensemble {
                 current.onTick(random.nextLong());
             }
             current.endOfBatch(now);
-            if (storage != null && replica == current) {
+            if (storage != null && replica == current && now >= diskStalledUntil) {
                 storage.journal().fsync();
                 long durable = storage.journal().syncedPosition();
                 pending.add(() -> replica().onDurable(durable));

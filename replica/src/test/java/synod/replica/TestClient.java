@@ -11,7 +11,9 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
 import synod.tree.Identity;
+import synod.wire.zookeeper.ConnectRequest;
 import synod.wire.zookeeper.OpCode;
+import synod.wire.zookeeper.RequestEncoder;
 
 /** A client that uses the bytes of the client protocol. It runs the ensemble while it waits for an answer. */
 final class TestClient {
@@ -107,6 +109,18 @@ final class TestClient {
         return greeted && !closed;
     }
 
+    /** Connects as a client that accepts refusals. It does not mark its requests. */
+    static TestClient withRefusals(Ensemble ensemble, Ensemble.Node node, int timeoutMillis) {
+        TestClient client = new TestClient(ensemble, node, List.of());
+        node.connect(client);
+        ByteWriter out = new ByteWriter(64);
+        RequestEncoder.connect(
+                out, new ConnectRequest(0, 0, timeoutMillis, 0, Bytes.wrap(new byte[16]), false, true).withRefusals());
+        node.frame(client, out.toBytes().slice(Integer.BYTES, out.length() - Integer.BYTES));
+        ensemble.runUntil("connected", client::isConnected);
+        return client;
+    }
+
     private void greet(int timeoutMillis, long session, Bytes password) {
         TestClient client = this;
         client.node.connect(client);
@@ -178,13 +192,18 @@ final class TestClient {
     }
 
     static ByteWriter createBody(String path, String data, int flags) {
+        return createBody(path, data, flags, "world", "anyone");
+    }
+
+    /** Returns the body of a create whose ACL gives all rights to one identity. */
+    static ByteWriter createBody(String path, String data, int flags, String scheme, String id) {
         ByteWriter body = new ByteWriter(64);
         text(body, path);
         text(body, data);
         body.writeInt(1);
         body.writeInt(31);
-        text(body, "world");
-        text(body, "anyone");
+        text(body, scheme);
+        text(body, id);
         body.writeInt(flags);
         return body;
     }

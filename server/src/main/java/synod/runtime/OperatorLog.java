@@ -351,6 +351,10 @@ final class OperatorLog {
                         changed.signal().text(),
                         Math.round(changed.load() * 100) / 100.0);
             }
+            case SIGNAL_MISSING ->
+                log.warn(
+                        "cannot measure the load signal {} with this Java: it stays 0",
+                        ((AdmissionNote.SignalMissing) note).signal());
             case LIMIT_REACHED -> {
                 AdmissionNote.LimitReached reached = (AdmissionNote.LimitReached) note;
                 log.info("the limit of {} requests per second for {} is reached", reached.rate(), reached.limit());

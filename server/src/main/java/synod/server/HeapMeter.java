@@ -9,13 +9,15 @@ import java.lang.management.MemoryUsage;
 final class HeapMeter {
     private static final double FULL = 0.9;
 
-    /** Returns the load; 0 if the collector does not report it. */
+    /** Returns the load; NaN if the collector does not report it. */
     double load() {
         long used = 0;
+        boolean isReported = false;
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             MemoryUsage usage = pool.getType() == MemoryType.HEAP ? pool.getCollectionUsage() : null;
             used += usage == null ? 0 : usage.getUsed();
+            isReported |= usage != null;
         }
-        return used / (FULL * Runtime.getRuntime().maxMemory());
+        return isReported ? used / (FULL * Runtime.getRuntime().maxMemory()) : Double.NaN;
     }
 }

@@ -1,6 +1,5 @@
 package synod.replica.admission;
 
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import synod.kernel.Bytes;
@@ -27,17 +26,11 @@ import synod.wire.zookeeper.OpCode;
  * has enough work, the log has enough writes, a limit is reached, or the server is overloaded.
  */
 public final class Admission implements ClientSide {
-    private static final long MILLISECOND = 1_000_000L;
-
-    /** A queue is too long if it was never empty for this time. */
-    private static final long STANDING_NANOS = 100 * MILLISECOND;
-
-    /** Requests in such a queue are refused after this time, if their client accepts that. */
-    private static final long PATIENCE_NANOS = 50 * MILLISECOND;
-
-    private static final long NOTE_INTERVAL_NANOS = 10_000 * MILLISECOND;
-    private static final int SIGNS_PER_TIMEOUT = 4;
+    private static final long NOTE_INTERVAL_NANOS = 10_000_000_000L;
     private static final int BULK_PARTS = 7;
+
+    /** The release of a lock takes at most this many earlier requests of its connection with it. */
+    private static final int MAX_BEFORE_RELEASE = 16;
 
     private final FlowSettings settings;
     private final ZooKeeperClients clients;
@@ -52,6 +45,8 @@ public final class Admission implements ClientSide {
     private final EventPace events;
     private final WriteWindow writes;
     private final OverloadControl overload;
+    private final Throttling refusals;
+    private final SignsOfLife signs;
     private final boolean isEverybodySuper;
     /** Connections that have not sent their first frame yet. */
     private final LongMap<Boolean> greeting = new LongMap<>();
@@ -60,27 +55,22 @@ public final class Admission implements ClientSide {
     private final LongMap<HeldClient> held = new LongMap<>();
 
     private final FlowTable flows;
-
-    /** Budgets for which a connection waits. */
-    private final List<RateBudget> blocking = new ArrayList<>();
+    private final LimitQueues limited = new LimitQueues(this::prepare);
 
     private long now;
     private boolean isTurnOpen;
     private boolean isServing;
     private boolean wasBusy;
-    private boolean areLimitsNew;
 
     /** True if requests need not be examined, because none waits and there are no limits. */
     private boolean isDirect = true;
 
     private long scannedNanos;
     private long notedNanos;
-    private long signedNanos;
     private int waitingClients;
     private int waitingRequests;
     private int bulkUnits;
     private long delayed;
-    private long refused;
     private long closed;
 
     /**
@@ -108,7 +98,6 @@ public final class Admission implements ClientSide {
         this.now = now;
         this.scannedNanos = now;
         this.notedNanos = now - NOTE_INTERVAL_NANOS;
-        this.signedNanos = now;
         this.paths = new RequestPaths(tree, clients.watches());
         this.limits = new LimitTable(tree);
         this.flows = new FlowTable(limits);
@@ -117,7 +106,9 @@ public final class Admission implements ClientSide {
         this.work = new TurnWork(settings);
         this.events = new EventPace(settings, work);
         this.writes = new WriteWindow(settings, outgoing, now);
-        this.overload = new OverloadControl(log, port, new ServerLoad(log, applier, work, writes, now));
+        this.overload = new OverloadControl(log, port, new ServerLoad(log, applier, work, writes, now), now);
+        this.refusals = new Throttling(clients, work, overload);
+        this.signs = new SignsOfLife(settings, clients, new QueueActions(), now);
         clients.limitEvents(events.take(now));
         clients.onLimitsChanged(this::onLimitsChanged);
         onLimitsChanged();
@@ -125,7 +116,7 @@ public final class Admission implements ClientSide {
 
     private void onLimitsChanged() {
         flows.loadLimits(servers());
-        areLimitsNew = !blocking.isEmpty();
+        limited.onLimitsChanged();
         isDirect &= limits.isEmpty() || !settings.isOn();
     }
 
@@ -203,10 +194,34 @@ public final class Admission implements ClientSide {
             client = new HeldClient(id, view, flows.join(view.principal(), servers()));
             held.put(id, client);
         }
+        client.heardNanos = now;
         if (!client.isEmpty() && RequestCost.type(frame) == OpCode.PING) {
+            client.pings++;
             clients.answerPing(id);
-            return;
+        } else if (client.isEmpty() && !isLate && passesAtOnce(client, frame)) {
+            work.add(RequestCost.of(frame));
+            clients.onRequest(id, frame);
+        } else {
+            keep(client, frame, isLate);
         }
+        resume(client);
+    }
+
+    /** Returns true if only the limits had to be checked, and they allow a request. It then needs no queue. */
+    private boolean passesAtOnce(HeldClient client, Bytes frame) {
+        boolean hasRoom = queues.isEmpty() && work.hasRoom() && writes.hasRoom();
+        if (limits.isEmpty() || !hasRoom || overload.includes(OverloadStep.THRIFT)) {
+            return false;
+        }
+        flows.update(client, servers());
+        boolean passes =
+                isPrivileged(client) || paths.isVital(client.view, frame) || limits.count(client, frame, now) == null;
+        client.isCounted &= !passes;
+        return passes;
+    }
+
+    /** Adds a request to those that wait. */
+    private void keep(HeldClient client, Bytes frame, boolean isLate) {
         isDirect = false;
         boolean isNext = client.isEmpty();
         client.add(new HeldRequest(frame, now, isLate));
@@ -217,10 +232,31 @@ public final class Admission implements ClientSide {
             client.isWaiting = true;
             client.servedNanos = now;
             prepare(client);
-        } else if (!client.isStopped && client.bytes() >= settings.heldBytes()) {
-            client.isStopped = true;
-            clients.hold(id, true);
+            return;
         }
+        if (client.size() <= MAX_BEFORE_RELEASE + 1 && paths.isRelease(client.view, frame)) {
+            // The release must not overtake the earlier requests, so they inherit its priority.
+            client.urgent = client.size();
+            if (client.lane != Lane.VITAL && queues.remove(client)) {
+                client.lane = Lane.VITAL;
+                queues.add(client, now);
+            }
+        }
+        if (!client.isStopped && client.bytes() >= settings.heldBytes()) {
+            client.isStopped = true;
+            clients.hold(client.id, true);
+        }
+    }
+
+    private void resume(HeldClient client) {
+        if (client.isPaused) {
+            client.isPaused = false;
+            prepare(client);
+        }
+    }
+
+    private boolean isPrivileged(HeldClient client) {
+        return client.view.isSuper() && !isEverybodySuper;
     }
 
     private int servers() {
@@ -244,15 +280,8 @@ public final class Admission implements ClientSide {
         if (first == null) {
             return false;
         }
-        if (!client.flow.principal.equals(client.view.principal())) {
-            // The client has logged in meanwhile.
-            flows.leave(client.flow, true);
-            client.flow = flows.join(client.view.principal(), servers());
-        }
-        boolean isPrivileged = client.view.isSuper() && !isEverybodySuper;
-        if (!client.isCounted) {
-            paths.classify(client, first.frame(), isPrivileged);
-        }
+        flows.update(client, servers());
+        paths.classify(client, first.frame(), isPrivileged(client));
         if (client.lane != Lane.VITAL && !first.isLate() && !limits.isEmpty()) {
             RateBudget full = limits.count(client, first.frame(), now);
             if (full != null) {
@@ -260,6 +289,7 @@ public final class Admission implements ClientSide {
                 return false;
             }
         }
+        client.lane = client.urgent > 0 ? Lane.VITAL : client.lane;
         return true;
     }
 
@@ -271,16 +301,12 @@ public final class Admission implements ClientSide {
         }
         RateLimit.Refusal refusal = full.limit().refusal();
         switch (refusal) {
-            case WAIT -> {
-                if (full.waiting.isEmpty()) {
-                    blocking.add(full);
-                }
-                full.waiting.addLast(client);
-            }
+            case WAIT -> limited.add(client, full);
             case CODE -> {
                 // The client has sent the later requests because it expected that this one succeeds.
                 while (!client.isEmpty()) {
-                    refuse(client, client.remove());
+                    waitingRequests--;
+                    refusals.refuse(client, client.remove(), full.readyNanos() - now);
                 }
                 settle(client);
             }
@@ -292,20 +318,13 @@ public final class Admission implements ClientSide {
         }
     }
 
-    private void refuse(HeldClient client, HeldRequest request) {
-        waitingRequests--;
-        refused++;
-        work.addRefusal();
-        clients.onLateRequest(client.id, request.frame());
-    }
-
     /** Passes on waiting requests while the turn has room. Called once in each turn, before writes go to the log. */
     public void release() {
         if (isDirect) {
             wasBusy = false;
             return;
         }
-        releaseBudgets();
+        limited.release(now);
         connects.release(now, takesNewSessions());
         EnumSet<Lane> open = openLanes();
         while (work.hasRoom()) {
@@ -324,28 +343,6 @@ public final class Admission implements ClientSide {
                 && greeting.isEmpty()
                 && limits.isEmpty()
                 && !overload.includes(OverloadStep.THRIFT);
-    }
-
-    private void releaseBudgets() {
-        if (areLimitsNew) {
-            areLimitsNew = false;
-            List<HeldClient> waiting = new ArrayList<>();
-            for (RateBudget budget : blocking) {
-                waiting.addAll(budget.waiting);
-                budget.waiting.clear();
-            }
-            blocking.clear();
-            waiting.forEach(this::prepare);
-        }
-        for (int i = blocking.size() - 1; i >= 0; i--) {
-            RateBudget budget = blocking.get(i);
-            while (!budget.waiting.isEmpty() && budget.allows(now)) {
-                prepare(budget.waiting.removeFirst());
-            }
-            if (budget.waiting.isEmpty()) {
-                blocking.remove(i);
-            }
-        }
     }
 
     /** Returns the lanes whose requests may run now. */
@@ -382,21 +379,16 @@ public final class Admission implements ClientSide {
     /** Runs or refuses the first request. Returns true if the connection has a further request that its limits allow. */
     private boolean serveFirst(HeldClient client) {
         HeldRequest request = client.remove();
+        waitingRequests--;
         if (client.view.isGone()) {
-            waitingRequests--;
             forget(client);
             return false;
         }
-        boolean isStale = client.view.acceptsRefusals()
-                && RequestCost.isRefusable(request.frame())
-                && client.lane != Lane.VITAL
-                && now - queues.of(client.lane).emptyNanos > STANDING_NANOS
-                && now - request.arrivedNanos() > PATIENCE_NANOS;
-        if (isStale) {
-            refuse(client, request);
+        if (Throttling.isStale(client, request, queues.of(client.lane), now)) {
+            // The requests that wait now need about as long as this one has waited.
+            refusals.refuse(client, request, now - request.arrivedNanos());
         } else {
-            waitingRequests--;
-            delayed += request.arrivedNanos() < now ? 1 : 0;
+            delayed += work.isEarlier(request.arrivedNanos()) ? 1 : 0;
             work.add(client.units);
             if (client.isBurst && client.lane == Lane.READ) {
                 work.onBurst(client.units);
@@ -419,6 +411,7 @@ public final class Admission implements ClientSide {
         waitingClients -= client.isWaiting ? 1 : 0;
         client.isWaiting = false;
         client.isBurst = false;
+        client.isPaused = false;
     }
 
     /** All requests of a connection have run. */
@@ -445,9 +438,7 @@ public final class Admission implements ClientSide {
         }
         if (client.isWaiting) {
             queues.remove(client);
-            for (RateBudget budget : blocking) {
-                budget.waiting.remove(client);
-            }
+            limited.remove(client);
         }
         waitingRequests -= client.size();
         stopWaiting(client);
@@ -480,13 +471,9 @@ public final class Admission implements ClientSide {
             }
             exchange.onTick(now);
             if (waitingClients > 0) {
-                keepAlive();
+                signs.scan(held, now);
             }
-            if (writes.pendingNanos(now) >= SIGNS_PER_TIMEOUT * settings.scanNanos()
-                    && now - signedNanos >= SIGNS_PER_TIMEOUT * settings.scanNanos()) {
-                signedNanos = now;
-                clients.keepWaitingAlive(writes.pendingNanos(now));
-            }
+            signs.onPendingWrites(writes.pendingNanos(now), now);
             flows.removeIdle(now);
         }
     }
@@ -494,30 +481,6 @@ public final class Admission implements ClientSide {
     private void onStepChanged() {
         clients.stretchSessions(overload.includes(OverloadStep.STRETCH));
         isDirect &= !overload.includes(OverloadStep.THRIFT);
-    }
-
-    /** Sends signs of life to the clients whose requests wait, and closes those that have waited for a whole timeout. */
-    private void keepAlive() {
-        List<HeldClient> overdue = new ArrayList<>();
-        held.forEach(client -> {
-            long timeoutNanos = client.view.timeoutMillis() * MILLISECOND;
-            if (!client.isWaiting || timeoutNanos == 0) {
-                return;
-            }
-            if (now - client.servedNanos > timeoutNanos) {
-                overdue.add(client);
-            } else if (now - Math.max(client.servedNanos, client.signedNanos) >= timeoutNanos / SIGNS_PER_TIMEOUT) {
-                client.signedNanos = now;
-                clients.keepAlive(client.id, client.isStopped);
-            }
-        });
-        for (HeldClient client : overdue) {
-            closed++;
-            port.note(new AdmissionNote.ClientClosed(
-                    client.view.session(), LimitTable.name(client.flow.principal), client.size()));
-            forget(client);
-            clients.close(client.id, CloseReason.OVERLOADED);
-        }
     }
 
     @Override
@@ -538,14 +501,12 @@ public final class Admission implements ClientSide {
     public long deadline() {
         long due = wasBusy ? now : clients.deadline();
         due = clients.hasEvents() ? Math.min(due, events.deadline(now)) : due;
-        for (RateBudget budget : blocking) {
-            due = Math.min(due, budget.readyNanos());
-        }
+        due = Math.min(due, limited.deadline());
         boolean isQuiet = isDirect && overload.step() == OverloadStep.NORMAL;
         return isQuiet ? due : Math.min(due, scannedNanos + settings.scanNanos());
     }
 
-    /** Sets a part of the load that only the host of the replica can measure; 1 is the limit of the server. */
+    /** Sets a part of the load that only the host of the replica can measure; 1 is the limit, and NaN is unknown. */
     public void onHostLoad(LoadSignal signal, double value) {
         overload.onHost(signal, value);
     }
@@ -558,6 +519,11 @@ public final class Admission implements ClientSide {
     public void forceSteps(OverloadStep lowest, OverloadStep highest, long nanos) {
         overload.force(lowest, highest, now + nanos);
         onStepChanged();
+    }
+
+    /** Returns true if snapshots should wait, because the server is overloaded. */
+    public boolean delaysSnapshots() {
+        return overload.delaysSnapshots(now);
     }
 
     /** Returns the overload step. */
@@ -580,9 +546,32 @@ public final class Admission implements ClientSide {
                 waitingClients,
                 connects.size(),
                 delayed,
-                refused,
+                refusals.count(),
                 closed + connects.closed(),
                 writes.limit(),
-                flows.budgets().stream().map(RateBudget::usage).toList());
+                flows.usage());
+    }
+
+    private final class QueueActions implements SignsOfLife.Actions {
+        @Override
+        public void pause(HeldClient client) {
+            queues.remove(client);
+            limited.remove(client);
+            client.isPaused = true;
+        }
+
+        @Override
+        public void resume(HeldClient client) {
+            Admission.this.resume(client);
+        }
+
+        @Override
+        public void giveUp(HeldClient client) {
+            closed++;
+            port.note(new AdmissionNote.ClientClosed(
+                    client.view.session(), LimitTable.name(client.flow.principal), client.size()));
+            forget(client);
+            clients.close(client.id, CloseReason.OVERLOADED);
+        }
     }
 }

@@ -7,6 +7,7 @@ public sealed interface AdmissionNote extends Note {
     /** One constant for each record, so that a switch without a default covers every note. */
     enum Kind {
         STEP_CHANGED,
+        SIGNAL_MISSING,
         LIMIT_REACHED,
         CLIENT_CLOSED
     }
@@ -25,6 +26,14 @@ public sealed interface AdmissionNote extends Note {
         @Override
         public Kind kind() {
             return Kind.STEP_CHANGED;
+        }
+    }
+
+    /** The host cannot measure a signal, so the signal counts as no load. Reported once. */
+    record SignalMissing(LoadSignal signal) implements AdmissionNote {
+        @Override
+        public Kind kind() {
+            return Kind.SIGNAL_MISSING;
         }
     }
 

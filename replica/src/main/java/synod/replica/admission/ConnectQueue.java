@@ -19,6 +19,9 @@ final class ConnectQueue {
     private static final long MILLISECOND = 1_000_000L;
     private static final int ZXID_AND_VERSION = 12;
 
+    /** A client gets its answer within half of its patience. The log needs a part of that time. */
+    private static final int WAITING_PERCENT = 45;
+
     /** A connection that waits, with everything that it has sent. */
     private static final class Newcomer {
         final long id;
@@ -68,7 +71,7 @@ final class ConnectQueue {
             clients.onRequest(id, frame);
             return;
         }
-        long patience = Math.max(1, timeoutMillis) * MILLISECOND / (2L * Math.max(1, servers));
+        long patience = Math.max(1, timeoutMillis) * MILLISECOND * WAITING_PERCENT / (100L * Math.max(1, servers));
         Newcomer newcomer = new Newcomer(id, now + patience);
         newcomer.frames.add(frame);
         waiting.put(id, newcomer);

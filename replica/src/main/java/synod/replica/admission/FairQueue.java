@@ -73,14 +73,16 @@ final class FairQueue {
         }
     }
 
-    /** Removes a connection that has closed. */
-    void remove(HeldClient client) {
+    /** Removes a connection. Returns false if it does not wait here. */
+    boolean remove(HeldClient client) {
         Flow.Place place = client.flow.place(lane);
-        if (place.ready.remove(client)) {
-            size--;
-            if (place.ready.isEmpty()) {
-                flows.remove(client.flow);
-            }
+        if (!place.ready.remove(client)) {
+            return false;
         }
+        size--;
+        if (place.ready.isEmpty()) {
+            flows.remove(client.flow);
+        }
+        return true;
     }
 }

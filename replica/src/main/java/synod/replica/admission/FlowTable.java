@@ -1,6 +1,7 @@
 package synod.replica.admission;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,10 @@ final class FlowTable {
     private final LimitTable limits;
     private final Map<Identity, Flow> flows = new LinkedHashMap<>();
     private long nextNumber;
+
+    // The counts of the flows that were removed.
+    private long earlierAsked;
+    private long earlierExceeded;
 
     FlowTable(LimitTable limits) {
         this.limits = limits;
@@ -29,6 +34,14 @@ final class FlowTable {
         return flow;
     }
 
+    /** Moves a connection to another flow if its client has logged in. */
+    void update(HeldClient client, int servers) {
+        if (!client.flow.principal.equals(client.view.principal())) {
+            leave(client.flow, true);
+            client.flow = join(client.view.principal(), servers);
+        }
+    }
+
     /**
      * Removes a connection from its flow.
      *
@@ -42,7 +55,26 @@ final class FlowTable {
 
     /** Removes the flows without connections whose limits are unused. */
     void removeIdle(long now) {
-        flows.values().removeIf(flow -> flow.clients == 0 && RateBudget.areFull(flow.budgets, now));
+        for (Iterator<Flow> all = flows.values().iterator(); all.hasNext(); ) {
+            Flow flow = all.next();
+            if (flow.clients == 0 && RateBudget.areFull(flow.budgets, now)) {
+                all.remove();
+                for (RateBudget budget : flow.budgets) {
+                    earlierAsked += budget.asked;
+                    earlierExceeded += budget.exceeded;
+                }
+            }
+        }
+    }
+
+    /** Returns the use of all budgets. The clients that have left count together, so that short sessions are not invisible. */
+    List<AdmissionStats.Usage> usage() {
+        List<AdmissionStats.Usage> usage = new ArrayList<>();
+        if (earlierAsked > 0) {
+            usage.add(new AdmissionStats.Usage("(earlier clients)", 0, 0, earlierAsked, earlierExceeded, 0));
+        }
+        budgets().forEach(budget -> usage.add(budget.usage()));
+        return usage;
     }
 
     /** Reads the limits again, and applies them to all flows. */

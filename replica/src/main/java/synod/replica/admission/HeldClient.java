@@ -21,6 +21,18 @@ final class HeldClient {
     /** The time of the last sign of life for this client. */
     long signedNanos;
 
+    /** The time of the last frame from this client, or the last time at which none could arrive. */
+    long heardNanos;
+
+    /** The number of pings that this client has sent while its requests waited. */
+    long pings;
+
+    /** True if the requests are in no queue, because the client has been silent for too long. */
+    boolean isPaused;
+
+    /** The number of requests up to the last release of a lock. They are all vital. */
+    int urgent;
+
     /** True if this connection is counted among those with waiting requests. */
     boolean isWaiting;
 
@@ -32,6 +44,9 @@ final class HeldClient {
 
     /** True if the first request is counted against all limits. */
     boolean isCounted;
+
+    /** True if the first request has waited for a limit. */
+    boolean hasWaited;
 
     /** The lane and the cost of the first request. */
     Lane lane = Lane.READ;
@@ -71,6 +86,8 @@ final class HeldClient {
         HeldRequest first = requests.removeFirst();
         bytes -= first.frame().length();
         isCounted = false;
+        hasWaited = false;
+        urgent = Math.max(0, urgent - 1);
         return first;
     }
 }

@@ -43,8 +43,18 @@ final class LaneQueues {
         starts[lane.ordinal()] += units * SCALE / lane.share;
     }
 
-    void remove(HeldClient client) {
-        of(client.lane).remove(client);
+    /** Removes a connection. Returns false if it is in no lane. */
+    boolean remove(HeldClient client) {
+        return of(client.lane).remove(client);
+    }
+
+    boolean isEmpty() {
+        for (FairQueue queue : queues) {
+            if (queue.size() > 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns true if a request of one of these lanes waits. */

@@ -13,20 +13,20 @@ import synod.wire.peer.PeerMessage;
 
 /**
  * Divides the rates of all limits among the servers. Once a second, each server reports the requests for its limits to the leader,
- * and gets a part of each rate in proportion. A tenth of each rate is divided equally, so that a client can move to another server at
- * any time. A server that hears nothing keeps its last part.
+ * and gets a part of each rate in proportion. Each server gets at least a tenth of an equal part, so that a client can move to
+ * it at any time. So the sum of the parts is below 110 %. A server that hears nothing keeps its last part.
  */
 final class LimitExchange {
     private static final long INTERVAL_NANOS = 1_000_000_000L;
 
-    /** A report counts for this time. */
-    private static final long VALID_NANOS = 3 * INTERVAL_NANOS;
+    /** A report counts for this time. A server sends none if it has no client with this limit. */
+    private static final long VALID_NANOS = 3 * INTERVAL_NANOS / 2;
 
     private static final double EQUAL_PART = 0.1;
     private static final long PARTS = 1_000_000;
 
-    /** The requests of one server for a limit. */
-    private record Demand(long requests, long atNanos) {}
+    /** The requests of one server for a limit, and the part of the rate that it got. */
+    private record Demand(long requests, double part, long atNanos) {}
 
     private final NodeId self;
     private final OrderedLog log;
@@ -54,6 +54,10 @@ final class LimitExchange {
             return;
         }
         sentNanos = now;
+        demands.values().removeIf(all -> {
+            all.values().removeIf(demand -> now - demand.atNanos > 2 * VALID_NANOS);
+            return all.isEmpty();
+        });
         List<PeerMessage.Limits.Entry> entries = new ArrayList<>();
         for (RateBudget budget : budgets.get()) {
             if (entries.size() < PeerMessage.Limits.MAX_ENTRIES) {
@@ -65,10 +69,6 @@ final class LimitExchange {
         if (leader != null && !entries.isEmpty()) {
             PeerMessage.Limits report = new PeerMessage.Limits(false, entries);
             if (leader.equals(self)) {
-                demands.values().removeIf(all -> {
-                    all.values().removeIf(demand -> now - demand.atNanos > VALID_NANOS);
-                    return all.isEmpty();
-                });
                 onAnswer(divide(self, report, servers, now));
             } else {
                 peers.send(leader, report);
@@ -92,13 +92,21 @@ final class LimitExchange {
         for (PeerMessage.Limits.Entry entry : report.entries()) {
             TreeMap<NodeId, Demand> all =
                     demands.computeIfAbsent(LimitTable.text(entry.name()), name -> new TreeMap<>());
-            all.put(server, new Demand(entry.value(), now));
-            long sum = 0;
-            for (Demand demand : all.values()) {
-                sum += now - demand.atNanos > VALID_NANOS ? 0 : demand.requests;
+            boolean isFirst = all.remove(server) == null;
+            long sum = entry.value();
+            double free = 1;
+            for (Demand other : all.values()) {
+                if (now - other.atNanos <= VALID_NANOS) {
+                    sum += other.requests;
+                    free -= other.part;
+                }
             }
+            // At the first report, the other servers may use their equal parts and not have reported yet.
             double equal = 1.0 / servers;
-            double part = sum == 0 ? equal : EQUAL_PART * equal + (1 - EQUAL_PART) * entry.value() / sum;
+            double wanted = isFirst || sum == 0 ? equal : (double) entry.value() / sum;
+            // The part of a server grows only after those of the others have shrunk.
+            double part = Math.max(EQUAL_PART * equal, Math.min(wanted, free + EQUAL_PART * (1 - equal)));
+            all.put(server, new Demand(entry.value(), part, now));
             parts.add(new PeerMessage.Limits.Entry(entry.name(), Math.round(part * PARTS)));
         }
         return new PeerMessage.Limits(true, parts);

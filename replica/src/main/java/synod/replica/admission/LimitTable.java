@@ -145,23 +145,25 @@ final class LimitTable {
     RateBudget count(HeldClient client, Bytes frame, long now) {
         List<RateBudget> budgets = client.flow.budgets;
         if (!subtrees.isEmpty()) {
-            budgets = new ArrayList<>(budgets);
-            List<RateBudget> all = budgets;
-            RequestPaths.forEach(frame, path -> addSubtrees(path, all));
+            List<RateBudget> all = new ArrayList<>(budgets);
+            RequestPaths.forEach(frame, (path, type) -> addSubtrees(path, all));
+            budgets = all;
         }
-        for (RateBudget budget : budgets) {
-            budget.asked += client.isCounted ? 0 : 1;
-        }
+        boolean isNew = !client.isCounted;
         client.isCounted = true;
-        for (RateBudget budget : budgets) {
-            if (!budget.allows(now)) {
-                return budget;
+        RateBudget full = null;
+        for (int i = 0; i < budgets.size(); i++) {
+            RateBudget budget = budgets.get(i);
+            budget.asked += isNew ? 1 : 0;
+            // A new request must not take the turn of a connection that waits.
+            if (full == null && (!budget.allows(now) || (!client.hasWaited && !budget.waiting.isEmpty()))) {
+                full = budget;
             }
         }
-        for (RateBudget budget : budgets) {
-            budget.take(now);
+        for (int i = 0; full == null && i < budgets.size(); i++) {
+            budgets.get(i).take(now);
         }
-        return null;
+        return full;
     }
 
     private void addSubtrees(Bytes path, List<RateBudget> budgets) {

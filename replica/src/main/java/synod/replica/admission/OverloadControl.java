@@ -1,21 +1,30 @@
 package synod.replica.admission;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import synod.replica.log.ClientPort;
 import synod.replica.log.OrderedLog;
 
 /** Measures the load, and decides the overload step. */
 final class OverloadControl {
+    /** Snapshots wait for at most this time, because the journal and the time for a restart grow meanwhile. */
+    private static final long SNAPSHOT_DELAY_NANOS = 300_000_000_000L;
+
     private final OrderedLog log;
     private final ClientPort port;
     private final ServerLoad load;
     private final OverloadSteps steps = new OverloadSteps();
+    private final EnumSet<LoadSignal> missing = EnumSet.noneOf(LoadSignal.class);
 
-    OverloadControl(OrderedLog log, ClientPort port, ServerLoad load) {
+    /** The last measurement at step 0. */
+    private long normalNanos;
+
+    OverloadControl(OrderedLog log, ClientPort port, ServerLoad load, long now) {
         this.log = log;
         this.port = port;
         this.load = load;
+        this.normalNanos = now;
     }
 
     OverloadStep step() {
@@ -31,7 +40,15 @@ final class OverloadControl {
     }
 
     void onHost(LoadSignal signal, double value) {
-        load.onHost(signal, value);
+        boolean isKnown = !Double.isNaN(value);
+        if (!isKnown && missing.add(signal)) {
+            port.note(new AdmissionNote.SignalMissing(signal));
+        }
+        load.onHost(signal, isKnown ? value : 0);
+    }
+
+    boolean delaysSnapshots(long now) {
+        return includes(OverloadStep.STRETCH) && now - normalNanos < SNAPSHOT_DELAY_NANOS;
     }
 
     /** Returns the load by signal. */
@@ -52,6 +69,7 @@ final class OverloadControl {
         load.sample(now);
         LoadSignal highest = load.highest(log.isLeading());
         OverloadStep before = steps.step();
+        normalNanos = before == OverloadStep.NORMAL ? now : normalNanos;
         steps.onLoad(now, isServing ? load.counted(highest) : 0);
         if (steps.step() != before) {
             port.note(new AdmissionNote.StepChanged(before, steps.step(), highest, load.counted(highest)));

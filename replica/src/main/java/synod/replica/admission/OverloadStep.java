@@ -6,7 +6,7 @@ package synod.replica.admission;
 public enum OverloadStep {
     /** Every request is served. */
     NORMAL(0, 0, 0, 0),
-    /** The leader's session timers run at half speed. */
+    /** The leader's session timers run at half speed, and snapshots wait for up to five minutes. */
     STRETCH(0.70, 2, 0.50, 10),
     /** Bulk reads get their share only, also if no other request waits. */
     THRIFT(0.80, 2, 0.60, 10),

@@ -1,6 +1,6 @@
 package synod.replica.admission;
 
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.zookeeper.ClientView;
@@ -17,6 +17,10 @@ import synod.wire.zookeeper.RequestHeader;
 final class RequestPaths {
     private static final int MANY_CHILDREN = 256;
     private static final int NAMES_PER_UNIT = 64;
+    private static final int ANSWER_BYTES_PER_UNIT = 1_024;
+
+    /** Keeps the sums of a turn far from an overflow. */
+    private static final int MAX_UNITS = 1 << 20;
 
     /** The length from which a request for many znodes is a bulk request. */
     private static final int LONG_BYTES = 32 << 10;
@@ -28,6 +32,12 @@ final class RequestPaths {
     private final Tree tree;
     private final Watches watches;
     private final Znode znode = new Znode();
+    private final ObjIntConsumer<Bytes> measure = this::measure;
+
+    // Sums for the request that is being classified.
+    private long events;
+    private long names;
+    private long answerBytes;
 
     RequestPaths(Tree tree, Watches watches) {
         this.watches = watches;
@@ -37,21 +47,34 @@ final class RequestPaths {
     /** Sets the lane and the cost of the first request of a client. */
     void classify(HeldClient client, Bytes frame, boolean isPrivileged) {
         int type = RequestCost.type(frame);
-        client.units = RequestCost.of(frame);
-        client.lane = isPrivileged ? Lane.VITAL : lane(client.view, type, frame);
-        if (OpCode.isWrite(type) && type != OpCode.MULTI && type != OpCode.SET_ACL && !watches.isEmpty()) {
-            client.units += watches.dataWatchers(path(frame)) / RequestCost.EVENTS_PER_UNIT;
+        events = 0;
+        names = 0;
+        answerBytes = 0;
+        if (type != OpCode.MULTI || !watches.isEmpty()) {
+            forEach(frame, measure);
         }
-        boolean isList = type == OpCode.GET_CHILDREN || type == OpCode.GET_CHILDREN2;
-        if (isList && tree.find(path(frame), znode)) {
-            client.units += znode.numChildren() / NAMES_PER_UNIT;
-            client.lane = znode.numChildren() > MANY_CHILDREN && !isPrivileged ? Lane.BULK : client.lane;
+        long more = events / RequestCost.EVENTS_PER_UNIT + names / NAMES_PER_UNIT + answerBytes / ANSWER_BYTES_PER_UNIT;
+        client.units = (int) Math.min(MAX_UNITS, RequestCost.of(frame) + more);
+        client.lane = isPrivileged || isVital(client.view, frame) ? Lane.VITAL : lane(type, frame);
+    }
+
+    /** Adds the watch events or the answer of one operation to the sums. */
+    private void measure(Bytes path, int type) {
+        switch (type) {
+            case OpCode.GET_DATA -> answerBytes += tree.find(path, znode) ? Math.max(0, znode.dataLength()) : 0;
+            case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 -> names += tree.find(path, znode) ? znode.numChildren() : 0;
+            case OpCode.SET_DATA -> events += watches.countEvents(path, false);
+            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL, OpCode.DELETE ->
+                events += watches.countEvents(path, true);
+            default -> {
+                // Other operations have short answers and cause no events.
+            }
         }
     }
 
-    private Lane lane(ClientView client, int type, Bytes frame) {
-        if (isVital(type) || (type == OpCode.DELETE && owns(client, path(frame)))) {
-            return Lane.VITAL;
+    private Lane lane(int type, Bytes frame) {
+        if (names > MANY_CHILDREN) {
+            return Lane.BULK;
         }
         if (OpCode.isWrite(type) || type == OpCode.SYNC || type == OpCode.RECONFIG) {
             return Lane.WRITE;
@@ -69,11 +92,22 @@ final class RequestPaths {
         return type == OpCode.PING || type == OpCode.CLOSE_SESSION || type == OpCode.AUTH || type == OpCode.SASL;
     }
 
+    /** Returns true for requests that keep or end a session, or release a lock. */
+    boolean isVital(ClientView client, Bytes frame) {
+        return isVital(RequestCost.type(frame)) || isRelease(client, frame);
+    }
+
+    /** Returns true for the end of a session, and for the delete of an ephemeral znode by its owner. */
+    boolean isRelease(ClientView client, Bytes frame) {
+        int type = RequestCost.type(frame);
+        return type == OpCode.CLOSE_SESSION || (type == OpCode.DELETE && owns(client, path(frame)));
+    }
+
     private boolean owns(ClientView client, Bytes path) {
         return client.session() != 0 && tree.find(path, znode) && znode.ephemeralOwner() == client.session();
     }
 
-    /** Returns the path at the start of a request; the root if there is none. */
+    /** Returns the path at the start of a request; empty if there is none. */
     private static Bytes path(Bytes frame) {
         if (frame.length() < PATH_AT) {
             return Bytes.EMPTY;
@@ -85,25 +119,40 @@ final class RequestPaths {
         return length < 0 || length > frame.length() - PATH_AT ? Bytes.EMPTY : frame.slice(PATH_AT, length);
     }
 
-    /** Calls {@code visitor} with each path of a request. */
-    static void forEach(Bytes frame, Consumer<Bytes> visitor) {
+    /** Calls {@code visitor} with the path and the type of each operation of a request. */
+    static void forEach(Bytes frame, ObjIntConsumer<Bytes> visitor) {
         int type = RequestCost.type(frame);
         if (type != OpCode.MULTI && type != OpCode.MULTI_READ) {
-            visitor.accept(path(frame));
+            visitor.accept(path(frame), type);
             return;
         }
         try {
             if (type == OpCode.MULTI_READ) {
                 if (READS.decode(type, RequestHeader.body(frame)) instanceof ClientRequest.MultiRead multi) {
-                    multi.reads().forEach(read -> visitor.accept(read.path()));
+                    multi.reads().forEach(read -> visitor.accept(read.path(), type(read)));
                 }
             } else if (RequestDecoder.write(type, RequestHeader.body(frame)) instanceof Request.Multi multi) {
-                multi.parts().forEach(part -> visitor.accept(path(part)));
+                multi.parts().forEach(part -> visitor.accept(path(part), type(part)));
             }
         } catch (MalformedBytesException e) {
             // The service refuses the request in its turn.
-            visitor.accept(Bytes.EMPTY);
+            visitor.accept(Bytes.EMPTY, type);
         }
+    }
+
+    private static int type(ClientRequest read) {
+        return read.kind() == ClientRequest.Kind.GET_DATA ? OpCode.GET_DATA : OpCode.GET_CHILDREN;
+    }
+
+    private static int type(Request part) {
+        return switch (part.kind()) {
+            case CREATE -> OpCode.CREATE;
+            case DELETE -> OpCode.DELETE;
+            case SET_DATA -> OpCode.SET_DATA;
+            case SET_ACL -> OpCode.SET_ACL;
+            case CHECK -> OpCode.CHECK;
+            case MULTI -> OpCode.MULTI;
+        };
     }
 
     private static Bytes path(Request part) {

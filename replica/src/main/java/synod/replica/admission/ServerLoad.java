@@ -52,7 +52,7 @@ final class ServerLoad {
         set(LoadSignal.JOURNAL, isCrowded ? journalNanos() / SECOND : 0, part);
         set(LoadSignal.LOOP, (double) work.takeLongestBusy() / TURN_NANOS, part);
         long usual = Math.max(COMMIT_NANOS, USUAL_COMMITS * writes.base());
-        long slowest = writes.takeLongest();
+        long slowest = writes.takeLongest(now);
         set(LoadSignal.COMMIT, isCrowded ? (double) slowest / usual : 0, part);
         set(LoadSignal.LOG, (log.chosenUpTo() - applier.appliedSlot()) / SLOTS, part);
         set(LoadSignal.MEMORY, fromHost[LoadSignal.MEMORY.ordinal()], part);

@@ -55,6 +55,10 @@ final class TurnWork {
             return;
         }
         long measured = Math.max(1, duration / units);
+        if (units < settings.minTurnUnits()) {
+            // One pause of the process in a small turn must not delay the requests that arrived during the pause.
+            measured = Math.min(measured, 2 * nanosPerUnit);
+        }
         // A turn that is too long harms the clients, so the limit falls faster than it rises.
         long difference = measured - nanosPerUnit;
         if (isShort && difference > 0 && duration < settings.turnNanos()) {
@@ -70,6 +74,11 @@ final class TurnWork {
         long longest = longestNanos;
         longestNanos = 0;
         return longest;
+    }
+
+    /** Returns true if this time is before the present turn. */
+    boolean isEarlier(long nanos) {
+        return nanos < beganNanos;
     }
 
     boolean hasRoom() {

@@ -33,6 +33,10 @@ final class WriteWindow {
 
     private long sampledNanos;
     private long longestNanos;
+
+    /** The latency of the last measured write; 0 if the log was empty since then. */
+    private long lastNanos;
+
     private int limit;
 
     WriteWindow(FlowSettings settings, OutgoingBatches outgoing, long now) {
@@ -58,10 +62,10 @@ final class WriteWindow {
 
     /**
      * Returns the latency of the slowest write that was applied since the last call. A write that is not applied yet does not count:
-     * it may wait for a leader, which is no overload.
+     * it may wait for a leader, which is no overload. The last latency still applies while the next write needs about as long.
      */
-    long takeLongest() {
-        long longest = longestNanos;
+    long takeLongest(long now) {
+        long longest = Math.max(longestNanos, pendingNanos(now) <= 2 * lastNanos ? lastNanos : 0);
         longestNanos = 0;
         return longest;
     }
@@ -87,6 +91,7 @@ final class WriteWindow {
             long latency = now - sampledNanos;
             lowestNanos = Math.min(lowestNanos, latency);
             longestNanos = Math.max(longestNanos, latency);
+            lastNanos = outgoing.pendingRequests() > 0 ? latency : 0;
             sampled = 0;
         }
         if (sampled == 0 && outgoing.pendingRequests() > 0) {

@@ -97,9 +97,13 @@ public final class SnapshotSchedule {
         notes.accept(new SnapshotNote.SnapshotAbandoned(snapshotSlot));
     }
 
-    /** Begins a snapshot if it is time for one, and writes the next slice of the one under way. */
-    public void advance() {
-        if (snapshot == null && !saving && isDue() && applier.end() == null) {
+    /**
+     * Begins a snapshot if it is time for one, and writes the next slice of the one under way.
+     *
+     * @param isDelayed true if the number of requests alone is no reason for a snapshot now
+     */
+    public void advance(boolean isDelayed) {
+        if (snapshot == null && !saving && isDue(isDelayed) && applier.end() == null) {
             begin();
         }
         StateSnapshot current = snapshot;
@@ -113,8 +117,9 @@ public final class SnapshotSchedule {
         }
     }
 
-    private boolean isDue() {
-        return wanted || applier.requests() - requestsAtLast >= requestsBetween || logBytes >= settings.logBytes();
+    private boolean isDue(boolean isDelayed) {
+        boolean hasManyRequests = applier.requests() - requestsAtLast >= requestsBetween;
+        return wanted || (hasManyRequests && !isDelayed) || logBytes >= settings.logBytes();
     }
 
     private void begin() {

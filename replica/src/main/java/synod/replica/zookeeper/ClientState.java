@@ -83,6 +83,11 @@ final class ClientState implements ClientView {
     /** True if the client repeats requests that the server refuses. */
     boolean acceptsRefusals;
 
+    /** The contents of the next refusal. Flow control replaces them with its estimates. */
+    int retryAfterMillis = 100;
+
+    int overloadStep;
+
     /** True if requests of this connection wait for their admission. */
     boolean isHeld;
 
@@ -211,6 +216,11 @@ final class ClientState implements ClientView {
     @Override
     public boolean acceptsRefusals() {
         return acceptsRefusals;
+    }
+
+    @Override
+    public boolean isRead() {
+        return !readingStopped;
     }
 
     @Override

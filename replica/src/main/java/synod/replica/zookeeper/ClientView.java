@@ -19,6 +19,9 @@ public interface ClientView {
     /** Returns true if the client has said that it repeats a request that the server refuses. */
     boolean acceptsRefusals();
 
+    /** Returns false if the server has stopped to read the connection. */
+    boolean isRead();
+
     /** Returns true if the connection is closed. */
     boolean isGone();
 }

@@ -21,9 +21,6 @@ import synod.wire.zookeeper.Xid;
 
 /** Answers reads from the applied state of this server, with the checks in ZooKeeper's order. */
 final class Reads {
-    /** The time after which a client may repeat a request that was refused because the server is busy. */
-    private static final int RETRY_AFTER_MILLIS = 100;
-
     private final ReadMode mode;
     private final Tree tree;
     private final ClientWatches desk;
@@ -117,7 +114,7 @@ final class Reads {
 
     private void refuse(ClientState connection, ByteWriter out, int xid, long zxid, Reply reply) {
         if (connection.acceptsRefusals && reply.equals(Reply.Failed.of(ErrorCode.THROTTLED_OP))) {
-            ReplyEncoder.refused(out, xid, zxid, RETRY_AFTER_MILLIS);
+            ReplyEncoder.refused(out, xid, zxid, connection.retryAfterMillis, connection.overloadStep);
         } else {
             ReplyEncoder.written(out, xid, zxid, reply);
         }

@@ -360,17 +360,23 @@ public final class ZooKeeperClients implements ClientSide {
     }
 
     /**
-     * Sends a client the answer to a ping that it has not sent. Clients take it as a sign of life, and nothing else.
-     *
-     * @param isDeaf true if this server does not read the connection. Then the client counts as heard
+     * Sends a client the answer to a ping that it has not sent. Some clients then send no ping of their own, so the client counts as
+     * heard.
      */
-    public void keepAlive(long id, boolean isDeaf) {
+    public void keepAlive(long id) {
         ClientState connection = clients.find(id);
         if (connection != null && connection.state == ClientState.State.OPEN) {
-            if (isDeaf) {
-                touches.onHeard(connection);
-            }
-            router.answerPing(connection);
+            answerPing(id);
+        }
+    }
+
+    /** Refuses a request in its turn. A client that accepts refusals also gets the time for its retry and the overload step. */
+    public void refuse(long id, Bytes request, int retryAfterMillis, int overloadStep) {
+        ClientState connection = clients.find(id);
+        if (connection != null) {
+            connection.retryAfterMillis = retryAfterMillis;
+            connection.overloadStep = overloadStep;
+            onFrame(id, request, true);
         }
     }
 

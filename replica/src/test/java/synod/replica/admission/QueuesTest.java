@@ -162,6 +162,11 @@ class QueuesTest {
         }
 
         @Override
+        public boolean isRead() {
+            return true;
+        }
+
+        @Override
         public boolean isGone() {
             return false;
         }

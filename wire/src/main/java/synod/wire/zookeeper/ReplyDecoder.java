@@ -70,6 +70,11 @@ public final class ReplyDecoder {
         return error;
     }
 
+    /** Returns true if the reply has further bytes. */
+    public boolean hasMore() {
+        return in.remaining() > 0;
+    }
+
     /** Reads an int. */
     public int readInt() throws MalformedBytesException {
         return in.readInt();

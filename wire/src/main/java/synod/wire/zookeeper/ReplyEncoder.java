@@ -76,14 +76,15 @@ public final class ReplyEncoder {
 
     /**
      * Refuses a request because the server is busy. Only for clients that accept refusals: the reply has a record with the time
-     * after which the client may repeat the request.
+     * after which the client may repeat the request, and the overload step of the server.
      */
-    public static void refused(ByteWriter out, int xid, long zxid, int retryAfterMillis) {
-        out.writeInt(20);
+    public static void refused(ByteWriter out, int xid, long zxid, int retryAfterMillis, int overloadStep) {
+        out.writeInt(24);
         out.writeInt(xid);
         out.writeLong(zxid);
         out.writeInt(ErrorCode.THROTTLED_OP.code());
         out.writeInt(retryAfterMillis);
+        out.writeInt(overloadStep);
     }
 
     /** Writes the reply to a write. */
