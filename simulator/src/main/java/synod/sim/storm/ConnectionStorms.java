@@ -120,14 +120,16 @@ final class ConnectionStorms {
         storm.runUntil("all are connected", () -> more.stream().allMatch(StormClient::isConnected));
         double seconds = (storm.now() - began) / (double) Storm.SECOND;
         storm.run(2 * Storm.SECOND);
+        double answerMillis = storm.counted("connect nanos") / (double) Storm.MILLISECOND;
         return new OutcomeBuilder()
                 .add("time until all were connected", seconds, "s")
                 .count("connections that their clients gave up", storm.counted("connections given up") - reconnects)
                 .count("connects that their clients gave up", storm.counted("connects given up"))
+                .add("slowest answer to a connect request", answerMillis, "ms")
                 .add("p99 of the earlier clients meanwhile", meter.p99(3, 3 + (int) Math.ceil(seconds)), "ms")
                 .count("sessions that ended", storm.lostSessions())
                 .require(seconds < 30 && storm.lostSessions() == 0)
-                .require(storm.counted("connects given up") == 0)
+                .require(storm.counted("connects given up") == 0 && answerMillis <= timeout / 2.0)
                 .of(meter);
     }
 

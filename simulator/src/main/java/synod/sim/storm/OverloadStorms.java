@@ -84,14 +84,19 @@ final class OverloadStorms {
         Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
         Meter meter = new Meter(storm, DEADLINE);
         new Workload(storm, clients).start(3 * capacity, write, meter);
-        storm.run(20 * Storm.SECOND);
+        storm.run(10 * Storm.SECOND);
+        long earlyBytes = storm.servers().get(0).takeMaxOpenBytes();
+        storm.run(10 * Storm.SECOND);
+        long lateBytes = storm.servers().get(0).takeMaxOpenBytes();
         double goodput = meter.goodput(5, 19);
         return new OutcomeBuilder()
                 .add("capacity", capacity, "/s")
                 .add("requests", meter.offered(5, 19), "/s")
                 .add("useful answers", goodput, "/s")
+                .add("requests in the server, first 10 s", earlyBytes / 1e3, "kB")
+                .add("requests in the server, next 10 s", lateBytes / 1e3, "kB")
                 .count("sessions that ended", storm.lostSessions())
-                .require(goodput > 0.9 * capacity && storm.lostSessions() == 0)
+                .require(goodput > 0.9 * capacity && storm.lostSessions() == 0 && lateBytes < 1.1 * earlyBytes)
                 .of(meter);
     }
 
@@ -110,6 +115,22 @@ final class OverloadStorms {
         new Workload(storm, clients).start(capacity / 2, write, meter);
         storm.run(5 * Storm.SECOND);
         return meter.p99(6, 9);
+    }
+
+    /** Returns the milliseconds from the start of three times the load to the first refusal. */
+    static long detection() {
+        ClientRequest write = Workload.write(Workload.ZNODE, SMALL);
+        double capacity = capacity(write);
+        Storm storm = new Storm(1, true);
+        List<StormClient> clients = Workload.connect(storm, 200, 1, TIMEOUT, storm.servers());
+        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        Meter meter = new Meter(storm, Long.MAX_VALUE);
+        new Workload(storm, clients).start(capacity / 2, write, meter);
+        storm.run(2 * Storm.SECOND);
+        long began = storm.now();
+        new Workload(storm, clients).start(2.5 * capacity, write, meter);
+        storm.runUntil("a request is refused", () -> storm.counted("refusals") > 0);
+        return (storm.now() - began) / Storm.MILLISECOND;
     }
 
     /** S7: a short stall, and clients that repeat what was not answered in time. */
@@ -155,12 +176,15 @@ final class OverloadStorms {
         }
         storm.run(10 * Storm.SECOND);
         double rate = meter.goodput(7, 14) / meter.goodput(1, 5);
+        long bytes = storm.servers().get(0).takeMaxOpenBytes();
         return new OutcomeBuilder()
                 .add("short writes, compared with before", 100 * rate, "%")
                 .add("their p99 before", meter.p99(1, 5), "ms")
                 .add("their p99 during", meter.p99(7, 14), "ms")
                 .add("long writes", ofLarge.goodput(2, 9), "/s")
-                .require(rate > 0.5)
+                .add("requests in the server, of 100 MB", bytes / 1e6, "MB")
+                // A real server may keep 128 MiB of 1,000 MiB. This scenario has a tenth of the load.
+                .require(rate > 0.5 && bytes < 12_800_000)
                 .of(meter);
     }
 

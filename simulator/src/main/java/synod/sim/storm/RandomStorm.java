@@ -8,32 +8,43 @@ import synod.sim.world.WorldSettings;
 
 /**
  * S12: random ensembles with crashes, stalls, lost messages and slow disks. Their limits are so small that requests often wait. All rules
- * of the simulator apply, and after the faults every client must get its answers.
+ * of the simulator apply, and after the faults every client must get its answers. As many runs of {@link
+ * ChangingLimits} follow.
  */
 final class RandomStorm {
-    private static final int SEEDS = 20;
+    static final int SEEDS = 20;
 
     private RandomStorm() {}
 
     static StormOutcome run(boolean isOn) {
-        int failures = 0;
+        return run(isOn, SEEDS);
+    }
+
+    static StormOutcome run(boolean isOn, int seeds) {
+        List<String> failures = new ArrayList<>();
         long operations = 0;
         long signs = 0;
         List<Double> rates = new ArrayList<>();
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (int seed = 1; seed <= seeds; seed++) {
             WorldResult result = isOn
                     ? WorldRun.run(WorldSettings.usual(), seed, null)
                     : WorldRun.runWithoutFlowControl(WorldSettings.usual(), seed);
-            failures += result.isGood() ? 0 : 1;
+            if (!result.isGood()) {
+                failures.add("no broken rule in the random ensemble with seed " + seed);
+            }
+            if (!ChangingLimits.holds(isOn, seed)) {
+                failures.add("no broken rule while limits change, with seed " + seed);
+            }
             operations += result.operations();
             signs += result.effects().getOrDefault("sign of life", 0);
             rates.add(result.operations() / (result.simulatedNanos() / 1e9));
         }
         List<StormOutcome.Figure> figures = List.of(
-                new StormOutcome.Figure("random ensembles", SEEDS, ""),
-                new StormOutcome.Figure("of these with a broken rule", failures, ""),
+                new StormOutcome.Figure("random ensembles", seeds, ""),
+                new StormOutcome.Figure("ensembles whose limits change", seeds, ""),
+                new StormOutcome.Figure("of all these with a broken rule", failures.size(), ""),
                 new StormOutcome.Figure("answered requests", (double) operations, ""),
                 new StormOutcome.Figure("signs of life for clients that waited", (double) signs, ""));
-        return new StormOutcome(failures == 0, List.of(), figures, List.of(), rates);
+        return new StormOutcome(failures.isEmpty(), failures, figures, List.of(), rates);
     }
 }

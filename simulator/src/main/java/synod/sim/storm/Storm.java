@@ -33,7 +33,11 @@ final class Storm {
     private final TreeMap<String, Long> counts = new TreeMap<>();
     private final boolean isOn;
     private final long fsyncNanos;
-    final SplittableRandom random = new SplittableRandom(SEED);
+    final SplittableRandom random;
+
+    /** True if servers stall so often that one may suspect its link to the leader. */
+    boolean hasRandomStalls;
+
     private long connections;
     private int highestStep;
 
@@ -48,6 +52,11 @@ final class Storm {
 
     /** @param fsyncNanos the duration of an fsync */
     Storm(int count, boolean isOn, long fsyncNanos) {
+        this(count, isOn, fsyncNanos, SEED);
+    }
+
+    Storm(int count, boolean isOn, long fsyncNanos, long seed) {
+        this.random = new SplittableRandom(seed);
         this.isOn = isOn;
         this.fsyncNanos = fsyncNanos;
         Membership members = Membership.ofVoters(IntStream.rangeClosed(1, count).toArray());
@@ -130,6 +139,11 @@ final class Storm {
 
     void count(String what) {
         counts.merge(what, 1L, Long::sum);
+    }
+
+    /** Keeps the highest value under a name, for {@link #counted}. */
+    void max(String what, long value) {
+        counts.merge(what, value, Math::max);
     }
 
     /** Returns the number of sessions that ended although their clients were running. */

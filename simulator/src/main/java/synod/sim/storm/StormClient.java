@@ -55,6 +55,7 @@ final class StormClient {
     private long connection;
     private boolean isConnected;
     private boolean isStopped;
+    private long connectNanos;
     private long heardNanos;
     private long sentNanos;
     private long session;
@@ -131,6 +132,7 @@ final class StormClient {
         StormServer next = servers.get(nextServer++ % servers.size());
         connection = storm.nextConnection();
         heardNanos = storm.now();
+        connectNanos = storm.now();
         if (!next.connect(this, address, proved)) {
             retryLater();
             return;
@@ -232,6 +234,7 @@ final class StormClient {
                 return;
             }
             isConnected = true;
+            storm.max("connect nanos", storm.now() - connectNanos);
             session = reply.sessionId();
             password = reply.password().compact();
             connected.run();
@@ -257,6 +260,9 @@ final class StormClient {
             throw new IllegalStateException("the answer to " + xid + " came before that to " + first.xid);
         }
         boolean isRefused = StormServer.intAt(array, at + ERROR_AT) == ErrorCode.THROTTLED_OP.code();
+        if (isRefused) {
+            storm.count("refusals");
+        }
         first.reply.on(isRefused ? Result.REFUSED : Result.OK);
     }
 

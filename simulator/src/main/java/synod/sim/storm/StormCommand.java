@@ -7,17 +7,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@code bin/synod bench storm}. */
 public final class StormCommand {
     private static final String USAGE = """
-            Usage: bin/synod bench storm [--pictures DIR] [SCENARIO...]
+            Usage: bin/synod bench storm [--pictures DIR] [--seeds N] [SCENARIO...]
 
             Overloads simulated servers, once without and once with flow control, and compares the results. The servers run
             the code of real servers in simulated time, so the results are the same on every machine. All scenarios
-            together take about three minutes.
+            together take about two minutes.
 
               --pictures DIR    write a chart of each scenario into this folder
+              --seeds N         the number of seeds of S12 (20)
 
             Scenarios:
             """;
@@ -37,15 +39,26 @@ public final class StormCommand {
     public static int run(List<String> words, PrintStream out) {
         List<StormScenario> scenarios = new ArrayList<>();
         Path pictures = null;
+        int seeds = RandomStorm.SEEDS;
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
             if (word.equals("--help") || word.equals("-h")) {
                 help(out);
                 return OK;
             }
-            if (word.equals("--pictures") && i + 1 < words.size()) {
+            String value = i + 1 < words.size() ? words.get(i + 1) : "";
+            if (word.equals("--pictures") && !value.isEmpty()) {
                 pictures = Path.of(words.get(++i));
                 continue;
+            }
+            if (word.equals("--seeds") && value.matches("[1-9][0-9]{0,6}")) {
+                seeds = Integer.parseInt(words.get(++i));
+                continue;
+            }
+            if (word.startsWith("-")) {
+                out.println("synod bench storm: wrong option \"" + word
+                        + "\"; there are --pictures DIR, --seeds N with N from 1, and --help");
+                return WRONG_USAGE;
             }
             if (StormScenario.of(word).isEmpty()) {
                 out.println("synod bench storm: no scenario \"" + word + "\"; there are " + StormScenario.names());
@@ -53,10 +66,15 @@ public final class StormCommand {
             }
             StormScenario.of(word).ifPresent(scenarios::add);
         }
+        return compare(scenarios.isEmpty() ? List.of(StormScenario.values()) : scenarios, seeds, pictures, out);
+    }
+
+    private static int compare(List<StormScenario> scenarios, int seeds, @Nullable Path pictures, PrintStream out) {
         boolean isGood = true;
-        for (StormScenario scenario : scenarios.isEmpty() ? List.of(StormScenario.values()) : scenarios) {
-            StormOutcome without = scenario.run(false);
-            StormOutcome with = scenario.run(true);
+        for (StormScenario scenario : scenarios) {
+            boolean isRandom = scenario == StormScenario.S12;
+            StormOutcome without = isRandom ? RandomStorm.run(false, seeds) : scenario.run(false);
+            StormOutcome with = isRandom ? RandomStorm.run(true, seeds) : scenario.run(true);
             isGood &= with.isGood();
             print(scenario, without, with, out);
             if (pictures != null) {

@@ -55,6 +55,10 @@ final class StormServer implements Ports {
     private static final class Link {
         final StormClient client;
         final ArrayDeque<Bytes> unread = new ArrayDeque<>(2);
+
+        /** The lengths of the requests that the replica has received and not answered. */
+        final ArrayDeque<Integer> open = new ArrayDeque<>(2);
+
         int unreadBytes;
         boolean isReading = true;
 
@@ -77,6 +81,8 @@ final class StormServer implements Ports {
     private boolean isSyncing;
     private long diskStalledUntil;
     private long busyNanos;
+    private long openBytes;
+    private long maxOpenBytes;
 
     StormServer(Storm storm, NodeId id, ReplicaSettings settings, SplittableRandom random) {
         this.storm = storm;
@@ -121,6 +127,22 @@ final class StormServer implements Ports {
     /** Returns the processor time since the start. */
     long busyNanos() {
         return busyNanos;
+    }
+
+    /** Returns the maximum length of all unanswered requests in the replica since the last call. */
+    long takeMaxOpenBytes() {
+        long max = maxOpenBytes;
+        maxOpenBytes = openBytes;
+        return max;
+    }
+
+    private @Nullable Link unlink(long connection) {
+        Link link = links.remove(connection);
+        if (link != null) {
+            link.open.forEach(length -> openBytes -= length);
+            link.isReading = false;
+        }
+        return link;
     }
 
     /** Lets every fsync wait until a time. */
@@ -186,6 +208,11 @@ final class StormServer implements Ports {
             Bytes frame = link.unread.removeFirst();
             link.unreadBytes -= frame.length();
             cost += FRAME + frame.length() / BYTES_PER_MICROSECOND * MICROSECOND;
+            if (intAt(frame.array(), frame.offset()) > 0) {
+                link.open.addLast(frame.length());
+                openBytes += frame.length();
+                maxOpenBytes = Math.max(maxOpenBytes, openBytes);
+            }
             replica().onClientFrame(connection, frame);
         }
         if (link.isReading && !link.unread.isEmpty()) {
@@ -194,7 +221,7 @@ final class StormServer implements Ports {
     }
 
     void disconnect(long connection) {
-        if (links.remove(connection) != null) {
+        if (unlink(connection) != null) {
             input(node -> node.onClientGone(connection));
         }
     }
@@ -281,7 +308,10 @@ final class StormServer implements Ports {
 
     @Override
     public void relink(NodeId peer) {
-        throw new IllegalStateException(id + " asks for a new link to " + peer);
+        // These links lose nothing, so the old link is as good as a new one.
+        if (!storm.hasRandomStalls) {
+            throw new IllegalStateException(id + " asks for a new link to " + peer);
+        }
     }
 
     @Override
@@ -295,6 +325,7 @@ final class StormServer implements Ports {
             int xid = intAt(buffer, at + Integer.BYTES);
             boolean isRefused = intAt(buffer, at + HEADER - Integer.BYTES) == ErrorCode.THROTTLED_OP.code();
             cost += xid == Xid.NOTIFICATION ? EVENT : isRefused || xid == Xid.PING ? REFUSAL : READ;
+            openBytes -= xid > 0 ? link.open.removeFirst() : 0;
         }
         Bytes frames = Bytes.copyOf(buffer, offset, length);
         effects.add(() -> storm.after(Storm.NETWORK_NANOS, () -> link.client.receive(connection, frames)));
@@ -309,7 +340,7 @@ final class StormServer implements Ports {
 
     @Override
     public void close(long connection, CloseReason reason) {
-        Link link = links.remove(connection);
+        Link link = unlink(connection);
         if (link != null) {
             storm.count("closed by server: " + reason.text());
             effects.add(() -> storm.after(Storm.NETWORK_NANOS, () -> link.client.closedByServer(connection)));

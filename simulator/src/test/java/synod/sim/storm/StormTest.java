@@ -78,6 +78,12 @@ class StormTest {
         assertThat(OverloadStorms.recovery()).isLessThan(50);
     }
 
+    @Tag("full")
+    @Test
+    void r85_aQueueIsFoundWithin200Milliseconds() {
+        assertThat(OverloadStorms.detection()).isLessThanOrEqualTo(200);
+    }
+
     @Test
     void theCommandNamesTheScenariosAndRefusesOthers() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -86,5 +92,7 @@ class StormTest {
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("S1 ", "S12 ", StormScenario.S7.title());
         assertThat(StormCommand.run(List.of("s99"), print)).isEqualTo(2);
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("no scenario \"s99\"");
+        assertThat(StormCommand.run(List.of("--seeds", "0"), print)).isEqualTo(2);
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("wrong option \"--seeds\"");
     }
 }
