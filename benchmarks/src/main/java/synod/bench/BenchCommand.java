@@ -42,7 +42,7 @@ public final class BenchCommand {
                    bin/synod bench mirror [OPTIONS] lag|cost
                    bin/synod bench load [NAME=VALUE...]
                    bin/synod bench micro [--quick] [PATTERN]
-                   bin/synod bench storm [--pictures DIR] [SCENARIO...]
+                   bin/synod bench storm [--pictures DIR] [--seeds N] [SCENARIO...]
 
             compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about 55 minutes, 9 with --quick.
                       Scenarios of load: set, get, mix, one, far, peek, create.

@@ -1,6 +1,7 @@
 package synod.bench.micro;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -17,6 +18,7 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
+import synod.tree.Identity;
 import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.RequestEncoder;
@@ -31,9 +33,10 @@ public class NodeBenchmark {
     private static final int DATA_BYTES = 100;
     private static final int TIMEOUT_MILLIS = 40_000;
     private static final long CLIENT = 1;
+    private static final long OPERATOR = 2;
 
-    /** Switches flow control on or off. */
-    @Param({"on", "off"})
+    /** Switches flow control on or off. With {@code limited}, the client also has a rate limit that it never reaches. */
+    @Param({"on", "off", "limited"})
     public String flow = "on";
 
     private SingleReplica node = new SingleReplica(true);
@@ -44,14 +47,21 @@ public class NodeBenchmark {
     /** Connects the client and creates the znodes. */
     @Setup
     public void fill() {
-        node = new SingleReplica(flow.equals("on"));
-        node.connect(CLIENT);
-        answered(connect());
+        node = new SingleReplica(!flow.equals("off"));
+        if (flow.equals("limited")) {
+            node.connect(OPERATOR, List.of(Identity.of("super", "")));
+            answered(OPERATOR, connect());
+            for (String path : List.of("/synod", "/synod/limits", "/synod/limits/default")) {
+                answered(OPERATOR, create(bytes(path), bytes("rate=10000000")));
+            }
+            node.disconnect(OPERATOR);
+        }
+        node.connect(CLIENT, List.of());
+        answered(CLIENT, connect());
         Bytes data = Bytes.wrap(new byte[DATA_BYTES]);
         for (int i = 0; i < ZNODES; i++) {
             Bytes path = bytes(String.format(Locale.ROOT, "/k%06d", i));
-            answered(encode(
-                    new ClientRequest.Write(new Request.Create(path, data, Acl.OPEN, CreateMode.PERSISTENT, false))));
+            answered(CLIENT, create(path, data));
             sets[i] = encode(new ClientRequest.Write(new Request.SetData(path, data, RequestEncoder.ANY_VERSION)));
             gets[i] = encode(new ClientRequest.GetData(path, false));
         }
@@ -83,9 +93,13 @@ public class NodeBenchmark {
         return after;
     }
 
-    private void answered(Bytes frame) {
+    private static Bytes create(Bytes path, Bytes data) {
+        return encode(new ClientRequest.Write(new Request.Create(path, data, Acl.OPEN, CreateMode.PERSISTENT, false)));
+    }
+
+    private void answered(long connection, Bytes frame) {
         long before = node.repliedBytes();
-        node.frame(CLIENT, frame);
+        node.frame(connection, frame);
         node.turn();
         SingleReplica.require(node.repliedBytes() > before, "no answer");
     }

@@ -17,6 +17,7 @@ import synod.replica.ReplicaStart;
 import synod.replica.log.CloseReason;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.snapshot.SnapshotInfo;
+import synod.tree.Identity;
 import synod.wire.peer.PeerMessage;
 
 /** Single replica with a disk in memory, without sockets and threads. Its clock advances by a millisecond per turn. */
@@ -51,9 +52,14 @@ final class SingleReplica implements Ports {
         }
     }
 
-    /** Connects a client. */
-    void connect(long connection) {
-        replica.onClientConnected(connection, Bytes.EMPTY, List.of());
+    /** Connects a client with the identities of its certificate. */
+    void connect(long connection, List<Identity> proved) {
+        replica.onClientConnected(connection, Bytes.EMPTY, proved);
+    }
+
+    /** Ends the connection of a client. */
+    void disconnect(long connection) {
+        replica.onClientGone(connection);
     }
 
     /** Sends a request, without its length field. */

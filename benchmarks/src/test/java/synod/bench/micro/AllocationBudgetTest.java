@@ -22,17 +22,19 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 class AllocationBudgetTest {
     private static final int MAX_TRIES = 8;
 
-    private static final Map<String, Integer> BUDGETS = Map.of(
-            "Journal.append 150", 48,
-            "Journal.append 16384", 56,
-            "Node.getData off", 165,
-            "Node.getData on", 165,
-            "Node.setData off", 1400,
-            "Node.setData on", 1400,
-            "Tree.find", 1,
-            "Tree.setData", 310,
-            "Wire.decodeSetData", 200,
-            "Wire.encodeSetDataReply", 1);
+    private static final Map<String, Integer> BUDGETS = Map.ofEntries(
+            Map.entry("Journal.append 150", 48),
+            Map.entry("Journal.append 16384", 56),
+            Map.entry("Node.getData limited", 165),
+            Map.entry("Node.getData off", 165),
+            Map.entry("Node.getData on", 165),
+            Map.entry("Node.setData limited", 1400),
+            Map.entry("Node.setData off", 1400),
+            Map.entry("Node.setData on", 1400),
+            Map.entry("Tree.find", 1),
+            Map.entry("Tree.setData", 310),
+            Map.entry("Wire.decodeSetData", 200),
+            Map.entry("Wire.encodeSetDataReply", 1));
 
     @Test
     void allocationsStayWithinBudget() throws RunnerException {
