@@ -46,7 +46,7 @@ final class FlowReport {
             lines.add(String.format(
                     Locale.ROOT,
                     ROW,
-                    limit.get("rate") + "/s",
+                    number(limit.get("rate")) == 0 ? "-" : limit.get("rate") + "/s",
                     percent(limit.get("share")),
                     limit.get("requests"),
                     limit.get("exceeded"),

@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Implements {@code synod ladder}, which shows the overload step of a server, or keeps it within a range. */
@@ -57,6 +58,11 @@ public final class LadderVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (lowest == null
+                && highest == null
+                && spec.commandLine().getParseResult().hasMatchedOption("--seconds")) {
+            throw new ParameterException(spec.commandLine(), "--seconds needs --at-least or --at-most");
+        }
         try {
             AdminClient client = server.client();
             Map<String, String> range = new LinkedHashMap<>();

@@ -17,12 +17,14 @@ import picocli.CommandLine.Spec;
             "",
             "RATE is for the whole ensemble, and SHARE is the part of this server. WAITING",
             "counts connections. The limit of a client appears while the client uses it.",
+            "Afterwards its requests count for (earlier clients).",
             "The super user sets limits as znodes below /synod/limits.",
             "",
             "Exit codes: 0 success, 1 the server refused, 2 invalid command line,",
             "3 no answer from the server.",
             "",
             "Examples:",
+            "  synod create --parents /synod/limits/default rate=500 --auth-file super.auth",
             "  synod limits",
             "  synod limits --admin db1:8080 --json"
         })

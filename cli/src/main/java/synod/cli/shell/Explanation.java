@@ -39,7 +39,27 @@ final class Explanation {
         };
     }
 
+    /** Returns the description of a refused change of a rate limit, or null for other errors. */
+    static @Nullable String ofLimit(String verb, ServerErrorException refused) {
+        boolean isChange = verb.equals("create") || verb.equals("set") || verb.equals("delete");
+        if (!isChange || !(refused.path() + "/").startsWith("/synod/limits/")) {
+            return null;
+        }
+        return switch (refused.code()) {
+            case NO_AUTH -> "only the super user may change limits; log in as that user with --auth-file or --auth";
+            case BAD_ARGUMENTS ->
+                "the server refused this limit. Below /synod/limits, the znodes are default, principal/SCHEME:ID and"
+                        + " subtree/PATH with %2F for a slash. The fields are rate=N burst=N weight=1..100"
+                        + " refusal=wait|code|close dryRun=true|false";
+            default -> null;
+        };
+    }
+
     String of(ServerErrorException refused) throws InterruptedException {
+        String ofLimit = ofLimit(verb, refused);
+        if (ofLimit != null) {
+            return ofLimit;
+        }
         String path = HumanText.inline(refused.path());
         return switch (refused.code()) {
             case NO_NODE -> noNode(refused.path());
@@ -63,7 +83,7 @@ final class Explanation {
                 "the session has expired; its ephemeral znodes and watches are deleted";
             case NO_WATCHER -> "there is no watch on " + path;
             case NOT_READ_ONLY -> "the server is read-only at present, because it has no quorum";
-            case THROTTLED -> "the server is overloaded; try again later";
+            case THROTTLED -> "the server is overloaded, or a rate limit is reached; try again later";
             default ->
                 "the server refused " + verb + (path.isEmpty() ? "" : " of " + path) + " with "
                         + refused.code().apiName() + " (" + refused.number() + ")";

@@ -74,6 +74,12 @@ class FlowVerbsTest {
     }
 
     @Test
+    void ladderRefusesATimeWithoutARange() {
+        assertThat(run(new LadderVerb(), "--seconds=5")).isEqualTo(2);
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
     void aServerWithoutFlowControlHasNoStep() {
         answer = "{\"enabled\": false}";
         assertThat(run(new LadderVerb())).isZero();
