@@ -100,6 +100,19 @@
     <!-- No jar of these: they only have to be there, in folders of their own, before the tests run. -->
     <dependency>
       <groupId>synod</groupId>
+      <artifactId>third-party-zookeeper-3.4</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
       <artifactId>third-party-zookeeper-3.5</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

@@ -205,6 +205,11 @@ public final class Sessions {
         return MessageDigest.isEqual(password(id).array(), offered.toArray());
     }
 
+    /** Returns true if a session has come from Apache ZooKeeper, and these bytes are the password that it had there. */
+    public boolean wasPassword(long id, Bytes offered) {
+        return !wasGiven(id) && MessageDigest.isEqual(ZooKeeperPassword.of(id).toArray(), offered.toArray());
+    }
+
     /** Returns the number of sessions. */
     public int size() {
         return slots.size();
@@ -278,7 +283,8 @@ public final class Sessions {
         created = Math.max(created, rows.created());
         for (SessionRows.Item item : rows.items()) {
             if (item.timeoutMillis() > 0 && item.id() != 0) {
-                restoreSession(item.id(), item.timeoutMillis() | (item.isImported() ? IMPORTED : 0), 0);
+                boolean isImported = item.isImported() || isFuture(item.id());
+                restoreSession(item.id(), item.timeoutMillis() | (isImported ? IMPORTED : 0), 0);
                 fold(6, created, item.id(), item.timeoutMillis(), 0);
             }
         }
@@ -296,16 +302,20 @@ public final class Sessions {
         return id > firstId && id <= firstId + created;
     }
 
+    /** Returns true if {@link #create} can give this id later. Only an imported session may have it now. */
+    private boolean isFuture(long id) {
+        return (id ^ firstId) >>> 40 == 0 && !wasGiven(id);
+    }
+
     /** Sets the counters of a snapshot, for a loader. */
     void restore(long restoredCreated, long restoredDigest) {
         created = restoredCreated;
         digest = restoredDigest;
     }
 
-    /** Adds a session of a snapshot, for a loader. Returns false if it exists or if its id was never given. */
+    /** Adds a session of a snapshot, for a loader. Returns false if it exists or if its id is not given yet. */
     boolean restoreSession(long id, int timeoutMillis, long attachment) {
-        boolean isPossible =
-                isZooKeeper || (timeoutMillis & IMPORTED) != 0 || LocalSessions.isLocalId(id) || wasGiven(id);
+        boolean isPossible = isZooKeeper || (timeoutMillis & IMPORTED) != 0 || !isFuture(id);
         if (!isPossible || slots.find(id) >= 0) {
             return false;
         }

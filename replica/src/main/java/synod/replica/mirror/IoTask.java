@@ -61,6 +61,7 @@ final class IoTask {
     /** Returns the position at which a new copy can begin, if no server of the source has the next entry; otherwise none. */
     Position copyAt() {
         return mirror.position().isNone()
+                        || mirror.config().isApache()
                         || failures >= mirror.config().sources().size()
                 ? copyAt
                 : Position.NONE;
@@ -73,7 +74,7 @@ final class IoTask {
                     case FOLLOWING, COMPARING, PAUSING, FENCING ->
                         mirror.control().receives()
                                 && (context.isLeading || !mirror.config().isApache());
-                    case PROMOTED -> context.isLeading;
+                    case PROMOTED -> context.isLeading && !mirror.config().isApache();
                     case DRAINING, FINISHED -> false;
                 };
     }

@@ -42,7 +42,9 @@ final class PromotionTask {
             progressAt = context.now;
             askAt = context.now;
         }
-        if (!applied.equals(mirror.applied()) || (phase == MirrorPhase.COMPARING && io.isStreaming())) {
+        // The link to Apache ZooKeeper compares all znodes before it confirms a pause.
+        boolean isComparing = phase == MirrorPhase.COMPARING || mirror.config().isApache();
+        if (!applied.equals(mirror.applied()) || (isComparing && io.isStreaming())) {
             applied = mirror.applied();
             progressAt = context.now;
         }

@@ -113,7 +113,10 @@ final class RunningMirror {
                         : mirror.control().applies() ? "applies the changes of its source" : "is stopped";
             case COMPARING, PAUSING, FENCING, DRAINING -> "is being promoted";
             case PROMOTED -> "takes writes, and its old source is not fenced yet";
-            case FINISHED -> "takes writes, and its old source is fenced";
+            case FINISHED ->
+                mirror.config().isApache()
+                        ? "takes writes: keep the client ports of Apache ZooKeeper closed"
+                        : "takes writes, and its old source is fenced";
         };
         boolean hasFailed = !mirror.failure().isEmpty() && !mirror.phase().isWritable();
         if (!reported.equals(hasFailed ? mirror.failure() : state)) {

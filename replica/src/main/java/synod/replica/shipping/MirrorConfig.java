@@ -32,6 +32,9 @@ public record MirrorConfig(
         long delayMillis,
         Serve serve,
         boolean isSemiSync) {
+    /** The time that a session of Apache ZooKeeper has to arrive after a promotion. No request shows its real timeout. */
+    public static final int APACHE_SESSION_MILLIS = 30_000;
+
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,39}");
 
     /** The clients that an ensemble accepts, from the most to the fewest. */

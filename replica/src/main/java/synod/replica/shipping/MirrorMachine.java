@@ -251,6 +251,9 @@ record MirrorMachine(ShippingState state, ShippingHost host, ChangeRecorder reco
     /** Makes the mirrored paths writable, with zxids above all of the source. */
     private void open(MirrorState mirror) {
         mirror.copy = null;
+        if (mirror.config.isApache()) {
+            state.apachePasswordsEndMillis = turn.timeMillis() + MirrorConfig.APACHE_SESSION_MILLIS;
+        }
         if (mirror.config.filter().isWhole()) {
             recorder.takeOver(coin, turn.timeMillis());
         } else if (!mirror.applied.isNone()) {

@@ -29,6 +29,7 @@ public final class ShippingState {
     long entryMillis;
     long logGeneration;
     long leapZxid;
+    long apachePasswordsEndMillis;
     boolean isUsed;
 
     // Derived from the other fields by refresh().
@@ -57,6 +58,11 @@ public final class ShippingState {
     /** Returns the first zxid after the last promotion; 0 if there was none. */
     public long leapZxid() {
         return leapZxid;
+    }
+
+    /** Returns true if sessions from Apache ZooKeeper may still use their old passwords, which any client can compute. */
+    public boolean acceptsApachePasswords(long timeMillis) {
+        return timeMillis < apachePasswordsEndMillis;
     }
 
     /** Returns the mirror that this whole ensemble is, or null. */
@@ -216,6 +222,7 @@ public final class ShippingState {
         out.writeInt(formation);
         out.writeLong(logGeneration);
         out.writeLong(leapZxid);
+        out.writeLong(apachePasswordsEndMillis);
         out.writeList(List.copyOf(subscribers.values()), Subscriber::write);
         out.writeList(List.copyOf(fences.values()), SourceFence::write);
         out.writeList(List.copyOf(mirrors.values()), MirrorState::write);
@@ -226,6 +233,7 @@ public final class ShippingState {
         formation = in.readInt();
         logGeneration = in.readLong();
         leapZxid = in.readLong();
+        apachePasswordsEndMillis = in.readLong();
         in.readList(Subscriber::read).forEach(subscriber -> subscribers.put(subscriber.id(), subscriber));
         in.readList(SourceFence::read).forEach(fence -> fences.put(fence.successor(), fence));
         in.readList(MirrorState::read).forEach(mirror -> mirrors.put(mirror.config.name(), mirror));

@@ -152,6 +152,9 @@ final class SessionHandshake {
             clients.closeOlder(session);
             connection.isLocal = true;
             open(connection, request, session, timeoutMillis, false);
+        } else if (state.sessions().wasPassword(session, passwordOf(request))) {
+            // The session may live at Apache ZooKeeper, whose ids can look like local ones.
+            clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
         } else if (LocalSessions.isLocalId(session) || state.sessions().wasGiven(session)) {
             ReplyEncoder.refusedSession(replies.to(connection), request);
             clients.close(connection, CloseReason.SESSION_REFUSED);

@@ -172,7 +172,7 @@ public final class ZooKeeperCommands implements StateMachine {
             case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command));
             case REMOVE_LAPSED -> removeExpired(command, turn);
             case CREATE_SESSION -> createSession(command, turn);
-            case ATTACH_SESSION -> attachSession(command);
+            case ATTACH_SESSION -> attachSession(command, turn);
             case UPGRADE_SESSION -> upgradeSession(command, turn);
             case CLOSE_SESSION -> closeSession(command.readInt(), command, turn, false);
             case EXPIRE_SESSION -> expireSession(command, turn);
@@ -279,14 +279,16 @@ public final class ZooKeeperCommands implements StateMachine {
         results.onSessionCreated(session, timeoutMillis, attachment);
     }
 
-    private void attachSession(ByteReader in) throws MalformedBytesException {
+    private void attachSession(ByteReader in, Turn turn) throws MalformedBytesException {
         long session = in.readLong();
         int timeoutMillis = in.readInt();
         Bytes password = in.readSized();
         if (isReadOnly()) {
             return;
         }
-        if (!sessions.contains(session) || !sessions.isPassword(session, password)) {
+        boolean isOldPassword =
+                state.shipping().acceptsApachePasswords(turn.timeMillis()) && sessions.wasPassword(session, password);
+        if (!sessions.contains(session) || !(isOldPassword || sessions.isPassword(session, password))) {
             results.onSessionRefused();
             return;
         }
