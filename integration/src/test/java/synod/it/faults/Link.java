@@ -19,7 +19,7 @@ import java.util.concurrent.BlockingQueue;
  * Relay between a server that connects and a server that accepts. Each direction can block all bytes, as a network does
  * that loses every packet. The relay can also delay bytes and reset connections at random.
  */
-final class Link implements AutoCloseable {
+public final class Link implements AutoCloseable {
     private static final int CHUNK = 16 * 1024;
     private static final int QUEUED_CHUNKS = 1024;
     private static final int CONNECT_MILLIS = 1_000;
@@ -60,7 +60,7 @@ final class Link implements AutoCloseable {
     }
 
     /** @param target the port of the accepting server */
-    Link(int target) {
+    public Link(int target) {
         this.target = target;
         try {
             this.listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
@@ -71,7 +71,7 @@ final class Link implements AutoCloseable {
     }
 
     /** Returns the port of the relay. The connecting server uses it in place of the real port. */
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 

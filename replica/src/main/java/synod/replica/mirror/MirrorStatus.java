@@ -36,7 +36,9 @@ public record MirrorStatus(
         COPYING,
         FULL,
         STOPPED,
-        REFUSED
+        REFUSED,
+        /** The source is Apache ZooKeeper, and this server is not the leader. Only the leader has a link. */
+        STANDBY
     }
 
     /**

@@ -96,6 +96,10 @@ final class RunningMirror {
             then.accept(new MirrorDiff(List.of(), false, "another diff is running on this server"));
             return;
         }
+        if (isStandby()) {
+            then.accept(new MirrorDiff(List.of(), false, "only the leader has a link to Apache ZooKeeper: ask it"));
+            return;
+        }
         isComparing = true;
         new DiffTask(context, mirror, io, result -> {
                     isComparing = false;
@@ -180,7 +184,17 @@ final class RunningMirror {
         return heartbeat == null ? List.of() : heartbeat.chain();
     }
 
+    private boolean isStandby() {
+        return mirror.config().isApache()
+                && !context.isLeading
+                && mirror.control().receives()
+                && !mirror.phase().isWritable();
+    }
+
     private IoState ioState() {
+        if (isStandby()) {
+            return IoState.STANDBY;
+        }
         if (!io.isWanted()) {
             return IoState.STOPPED;
         }
