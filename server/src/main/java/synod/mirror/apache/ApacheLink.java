@@ -157,12 +157,12 @@ final class ApacheLink implements MirrorLink {
             return MirrorMessage.refusal(Reason.DENIED, "the login has failed: " + e.getMessage());
         } catch (ServerErrorException e) {
             return e.code() == ServerError.AUTH_FAILED
-                    ? MirrorMessage.refusal(Reason.DENIED, "ZooKeeper refuses the login: check the credentials file")
+                    ? MirrorMessage.refusal(Reason.DENIED, "ZooKeeper refuses the login: check the login file")
                     : MirrorMessage.refusal(Reason.UNAVAILABLE, "ZooKeeper answers " + e.getMessage());
         } catch (NotConnectedException e) {
-            // Further lines of the message are advice for users of the shell.
+            // The rest of the message is advice for users of the shell.
             List<String> lines = String.valueOf(e.getMessage()).lines().limit(2).toList();
-            return MirrorMessage.refusal(Reason.UNAVAILABLE, lines.get(lines.size() - 1).strip());
+            return MirrorMessage.refusal(Reason.UNAVAILABLE, lines.get(lines.size() - 1).strip().replaceFirst(";.*", ""));
         }
     }
 

@@ -16,8 +16,8 @@ final class UnreadableZnodeException extends RuntimeException {
         return new UnreadableZnodeException(
                 path,
                 "the mirror lacks the permission " + permission + " for " + path
-                        + ", and would lose data or access lists. Give it the login of ZooKeeper's super user with"
-                        + " --credentials");
+                        + ", and would lose data or access lists. Put the login of ZooKeeper's super user into its"
+                        + " file in dataDir/mirror-logins");
     }
 
     String path() {

@@ -222,7 +222,9 @@ class ZooKeeperMirrorIT {
                 .retryPolicy(new RetryForever(100))
                 .build());
         curator.start();
-        curator.create().withMode(CreateMode.EPHEMERAL).forPath("/owned/curator");
+        // Curator's own create needs version 3.5.
+        Clients.reconnected(curator.getZookeeperClient().getZooKeeper())
+                .create("/owned/curator", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         long curatorSession = curator.getZookeeperClient().getZooKeeper().getSessionId();
         List<BufferedReader> others = startOtherClients(both);
         assertThat(synod.order("mirror diff old")).contains("No difference");
