@@ -19,8 +19,9 @@ final class MirrorMetrics {
                 "synod_semi_sync_degraded",
                 status.acknowledgement() == ShippingStatus.Acknowledgement.DEGRADED ? 1 : 0);
         one(text, "synod_source_fences", status.fences().size());
+        // A server in standby does not know the lag. The leader reports it.
         List<MirrorStatus> following = status.mirrors().stream()
-                .filter(mirror -> !mirror.phase().isWritable())
+                .filter(mirror -> !mirror.phase().isWritable() && mirror.io().state() != MirrorStatus.IoState.STANDBY)
                 .toList();
         each(text, "synod_mirror_lag_seconds", following, mirror -> mirror.lag().millis() / 1e3);
         each(

@@ -82,6 +82,9 @@ final class MirrorClient {
             if (polls % POLLS_PER_PROGRESS == 0) {
                 out.println(mirror.is("io", "connecting") ? "connecting" : MirrorText.progress(mirror));
             }
+            if (polls == POLLS_PER_PROGRESS && mirror.is("io", "standby")) {
+                out.println("Only the leader reads Apache ZooKeeper. Ask it for errors, with synod mirror status.");
+            }
             Thread.sleep(POLL_MILLIS);
         }
     }

@@ -297,7 +297,10 @@ public final class MirrorVerb {
             footer = {
                 "",
                 "The mirror compares all znodes first. Then the source takes no writes for a",
-                "moment. If a step fails, the source takes writes again."
+                "moment. If a step fails, the source takes writes again.",
+                "",
+                "Apache ZooKeeper cannot be fenced: close its client ports first. See",
+                "docs/operations/mirror-zookeeper.md."
             })
     int switchOver(
             @Parameters(index = "0", paramLabel = "NAME", description = "Name of the mirror.") String name,
