@@ -133,6 +133,11 @@ public final class Client implements AutoCloseable {
         return awaitConnection().send(request, false);
     }
 
+    /** Sends several requests as {@link #send} does, but with fewer system calls. */
+    public <T> List<CompletableFuture<T>> sendAll(List<Call<T>> requests) throws InterruptedException {
+        return awaitConnection().sendAll(requests);
+    }
+
     /**
      * Sends a request and waits for the reply. Repeats a read if the connection breaks, and every request that a busy server has
      * refused, up to two times.

@@ -1,5 +1,6 @@
 package synod.client;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +72,7 @@ final class Connection {
         this.socket = socket;
         this.listener = listener;
         socket.setTcpNoDelay(true);
-        in = socket.getInputStream();
+        in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
         out = new BufferedOutputStream(socket.getOutputStream(), 1 << 16);
     }
 
@@ -129,19 +131,35 @@ final class Connection {
     }
 
     private <T> CompletableFuture<T> send(Call<T> call, boolean isAuth, int mark) {
-        CompletableFuture<T> reply = new CompletableFuture<>();
         synchronized (writing) {
-            int xid;
-            synchronized (queues) {
-                if (isBroken) {
-                    reply.completeExceptionally(lost());
-                    return reply;
-                }
-                xid = isAuth ? Xid.AUTH : nextXid() | mark;
-                (isAuth ? logins : requests).add(new Pending<>(xid, call, reply));
-            }
-            write(call.frame(xid));
+            CompletableFuture<T> reply = enqueue(call, isAuth, mark);
+            flush();
+            return reply;
         }
+    }
+
+    /** Sends requests with as few packets as possible. */
+    <T> List<CompletableFuture<T>> sendAll(List<Call<T>> calls) {
+        synchronized (writing) {
+            List<CompletableFuture<T>> replies =
+                    calls.stream().map(call -> enqueue(call, false, 0)).toList();
+            flush();
+            return replies;
+        }
+    }
+
+    private <T> CompletableFuture<T> enqueue(Call<T> call, boolean isAuth, int mark) {
+        CompletableFuture<T> reply = new CompletableFuture<>();
+        int xid;
+        synchronized (queues) {
+            if (isBroken) {
+                reply.completeExceptionally(lost());
+                return reply;
+            }
+            xid = isAuth ? Xid.AUTH : nextXid() | mark;
+            (isAuth ? logins : requests).add(new Pending<>(xid, call, reply));
+        }
+        write(call.frame(xid));
         return reply;
     }
 
@@ -153,10 +171,17 @@ final class Connection {
     private void write(byte[] frame) {
         try {
             out.write(frame);
-            out.flush();
             lastSentNanos = System.nanoTime();
         } catch (IOException e) {
             // The reading thread then fails all open requests.
+            close();
+        }
+    }
+
+    private void flush() {
+        try {
+            out.flush();
+        } catch (IOException e) {
             close();
         }
     }
@@ -310,6 +335,7 @@ final class Connection {
         if (now - lastSentNanos > third / 2) {
             synchronized (writing) {
                 write(Call.ping().frame(Xid.PING));
+                flush();
             }
         }
     }

@@ -95,14 +95,18 @@ final class ApacheSession implements AutoCloseable {
         }
     }
 
-    /** Sends a request without waiting for earlier ones. */
-    <T> CompletableFuture<T> send(Call<T> call) throws InterruptedException {
+    private <T> CompletableFuture<T> send(Call<T> call) throws InterruptedException {
+        return sendAll(List.of(call)).get(0);
+    }
+
+    /** Sends requests without waiting for replies. */
+    <T> List<CompletableFuture<T>> sendAll(List<Call<T>> calls) throws InterruptedException {
         check();
         Client connected = client;
         if (connected == null) {
             throw new IllegalStateException("the session is not open");
         }
-        return connected.send(call);
+        return connected.sendAll(calls);
     }
 
     /** Returns the reply to a read, or null if the znode does not exist. */

@@ -2,12 +2,15 @@ package synod.mirror.apache;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.changes.PathRange;
 import synod.client.AccessRule;
@@ -73,12 +76,12 @@ final class ApacheTree {
         }
     }
 
-    /** The requests for one znode. */
-    private record Reading(
-            Bytes path,
-            Call.@Nullable AccessList list,
-            @Nullable CompletableFuture<Call.Data> data,
-            @Nullable CompletableFuture<Call.Children> children) {}
+    /**
+     * The first reply for one znode, and the further reads that it needs.
+     *
+     * @param list null if the znode does not exist
+     */
+    private record Reading(Bytes path, Call.@Nullable AccessList list, boolean needsData, boolean needsChildren) {}
 
     private final ApacheSession session;
     private final Differences differences;
@@ -206,21 +209,25 @@ final class ApacheTree {
 
     /** Reads znodes in the order of the tree, and returns their number. Only a copy can end early, if the data is long. */
     private int read(List<Bytes> paths, Purpose purpose, List<ZnodeRow> copied) throws InterruptedException {
-        List<CompletableFuture<Call.AccessList>> lists = new ArrayList<>();
-        for (Bytes path : paths) {
-            lists.add(session.send(Call.acl(Paths.text(path))));
-        }
+        List<CompletableFuture<Call.AccessList>> lists =
+                session.sendAll(paths.stream().map(path -> Call.acl(Paths.text(path))).toList());
         int count = 0;
         while (count < paths.size() && (count == 0 || purpose != Purpose.COPY)) {
             List<Reading> readings = new ArrayList<>();
             for (long bytes = 0; count < paths.size() && bytes <= GROUP_BYTES; count++) {
                 Call.AccessList list = session.find(lists.get(count));
-                Reading reading = begin(paths.get(count), list, purpose);
-                bytes += list == null || reading.data() == null ? 0 : list.stat().dataLength();
+                Reading reading = plan(paths.get(count), list, purpose);
+                bytes += list != null && reading.needsData() ? list.stat().dataLength() : 0;
                 readings.add(reading);
             }
+            Iterator<CompletableFuture<Call.Data>> data = send(readings, Reading::needsData, Call::data);
+            Iterator<CompletableFuture<Call.Children>> children = send(readings, Reading::needsChildren, Call::children);
             for (Reading reading : readings) {
-                ZnodeRow row = finish(reading, purpose);
+                ZnodeRow row = finish(
+                        reading,
+                        reading.needsData() ? session.find(data.next()) : null,
+                        reading.needsChildren() ? session.find(children.next()) : null,
+                        purpose);
                 if (row != null && purpose == Purpose.COPY) {
                     copied.add(row);
                 }
@@ -229,17 +236,27 @@ final class ApacheTree {
         return count;
     }
 
-    /** Asks for the data and the children, if the Stat shows a change. An old server sets its watches again with these reads. */
-    private Reading begin(Bytes path, Call.@Nullable AccessList list, Purpose purpose) throws InterruptedException {
+    /** A server without recursive watches sets its watches again with these reads. */
+    private <T> Iterator<CompletableFuture<T>> send(
+            List<Reading> readings, Predicate<Reading> isNeeded, BiFunction<String, Boolean, Call<T>> request)
+            throws InterruptedException {
+        return session.sendAll(readings.stream()
+                        .filter(isNeeded)
+                        .map(reading -> request.apply(Paths.text(reading.path()), session.needsWatches()))
+                        .toList())
+                .iterator();
+    }
+
+    /** Decides from the Stat if the data and the children must be read. */
+    private Reading plan(Bytes path, Call.@Nullable AccessList list, Purpose purpose) throws InterruptedException {
         if (list == null) {
-            return new Reading(path, null, null, null);
+            return new Reading(path, null, false, false);
         }
         Stat stat = list.stat();
-        String text = Paths.text(path);
         Known known = index.get(path);
         boolean isNew = known == null || known.stat.czxid() != stat.czxid();
         if (known == null || isNew || known.stat.aversion() != stat.aversion()) {
-            session.requireWhole(text, list.acl());
+            session.requireWhole(Paths.text(path), list.acl());
         }
         // The usage of a quota changes without a trace in the Stat.
         boolean isEqual = known != null && known.isRead && known.stat.equals(stat) && !Paths.contains(Paths.QUOTA, path);
@@ -247,11 +264,7 @@ final class ApacheTree {
         boolean isListed = known != null && !isNew && haveSameChildren(known.listed, stat);
         boolean needsChildren = !isListed
                 && (session.needsWatches() || (stat.numChildren() > 0 && (isNew || purpose != Purpose.FOLLOW)));
-        return new Reading(
-                path,
-                list,
-                needsData ? session.send(Call.data(text, session.needsWatches())) : null,
-                needsChildren ? session.send(Call.children(text, session.needsWatches())) : null);
+        return new Reading(path, list, needsData, needsChildren);
     }
 
     private static boolean haveSameChildren(@Nullable Stat one, Stat other) {
@@ -262,18 +275,16 @@ final class ApacheTree {
     }
 
     /** Puts the replies into the index. Returns the row if the data was read. */
-    private @Nullable ZnodeRow finish(Reading reading, Purpose purpose) throws InterruptedException {
+    private @Nullable ZnodeRow finish(Reading reading, Call.@Nullable Data data, Call.@Nullable Children children, Purpose purpose) throws InterruptedException {
         Bytes path = reading.path();
         Call.AccessList list = reading.list();
-        Call.Data data = reading.data() == null ? null : session.find(reading.data());
-        Call.Children children = reading.children() == null ? null : session.find(reading.children());
         if (list == null) {
             remove(path);
             return null;
         }
         long czxid = list.stat().czxid();
-        if ((reading.data() != null && (data == null || data.stat().czxid() != czxid))
-                || (reading.children() != null && (children == null || children.stat().czxid() != czxid))) {
+        if ((reading.needsData() && (data == null || data.stat().czxid() != czxid))
+                || (reading.needsChildren() && (children == null || children.stat().czxid() != czxid))) {
             // The znode was deleted between the reads.
             remove(path);
             unread.add(path);

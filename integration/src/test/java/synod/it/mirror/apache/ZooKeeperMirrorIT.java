@@ -95,11 +95,17 @@ class ZooKeeperMirrorIT {
     /** Returns sessions that own one ephemeral each. The latch counts their second connections. */
     private List<ZooKeeper> owners(String servers, CountDownLatch moved) throws Exception {
         List<ZooKeeper> owners = new ArrayList<>();
+        CountDownLatch connected = new CountDownLatch(SESSIONS);
         for (int i = 0; i < SESSIONS; i++) {
-            owners.add(open(new ZooKeeper(servers, TIMEOUT_MILLIS, event -> {})));
+            owners.add(open(new ZooKeeper(servers, TIMEOUT_MILLIS, event -> {
+                if (event.getState() == KeeperState.SyncConnected) {
+                    connected.countDown();
+                }
+            })));
         }
+        awaitLatch(connected);
         for (ZooKeeper owner : owners) {
-            Clients.reconnected(owner).create("/owned/n-", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
+            owner.create("/owned/n-", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
             owner.register(event -> {
                 if (event.getState() == KeeperState.SyncConnected) {
                     moved.countDown();
@@ -176,15 +182,14 @@ class ZooKeeperMirrorIT {
         assertEqual(OldEnsembles.read(reader), expected);
         assertThat(owners.stream().map(ZooKeeper::getSessionId)).isEqualTo(ids);
         for (String prefix : List.of("/queue/n-", "/owned/n-", "/n-")) {
-            Stat atApache = new Stat();
             Stat atSynod = new Stat();
             assertThat(reader.create(prefix, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL, atSynod))
                     .isEqualTo(writer.create(prefix, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL));
-            writer.getData("/", false, atApache);
-            assertThat(atSynod.getCzxid() >>> 32).isGreaterThan((atApache.getPzxid() >>> 32) + 60_000);
+            assertThat(atSynod.getCzxid() >>> 32).isGreaterThan((writer.exists("/queue", false).getPzxid() >>> 32) + 60_000);
         }
-        owners.parallelStream().forEach(ZooKeeperMirrorIT::close);
-        assertThat(reader.getChildren("/owned", false)).hasSize(2);
+        // Each close waits for a tenth of a second.
+        owners.forEach(owner -> new Thread(() -> close(owner)).start());
+        await().atMost(Cluster.MAX_WAIT).until(() -> reader.getChildren("/owned", false).size() == 2);
     }
 
     private static void close(ZooKeeper client) {
