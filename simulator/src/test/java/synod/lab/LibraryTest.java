@@ -150,7 +150,8 @@ final class LibraryTest {
         assertThat(finding(play("shipping-lost-tail"), "KEPT")).isEqualTo(Finding.BROKEN);
         assertThat(tells(play("shipping-lost-tail"), Kind.ANSWERED, "v2")).isTrue();
         assertThat(finding(play("shipping-consensus-same-faults"), "KEPT")).isEqualTo(Finding.HELD);
-        assertThat(tells(play("shipping-consensus-same-faults"), Kind.ANSWERED, "v2")).isFalse();
+        assertThat(tells(play("shipping-consensus-same-faults"), Kind.ANSWERED, "v2"))
+                .isFalse();
     }
 
     @Test

@@ -31,18 +31,22 @@ import synod.tree.Paths;
 import synod.wire.peer.PeerMessage;
 
 /** Log shipping on complete replicas. The scenario names the servers of the mirror, and the other processes are its source. */
-final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope, ShippingMessage, JournalRecord, ShippingServer.Sight> {
+final class ShippingRun
+        extends CoreRun<
+                ShippingServer, ShippingMessage.Envelope, ShippingMessage, JournalRecord, ShippingServer.Sight> {
     private static final int TICK_MILLIS = 2_000;
     private static final String KEPT = "KEPT";
 
     private static final List<String> KINDS = List.of(
-            "Follow Refused Batch Ack Ping Heartbeat Ask Chunk Fence Fenced Close Prepare Promise Accept Accepted".split(" "));
+            "Follow Refused Batch Ack Ping Heartbeat Ask Chunk Fence Fenced Close Prepare Promise Accept Accepted"
+                    .split(" "));
 
     private final List<NodeId> mirror = new ArrayList<>();
     private final List<NodeId> source = new ArrayList<>();
     private final TreeMap<Integer, List<SimDisk>> disks = new TreeMap<>();
     private final List<String> answered = new ArrayList<>();
     private long lastConnection;
+    private long acknowledgedZxid;
 
     ShippingRun(Scenario scenario, Recorder recorder, long seed) {
         super(recorder, seed);
@@ -50,9 +54,15 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
             if (!line.verb().equals("mirror")) {
                 throw line.wrong("\"" + line.verb() + "\" does not apply to shipping");
             }
-            line.rest().stream().map(name -> id(node(line, name))).filter(id -> !mirror.contains(id)).forEach(mirror::add);
+            line.rest().stream()
+                    .map(name -> id(node(line, name)))
+                    .filter(id -> !mirror.contains(id))
+                    .forEach(mirror::add);
         }
-        IntStream.range(0, names.size()).mapToObj(ProtocolRun::id).filter(id -> !mirror.contains(id)).forEach(source::add);
+        IntStream.range(0, names.size())
+                .mapToObj(ProtocolRun::id)
+                .filter(id -> !mirror.contains(id))
+                .forEach(source::add);
         if (source.isEmpty()) {
             throw new ScenarioException(0, "expected at least one process that is not in the mirror");
         }
@@ -64,8 +74,18 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
     }
 
     MirrorConfig config(boolean isSemiSync) {
-        List<String> addresses = source.stream().map(id -> Integer.toString(id.value())).toList();
-        return new MirrorConfig(ShippingServer.MIRROR, addresses, "", false, PathFilter.whole(true), Paths.ROOT, 0, MirrorConfig.Serve.ALL, isSemiSync);
+        List<String> addresses =
+                source.stream().map(id -> Integer.toString(id.value())).toList();
+        return new MirrorConfig(
+                ShippingServer.MIRROR,
+                addresses,
+                "",
+                false,
+                PathFilter.whole(true),
+                Paths.ROOT,
+                0,
+                MirrorConfig.Serve.ALL,
+                isSemiSync);
     }
 
     long nextConnection() {
@@ -82,7 +102,9 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
     }
 
     void onRead(List<String> answeredBefore, List<String> found) {
-        answeredBefore.stream().filter(value -> !found.contains(value)).forEach(value -> broken(KEPT, value + " was answered, and is lost"));
+        answeredBefore.stream()
+                .filter(value -> !found.contains(value))
+                .forEach(value -> broken(KEPT, value + " was answered, and is lost"));
     }
 
     @Override
@@ -90,11 +112,19 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
         if (journal.isEmpty()) {
             disks.remove(node);
         }
-        List<SimDisk> own = disks.computeIfAbsent(node, key -> Stream.generate(() -> new SimDisk(Chance.of(new SplittableRandom(coin())))).limit(3).toList());
+        List<SimDisk> own = disks.computeIfAbsent(
+                node,
+                key -> Stream.generate(() -> new SimDisk(Chance.of(new SplittableRandom(coin()))))
+                        .limit(3)
+                        .toList());
         own.forEach(SimDisk::restart);
         // The first server of an ensemble has the highest priority as leader.
-        List<Member> voters = ensembleOf(node).stream().sorted().map(server -> new Member(server, names.size() - index(server))).toList();
-        ReplicaSettings usual = ReplicaSettings.defaults(id(node), new Membership(voters, List.of(), new MajorityQuorums(voters.size())), TICK_MILLIS);
+        List<Member> voters = ensembleOf(node).stream()
+                .sorted()
+                .map(server -> new Member(server, names.size() - index(server)))
+                .toList();
+        ReplicaSettings usual = ReplicaSettings.defaults(
+                id(node), new Membership(voters, List.of(), new MajorityQuorums(voters.size())), TICK_MILLIS);
         SessionRules local = new SessionRules(true, false, SessionRules.NEVER, 0);
         return new ShippingServer(this, usual.withZooKeeper(usual.zookeeper().withSessions(local)), own);
     }
@@ -111,7 +141,8 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
 
     @Override
     void ended(int node) {
-        ensembleOf(node).forEach(other -> handle(index(other), received(id(node), new ShippingMessage.Presence(false))));
+        ensembleOf(node)
+                .forEach(other -> handle(index(other), received(id(node), new ShippingMessage.Presence(false))));
     }
 
     @Override
@@ -148,14 +179,18 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
     Words words(ShippingMessage message) {
         Object content = content(message);
         String detail = "";
-        boolean isShown = !List.of("other", "Ping", "Heartbeat", "Close").contains(kind(message));
+        boolean isShown =
+                !List.of("other", "Ping", "Heartbeat", "Ask", "Chunk", "Close").contains(kind(message));
         if (content instanceof MirrorMessage.Batch batch) {
             detail = ShippingServer.names(batch);
         } else if (content instanceof MirrorMessage.Follow follow) {
-            detail = follow.lineage().last().isNone() ? "" : "after 0x" + Long.toHexString(follow.lineage().last().zxid());
+            detail = follow.lineage().last().isNone()
+                    ? ""
+                    : "after 0x" + Long.toHexString(follow.lineage().last().zxid());
         } else if (content instanceof MirrorMessage.Ack ack) {
             detail = "0x" + Long.toHexString(ack.appliedZxid());
-            isShown = ack.isSemiSync();
+            isShown = ack.isSemiSync() && ack.appliedZxid() > acknowledgedZxid;
+            acknowledgedZxid = Math.max(acknowledgedZxid, ack.appliedZxid());
         } else if (content instanceof MirrorMessage.Fence fence) {
             detail = fence.step().name().toLowerCase(Locale.ROOT);
         } else if (content instanceof MirrorMessage.Fenced fenced) {
@@ -179,13 +214,20 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
             return false;
         }
         if (!String.join(" ", line.rest()).matches("\\S+" + option)) {
-            throw line.wrong("expected \"write A v1\", \"read A\", \"follow M [semi-sync]\", \"stop M\", \"start M\" or \"promote M [with-loss]\"");
+            throw line.wrong(
+                    "expected \"write A v1\", \"read A\", \"follow M [semi-sync]\", \"stop M\", \"start M\" or \"promote M [with-loss]\"");
         }
         int node = node(line, line.rest().get(0));
         if (!List.of("write", "read").contains(line.verb()) && !mirror.contains(id(node))) {
             throw line.wrong("expected a server from the line \"mirror\" after \"" + line.verb() + "\"");
         }
-        handle(node, received(id(node), new ShippingMessage.Order(line.verb(), line.rest().size() > 1 ? line.rest().get(1) : "")));
+        handle(
+                node,
+                received(
+                        id(node),
+                        new ShippingMessage.Order(
+                                line.verb(),
+                                line.rest().size() > 1 ? line.rest().get(1) : "")));
         return true;
     }
 
@@ -222,7 +264,9 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
         }
         int node = node(line, words.get(0));
         String fact = String.join(" ", words.subList(1, words.size()));
-        return new Expectation(() -> isUp(node) && view(node).contains(fact), () -> isUp(node) ? String.join("; ", view(node)) : "down");
+        return new Expectation(
+                () -> isUp(node) && view(node).contains(fact),
+                () -> isUp(node) ? String.join("; ", view(node)) : "down");
     }
 
     @Override
@@ -232,6 +276,7 @@ final class ShippingRun extends CoreRun<ShippingServer, ShippingMessage.Envelope
 
     @Override
     List<Verdict> rules() {
-        return List.of(new Verdict(KEPT, "A read after a sync contains every write that was answered before it.", Finding.HELD, ""));
+        return List.of(new Verdict(
+                KEPT, "A read after a sync contains every write that was answered before it.", Finding.HELD, ""));
     }
 }

@@ -173,10 +173,13 @@ final class ShippingServer extends LabPorts
         show(Kind.ASKED, verb.equals("write") ? argument : (verb + " " + argument).strip());
         switch (verb) {
             case "write" ->
-                ask(new ClientRequest.Write(new Request.Create(Paths.of("/" + argument), null, Acl.OPEN, CreateMode.PERSISTENT, false)), () -> {
-                    run.onAnswered(argument);
-                    show(Kind.ANSWERED, argument + " done");
-                });
+                ask(
+                        new ClientRequest.Write(new Request.Create(
+                                Paths.of("/" + argument), null, Acl.OPEN, CreateMode.PERSISTENT, false)),
+                        () -> {
+                            run.onAnswered(argument);
+                            show(Kind.ANSWERED, argument + " done");
+                        });
             case "read" -> {
                 List<String> before = run.answered();
                 ask(new ClientRequest.Sync(Paths.ROOT), () -> {
@@ -187,7 +190,12 @@ final class ShippingServer extends LabPorts
             }
             case "follow" -> tasks.submit(new ShippingCommand.Configure(run.config(!argument.isEmpty()), true), then);
             case "stop", "start" ->
-                tasks.submit(new ShippingCommand.Control(MIRROR, new MirrorControl(true, verb.equals("start"), MirrorControl.NEVER, MirrorControl.NEVER)), then);
+                tasks.submit(
+                        new ShippingCommand.Control(
+                                MIRROR,
+                                new MirrorControl(
+                                        true, verb.equals("start"), MirrorControl.NEVER, MirrorControl.NEVER)),
+                        then);
             default -> {
                 List<MirrorStatus> all = tasks.status().mirrors();
                 if (argument.isEmpty() || all.isEmpty()) {
@@ -248,10 +256,13 @@ final class ShippingServer extends LabPorts
 
     private void showChanges() {
         List<String> values = values();
-        String added = values.stream().filter(value -> !shownValues.contains(value)).collect(Collectors.joining(" "));
+        String added =
+                values.stream().filter(value -> !shownValues.contains(value)).collect(Collectors.joining(" "));
         ShippingState state = replica.mirrors().state();
         if (!added.isEmpty()) {
-            show(Kind.NOTE, (state.whole() == null && state.logGeneration() != 0 ? "change log: " : "applies ") + added);
+            show(
+                    Kind.NOTE,
+                    (state.whole() == null && state.logGeneration() != 0 ? "change log: " : "applies ") + added);
         }
         if (!role().equals(shownRole)) {
             show(Kind.STATE, role());
@@ -276,7 +287,11 @@ final class ShippingServer extends LabPorts
         ShippingState state = replica.mirrors().state();
         MirrorState whole = state.whole();
         if (whole != null) {
-            return whole.copy() != null ? "copies" : whole.phase() == MirrorPhase.FOLLOWING ? "follows" : whole.phase().name().toLowerCase(Locale.ROOT);
+            return whole.copy() != null
+                    ? "copies"
+                    : whole.phase() == MirrorPhase.FOLLOWING
+                            ? "follows"
+                            : whole.phase().name().toLowerCase(Locale.ROOT);
         }
         if (state.isReadOnly()) {
             return state.isFrozen() ? "fenced" : "paused";
@@ -287,7 +302,8 @@ final class ShippingServer extends LabPorts
 
     /** Returns the facts that are true now, as a scenario expects them. */
     List<String> facts() {
-        return List.of(role(), has(), "zxid 0x" + Long.toHexString(replica.status().zxid()));
+        return List.of(
+                role(), has(), "zxid 0x" + Long.toHexString(replica.status().zxid()));
     }
 
     @Override

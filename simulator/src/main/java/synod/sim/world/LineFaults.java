@@ -37,9 +37,10 @@ final class LineFaults {
             anyServer().folder(anyFolder()).faults(new DiskFaults(5_000, 10_000, 10_000, 5_000, 5_000, 10_000, 10_000));
         }
         if (random.nextInt(3) == 0) {
-            sites.line.tap = (from, to, message) -> message instanceof MirrorMessage.Batch sent && random.nextInt(100) == 0
-                    ? skip(from, sent.batch(), isWhole)
-                    : message.encode();
+            sites.line.tap = (from, to, message) ->
+                    message instanceof MirrorMessage.Batch sent && random.nextInt(100) == 0
+                            ? skip(from, sent.batch(), isWhole)
+                            : message.encode();
         }
     }
 
@@ -68,7 +69,8 @@ final class LineFaults {
     }
 
     private SiteServer anyServer() {
-        List<SiteServer> servers = sites.all.get(random.nextInt(sites.all.size())).servers();
+        List<SiteServer> servers =
+                sites.all.get(random.nextInt(sites.all.size())).servers();
         return servers.get(random.nextInt(servers.size()));
     }
 
@@ -93,7 +95,8 @@ final class LineFaults {
         from.site.world.count("entries skipped");
         List<ChangeEntry> entries = batch.entries();
         return isWhole && random.nextBoolean()
-                ? new MirrorMessage.Batch(ChangeBatch.of(batch.from(), batch.to(), entries.subList(1, entries.size()))).encode()
+                ? new MirrorMessage.Batch(ChangeBatch.of(batch.from(), batch.to(), entries.subList(1, entries.size())))
+                        .encode()
                 : null;
     }
 }

@@ -269,7 +269,9 @@ final class LockConnection implements SimConnection {
     /** Returns the number of leaderships that a node has applied, from its zxid. That is independent of the lock service. */
     private static long epochOf(SimNode server) {
         Status status = World.status(server);
-        return status == null ? 0 : status.zxid() >>> Integer.SIZE;
+        long epoch = status == null ? 0 : status.zxid() >>> Integer.SIZE;
+        // After the promotion of a mirror, the zxid does not tell this number.
+        return epoch < 1 << 16 ? epoch : 0;
     }
 
     /** Checks a reply at the moment at which the server sends it. */

@@ -30,8 +30,6 @@ final class MirrorChecker {
     /** False if a test damages a mirror on purpose. */
     boolean comparesStates = true;
 
-    
-
     private final TreeMap<Integer, TreeMap<Long, TreeView>> states = new TreeMap<>();
     private final TreeMap<String, TreeMap<String, Seen>> seen = new TreeMap<>();
     private final TreeMap<String, Succession> successions = new TreeMap<>();
@@ -66,7 +64,8 @@ final class MirrorChecker {
                 out.writeLong(entry.timeMillis());
                 Bytes before = shipped.putIfAbsent(entry.position().toString(), out.toBytes());
                 if (before != null && !before.equals(out.toBytes())) {
-                    throw new ViolationException(server + " ships " + entry.position() + " with another number or time");
+                    throw new ViolationException(
+                            server + " ships " + entry.position() + " with another number or time");
                 }
             }
         }
@@ -94,11 +93,14 @@ final class MirrorChecker {
     private void onFollowing(SiteServer server, MirrorState mirror) {
         Seen now = new Seen(mirror.applied(), mirror.copy() != null);
         reached.merge(server.site.name, mirror.position().zxid(), Math::max);
-        Seen before = seen.computeIfAbsent(server.toString(), key -> new TreeMap<>()).put(mirror.config().name(), now);
+        Seen before = seen.computeIfAbsent(server.toString(), key -> new TreeMap<>())
+                .put(mirror.config().name(), now);
         if (comparesStates && !mirror.failure().isEmpty()) {
             throw new ViolationException(server + " has stopped its mirror: " + mirror.failure());
         }
-        if (mirror.config().filter().isWhole() && mirror.position().zxid() >= mirror.control().beforeZxid() && comparesStates) {
+        if (mirror.config().filter().isWhole()
+                && mirror.position().zxid() >= mirror.control().beforeZxid()
+                && comparesStates) {
             throw new ViolationException(server + " has passed the limit of its operator: " + mirror.position());
         }
         if (now.equals(before) || now.position.isNone()) {
@@ -135,7 +137,8 @@ final class MirrorChecker {
             difference = "the sessions are " + own.sessions() + " instead of " + source.sessions();
         }
         if (difference != null) {
-            throw new ViolationException(server + " has a state at " + mirror.applied() + " that its source did not have: " + difference);
+            throw new ViolationException(
+                    server + " has a state at " + mirror.applied() + " that its source did not have: " + difference);
         }
     }
 
@@ -143,11 +146,16 @@ final class MirrorChecker {
         String key = server.site.name + "/" + mirror.generation();
         if (!successions.containsKey(key)) {
             Succession succession = new Succession(
-                    mirror.applied(), mirror.config().filter(), server.replica().tree().lastZxid(), !lossy.contains(server.site.name));
+                    mirror.applied(),
+                    mirror.config().filter(),
+                    server.replica().tree().lastZxid(),
+                    !lossy.contains(server.site.name));
             successions.put(key, succession);
             server.site.world.count(succession.isPlanned ? "planned promotion" : "promotion with loss");
             Position end = succession.end;
-            for (long zxid : states.getOrDefault(end.formation(), new TreeMap<>()).tailMap(end.zxid()).keySet()) {
+            for (long zxid : states.getOrDefault(end.formation(), new TreeMap<>())
+                    .tailMap(end.zxid())
+                    .keySet()) {
                 check(succession, new Position(end.formation(), zxid, Position.UNCOUNTED));
             }
         }
@@ -157,7 +165,9 @@ final class MirrorChecker {
     private static SortedMap<String, ZnodeRow> fenced(TreeView source, PathFilter filter) {
         SortedMap<String, ZnodeRow> rows = source.selected(filter, false);
         for (Bytes excluded : filter.excludes()) {
-            rows.computeIfPresent(Paths.text(Paths.parent(excluded)), (path, row) -> row.withCounters(row.version(), 0, row.lifetime()));
+            rows.computeIfPresent(
+                    Paths.text(Paths.parent(excluded)),
+                    (path, row) -> row.withCounters(row.version(), 0, row.lifetime()));
         }
         return rows;
     }
@@ -168,19 +178,23 @@ final class MirrorChecker {
             return;
         }
         if (position.zxid() >= succession.leapZxid) {
-            throw new ViolationException("the old source has " + position + ", but its successor began with 0x" + Long.toHexString(succession.leapZxid));
+            throw new ViolationException("the old source has " + position + ", but its successor began with 0x"
+                    + Long.toHexString(succession.leapZxid));
         }
         if (!succession.isPlanned || !succession.end.isBefore(position)) {
             return;
         }
         TreeView last = stateAt(succession.end);
         TreeView later = Objects.requireNonNull(stateAt(position));
-        
+
         String difference = succession.filter.isWhole()
                 ? "it has " + position
-                : last == null ? null : TreeView.difference(fenced(last, succession.filter), fenced(later, succession.filter));
+                : last == null
+                        ? null
+                        : TreeView.difference(fenced(last, succession.filter), fenced(later, succession.filter));
         if (difference != null) {
-            throw new ViolationException("the source has changed after a planned switch at " + succession.end + ": " + difference);
+            throw new ViolationException(
+                    "the source has changed after a planned switch at " + succession.end + ": " + difference);
         }
     }
 }

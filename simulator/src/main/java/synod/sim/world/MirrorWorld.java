@@ -68,7 +68,10 @@ public final class MirrorWorld {
         } catch (ViolationException broken) {
             return sites.result(seed, String.valueOf(broken.getMessage()));
         } catch (RuntimeException unexpected) {
-            return sites.result(seed, unexpected + " at " + Stream.of(unexpected.getStackTrace()).limit(8).toList());
+            return sites.result(
+                    seed,
+                    unexpected + " at "
+                            + Stream.of(unexpected.getStackTrace()).limit(8).toList());
         }
     }
 
@@ -79,7 +82,8 @@ public final class MirrorWorld {
 
     /** Draws a filter for the paths of {@link SiteWriter}. */
     static PathFilter drawPart(SplittableRandom random) {
-        List<String> includes = new ArrayList<>(List.of(SiteWriter.drawPath(random).substring(0, 2)));
+        List<String> includes =
+                new ArrayList<>(List.of(SiteWriter.drawPath(random).substring(0, 2)));
         List<String> excludes = new ArrayList<>();
         for (int i = random.nextInt(6); i > 0; i--) {
             String path = SiteWriter.drawPath(random);
@@ -92,7 +96,8 @@ public final class MirrorWorld {
 
     private void run(int nodes) {
         Site third = random.nextInt(5) == 0 ? addSite(nodes) : null;
-        sites.all.forEach(site -> site.servers().forEach(server -> server.node.disk().faults(DiskFaults.NONE)));
+        sites.all.forEach(
+                site -> site.servers().forEach(server -> server.node.disk().faults(DiskFaults.NONE)));
         startClients();
         sites.run(random.nextLong(2 * SECOND));
         configure(mirror, config);
@@ -122,7 +127,8 @@ public final class MirrorWorld {
     private void configure(Site site, MirrorConfig wanted) {
         sites.await(site + " has a mirror", () -> {
             SiteServer server = site.leader();
-            server.node.input(replica -> replica.mirrors().submit(new ShippingCommand.Configure(wanted, true), refusal -> {}));
+            server.node.input(
+                    replica -> replica.mirrors().submit(new ShippingCommand.Configure(wanted, true), refusal -> {}));
             sites.run(200 * MILLISECOND);
             return server.node.isUp() && server.state().mirrors().containsKey(wanted.name());
         });
@@ -148,7 +154,8 @@ public final class MirrorWorld {
         if (result.wasSemiSync()) {
             source.world.count("semi-synchronous answer");
             if (sites.checker.reached(mirror) < result.zxid()) {
-                throw new ViolationException(server + " answers 0x" + Long.toHexString(result.zxid()) + " before its semi-synchronous mirror has it");
+                throw new ViolationException(server + " answers 0x" + Long.toHexString(result.zxid())
+                        + " before its semi-synchronous mirror has it");
             }
         }
     }
@@ -173,8 +180,10 @@ public final class MirrorWorld {
     private void operateLater() {
         sites.timeline.after(random.nextLong(4 * SECOND), () -> {
             if (!isOver) {
-                SiteServer server = mirror.servers().get(random.nextInt(mirror.servers().size()));
-                server.node.input(replica -> operate(replica.mirrors(), refusal -> mirror.world.trace(null, "the operator gets: " + refusal)));
+                SiteServer server =
+                        mirror.servers().get(random.nextInt(mirror.servers().size()));
+                server.node.input(replica -> operate(
+                        replica.mirrors(), refusal -> mirror.world.trace(null, "the operator gets: " + refusal)));
                 SiteClient client = writers.get(random.nextInt(3)).client;
                 if (random.nextInt(4) == 0) {
                     client.moveTo(List.of());
@@ -190,13 +199,28 @@ public final class MirrorWorld {
         int action = random.nextInt(promotes ? 19 : 13);
         mirror.world.trace(null, "the operator takes action " + action);
         switch (action) {
-            case 0 -> tasks.submit(new ShippingCommand.Control(name, new MirrorControl(random.nextBoolean(), random.nextBoolean(), MirrorControl.NEVER, MirrorControl.NEVER)), then);
-            case 1 -> tasks.submit(new ShippingCommand.Repair(name, Paths.of(SiteWriter.drawPath(random)), false), then);
+            case 0 ->
+                tasks.submit(
+                        new ShippingCommand.Control(
+                                name,
+                                new MirrorControl(
+                                        random.nextBoolean(),
+                                        random.nextBoolean(),
+                                        MirrorControl.NEVER,
+                                        MirrorControl.NEVER)),
+                        then);
+            case 1 ->
+                tasks.submit(new ShippingCommand.Repair(name, Paths.of(SiteWriter.drawPath(random)), false), then);
             case 2 -> tasks.diff(name, Paths.ROOT, diff -> mirror.world.count("diff"));
             case 3 -> includeMore(tasks, then);
             case 4 -> tasks.status();
             case 5 -> tasks.submit(new ShippingCommand.Repair(name, Paths.ROOT, true), then);
-            case 6 -> tasks.submit(new ShippingCommand.Control(name, new MirrorControl(true, true, answeredZxid + random.nextInt(30), MirrorControl.NEVER)), then);
+            case 6 ->
+                tasks.submit(
+                        new ShippingCommand.Control(
+                                name,
+                                new MirrorControl(true, true, answeredZxid + random.nextInt(30), MirrorControl.NEVER)),
+                        then);
             case 13 -> tasks.cancel(name, then);
             case 14, 15, 16, 17, 18 -> promote(tasks, then);
             default -> tasks.submit(new ShippingCommand.Control(name, MirrorControl.RUNNING), then);
@@ -212,7 +236,9 @@ public final class MirrorWorld {
             PathFilter more = new PathFilter(
                     false,
                     Stream.concat(old.includes().stream(), Stream.of(path)).toList(),
-                    old.excludes().stream().filter(excluded -> !excluded.equals(path)).toList(),
+                    old.excludes().stream()
+                            .filter(excluded -> !excluded.equals(path))
+                            .toList(),
                     old.hasEphemerals(),
                     false);
             config = source.config(more, Paths.text(config.under()), config.delayMillis(), config.isSemiSync());
@@ -227,18 +253,22 @@ public final class MirrorWorld {
         } else if (!all.isEmpty()) {
             sites.checker.onLossAccepted(mirror);
             boolean asItIs = random.nextInt(3) == 0;
-            Position accepted = asItIs ? all.get(0).apply().applied() : all.get(0).io().received();
+            Position accepted =
+                    asItIs ? all.get(0).apply().applied() : all.get(0).io().received();
             tasks.promoteWithLoss(source.name, accepted.zxid(), asItIs, then);
         }
     }
 
     private void finish() {
-        sites.await("the promotion ends", () -> mirror.isIn(MirrorPhase.FOLLOWING, source) || mirror.isIn(MirrorPhase.FINISHED, source));
+        sites.await(
+                "the promotion ends",
+                () -> mirror.isIn(MirrorPhase.FOLLOWING, source) || mirror.isIn(MirrorPhase.FINISHED, source));
         if (mirror.isIn(MirrorPhase.FOLLOWING, source)) {
             mirror.submit(new ShippingCommand.Control(source.name, MirrorControl.RUNNING));
             if (!promotes) {
                 // After a jump of the source's clock, a delay can last a day.
-                mirror.submit(new ShippingCommand.Configure(source.config(config.filter(), Paths.text(config.under()), 0, config.isSemiSync()), true));
+                mirror.submit(new ShippingCommand.Configure(
+                        source.config(config.filter(), Paths.text(config.under()), 0, config.isSemiSync()), true));
                 writers.forEach(SiteWriter::stop);
                 sites.awaitEqual(source, mirror);
                 return;

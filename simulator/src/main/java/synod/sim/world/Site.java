@@ -56,14 +56,16 @@ final class Site implements WorldVariant {
     SiteServer newest() {
         return servers.stream()
                 .filter(server -> server.node.isUp())
-                .max(Comparator.<SiteServer>comparingLong(server -> server.replica().appliedSlot())
+                .max(Comparator.<SiteServer>comparingLong(
+                                server -> server.replica().appliedSlot())
                         .thenComparing(server -> server.node.isLeading()))
                 .orElse(null);
     }
 
     /** Waits for a leader that serves clients, and returns it. */
     SiteServer leader() {
-        Predicate<SiteServer> leads = server -> server.node.isServing() && (servers.size() == 1 || server.node.isLeading());
+        Predicate<SiteServer> leads =
+                server -> server.node.isServing() && (servers.size() == 1 || server.node.isLeading());
         sites.await(this + " has a leader", () -> servers.stream().anyMatch(leads));
         return servers.stream().filter(leads).findFirst().orElseThrow();
     }
@@ -71,12 +73,14 @@ final class Site implements WorldVariant {
     /** Returns the settings of a mirror of this ensemble. */
     MirrorConfig config(PathFilter filter, String under, long delayMillis, boolean isSemiSync) {
         List<String> addresses = servers.stream().map(SiteServer::toString).toList();
-        return new MirrorConfig(name, addresses, "", false, filter, Paths.of(under), delayMillis, MirrorConfig.Serve.ALL, isSemiSync);
+        return new MirrorConfig(
+                name, addresses, "", false, filter, Paths.of(under), delayMillis, MirrorConfig.Serve.ALL, isSemiSync);
     }
 
     /** Gives an operator's request to the leader, and waits. Returns the refusal, or an empty text. */
     String operate(BiConsumer<MirrorTasks, Consumer<@Nullable String>> request) {
-        return leader().<String>await((tasks, then) -> request.accept(tasks, refusal -> then.accept(refusal == null ? "" : refusal)));
+        return leader().<String>await(
+                        (tasks, then) -> request.accept(tasks, refusal -> then.accept(refusal == null ? "" : refusal)));
     }
 
     /** Applies a command that must not be refused. */
@@ -126,7 +130,8 @@ final class Site implements WorldVariant {
 
     String describe() {
         return servers.stream()
-                .map(server -> "\n" + server + ": " + (server.node.isUp() ? server.tasks().status() : "down"))
+                .map(server -> "\n" + server + ": "
+                        + (server.node.isUp() ? server.tasks().status() : "down"))
                 .collect(Collectors.joining());
     }
 

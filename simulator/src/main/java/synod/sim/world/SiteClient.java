@@ -132,14 +132,17 @@ final class SiteClient implements SimConnection {
             heardAt = sites.now();
             to.node.input(replica -> replica.onClientConnected(number, World.ADDRESS, List.of()));
             ByteWriter out = new ByteWriter(64);
-            RequestEncoder.connect(out, new ConnectRequest(0, lastZxid, timeoutMillis, session, password, acceptsReadOnly, true));
+            RequestEncoder.connect(
+                    out, new ConnectRequest(0, lastZxid, timeoutMillis, session, password, acceptsReadOnly, true));
             transmit(out);
         }
     }
 
     private void transmit(ByteWriter written) {
         sentAt = sites.now();
-        Objects.requireNonNull(server).node.frame(connection, written.toBytes().slice(Integer.BYTES, written.length() - Integer.BYTES));
+        Objects.requireNonNull(server)
+                .node
+                .frame(connection, written.toBytes().slice(Integer.BYTES, written.length() - Integer.BYTES));
     }
 
     /** Sends a request. The client must be connected. */
@@ -219,7 +222,8 @@ final class SiteClient implements SimConnection {
                 throw new ViolationException(from + " answers xid " + in.xid() + " out of order");
             }
             if (in.zxid() > 0 && in.zxid() < lastZxid) {
-                throw new ViolationException(from + " answers with zxid 0x" + Long.toHexString(in.zxid()) + " after 0x" + Long.toHexString(lastZxid));
+                throw new ViolationException(from + " answers with zxid 0x" + Long.toHexString(in.zxid()) + " after 0x"
+                        + Long.toHexString(lastZxid));
             }
             lastZxid = Math.max(lastZxid, in.zxid());
             from.site.world.onOperation();

@@ -17,7 +17,11 @@ import synod.wire.zookeeper.ClientRequest;
 final class SiteWriter {
     private static final String[] NAMES = {"/p", "/q", "/r"};
     private static final int MAX_PENDING = 4;
-    private static final List<CreateMode> MODES = List.of(CreateMode.EPHEMERAL, CreateMode.CONTAINER, CreateMode.PERSISTENT_WITH_TTL, CreateMode.EPHEMERAL_SEQUENTIAL);
+    private static final List<CreateMode> MODES = List.of(
+            CreateMode.EPHEMERAL,
+            CreateMode.CONTAINER,
+            CreateMode.PERSISTENT_WITH_TTL,
+            CreateMode.EPHEMERAL_SEQUENTIAL);
 
     final SiteClient client;
 
@@ -85,11 +89,16 @@ final class SiteWriter {
         String quota = "/zookeeper/quota/p";
         return switch (random.nextInt(4)) {
             case 0 -> SimRequests.setData("/", "root" + random.nextInt(100), -1);
-            case 1 -> new Request.Multi(List.of(SimRequests.delete(quota + "/zookeeper_limits"), SimRequests.delete(quota + "/zookeeper_stats"), SimRequests.delete(quota)));
-            default -> new Request.Multi(List.of(
-                    SimRequests.create(quota, "", CreateMode.PERSISTENT),
-                    SimRequests.create(quota + "/zookeeper_limits", "count=1000,bytes=-1", CreateMode.PERSISTENT),
-                    SimRequests.create(quota + "/zookeeper_stats", "count=0,bytes=0", CreateMode.PERSISTENT)));
+            case 1 ->
+                new Request.Multi(List.of(
+                        SimRequests.delete(quota + "/zookeeper_limits"),
+                        SimRequests.delete(quota + "/zookeeper_stats"),
+                        SimRequests.delete(quota)));
+            default ->
+                new Request.Multi(List.of(
+                        SimRequests.create(quota, "", CreateMode.PERSISTENT),
+                        SimRequests.create(quota + "/zookeeper_limits", "count=1000,bytes=-1", CreateMode.PERSISTENT),
+                        SimRequests.create(quota + "/zookeeper_stats", "count=0,bytes=0", CreateMode.PERSISTENT)));
         };
     }
 
@@ -103,11 +112,14 @@ final class SiteWriter {
 
     private Request create(String path) {
         CreateMode mode = random.nextInt(5) > 0 ? CreateMode.PERSISTENT : MODES.get(random.nextInt(MODES.size()));
-        return new Request.Create(Paths.of(path), drawData(), drawAcl(), mode, mode.hasTtl() ? 1 + random.nextInt(3_000) : -1, false);
+        return new Request.Create(
+                Paths.of(path), drawData(), drawAcl(), mode, mode.hasTtl() ? 1 + random.nextInt(3_000) : -1, false);
     }
 
     private @Nullable Bytes drawData() {
-        return random.nextInt(10) == 0 ? null : SimRequests.bytes((random.nextInt(1_000) + " ").repeat(random.nextInt(8)));
+        return random.nextInt(10) == 0
+                ? null
+                : SimRequests.bytes((random.nextInt(1_000) + " ").repeat(random.nextInt(8)));
     }
 
     private List<Acl> drawAcl() {

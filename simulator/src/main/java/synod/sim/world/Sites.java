@@ -55,7 +55,8 @@ final class Sites {
         long end = now() + PATIENCE_NANOS;
         for (long step = MILLISECOND / 4; !condition.getAsBoolean(); step = Math.min(2 * step, 10 * MILLISECOND)) {
             if (now() >= end) {
-                throw new ViolationException("two minutes were not enough: " + what + all.stream().map(Site::describe).collect(Collectors.joining()));
+                throw new ViolationException("two minutes were not enough: " + what
+                        + all.stream().map(Site::describe).collect(Collectors.joining()));
             }
             run(step);
         }

@@ -30,14 +30,18 @@ record TreeView(SortedMap<String, ZnodeRow> znodes, List<Long> sessions) {
         }
         // The count has the root twice, as in ZooKeeper.
         if (znodes.size() + 1 != replica.tree().nodeCount()) {
-            throw new ViolationException("a tree counts " + replica.tree().nodeCount() + " znodes, but has " + znodes.size());
+            throw new ViolationException(
+                    "a tree counts " + replica.tree().nodeCount() + " znodes, but has " + znodes.size());
         }
         znodes.remove("/zookeeper/config");
-        return new TreeView(znodes, Arrays.stream(replica.sessions().ids()).sorted().boxed().toList());
+        return new TreeView(
+                znodes, Arrays.stream(replica.sessions().ids()).sorted().boxed().toList());
     }
 
     private static boolean isBelow(String path, String subtree) {
-        return subtree.equals("/") || (path.startsWith(subtree) && (path.length() == subtree.length() || path.charAt(subtree.length()) == '/'));
+        return subtree.equals("/")
+                || (path.startsWith(subtree)
+                        && (path.length() == subtree.length() || path.charAt(subtree.length()) == '/'));
     }
 
     /** Returns true if a mirror with this filter has the source's znode at a path. */
@@ -70,7 +74,8 @@ record TreeView(SortedMap<String, ZnodeRow> znodes, List<Long> sessions) {
     /** Returns the znodes of a mirror within its included subtrees, in the form of {@link #selected}. */
     SortedMap<String, ZnodeRow> mirrored(MirrorConfig config) {
         String under = Paths.text(config.under());
-        List<String> includes = config.filter().includes().stream().map(Paths::text).toList();
+        List<String> includes =
+                config.filter().includes().stream().map(Paths::text).toList();
         TreeMap<String, ZnodeRow> found = new TreeMap<>();
         znodes.forEach((local, row) -> {
             if (isBelow(local, under)) {
@@ -84,11 +89,27 @@ record TreeView(SortedMap<String, ZnodeRow> znodes, List<Long> sessions) {
     }
 
     private static ZnodeRow portable(ZnodeRow row) {
-        return new ZnodeRow(row.kind(), Bytes.EMPTY, 0, 0, 0, row.ctime(), row.mtime(), row.lifetime(), row.version(), row.aversion(), row.creates(), 0, row.acl(), row.data());
+        return new ZnodeRow(
+                row.kind(),
+                Bytes.EMPTY,
+                0,
+                0,
+                0,
+                row.ctime(),
+                row.mtime(),
+                row.lifetime(),
+                row.version(),
+                row.aversion(),
+                row.creates(),
+                0,
+                row.acl(),
+                row.data());
     }
 
     private static String text(@Nullable ZnodeRow row) {
-        return row == null ? "missing" : row.toString().replaceAll("^.*?czxid", "[czxid").replaceAll("Acl.perms=|scheme=\\w+, id=", "");
+        return row == null
+                ? "missing"
+                : row.toString().replaceAll("^.*?czxid", "[czxid").replaceAll("Acl.perms=|scheme=\\w+, id=", "");
     }
 
     /** Describes the first difference; null if there is none. */

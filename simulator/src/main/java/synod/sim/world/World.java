@@ -83,7 +83,12 @@ final class World {
     }
 
     /** Creates one of several ensembles that share their time. */
-    World(WorldSettings settings, long seed, @Nullable Consumer<String> trace, WorldVariant variant, Timeline timeline) {
+    World(
+            WorldSettings settings,
+            long seed,
+            @Nullable Consumer<String> trace,
+            WorldVariant variant,
+            Timeline timeline) {
         this.timeline = timeline;
         this.settings = settings;
         this.seed = seed;

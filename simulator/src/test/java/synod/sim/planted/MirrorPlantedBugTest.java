@@ -91,10 +91,10 @@ final class MirrorPlantedBugTest {
                         "(answer.state() == SourceFence.State.FENCED || !next.isWritable())",
                         "true"),
                 PlantedBug.of(
-                        "a planned switch does not wait for the last entries",
-                        TASKS + "PromotionTask.java",
-                        "mirror.applied().zxid() >= answer.zxid()",
-                        "true")
+                                "a planned switch does not wait for the last entries",
+                                TASKS + "PromotionTask.java",
+                                "mirror.applied().zxid() >= answer.zxid()",
+                                "true")
                         .and(TASKS + "PromotionTask.java", "advance(next, answer.zxid());", "advance(next, 0);"),
                 PlantedBug.of(
                         "a source accepts a mirror with a branch",

@@ -59,7 +59,9 @@ final class MirrorApplyTest {
         writer.stop();
 
         pair.awaitEqual();
-        assertThat(pair.mirror.notes).as("a copy would hide a wrong entry").noneMatch(note -> note.contains("does not have the changes"));
+        assertThat(pair.mirror.notes)
+                .as("a copy would hide a wrong entry")
+                .noneMatch(note -> note.contains("does not have the changes"));
     }
 
     @Test
@@ -110,7 +112,8 @@ final class MirrorApplyTest {
 
     private static void damage(SimDisk folder, String damage, int fromEnd) {
         int back = fromEnd;
-        for (String name : folder.list().stream().sorted(Comparator.reverseOrder()).toList()) {
+        for (String name :
+                folder.list().stream().sorted(Comparator.reverseOrder()).toList()) {
             byte[] bytes = folder.contents(name);
             int at = bytes.length - back;
             back -= bytes.length;
@@ -157,7 +160,8 @@ final class MirrorApplyTest {
         }
         MirrorStatus full = pair.status();
         assertThat(full.io().state()).isEqualTo(IoState.FULL);
-        assertThat(full.io().relayBytes()).isLessThan(MirrorSettings.TINY.maxBytes() + 2L * MirrorSettings.TINY.windowBytes());
+        assertThat(full.io().relayBytes())
+                .isLessThan(MirrorSettings.TINY.maxBytes() + 2L * MirrorSettings.TINY.windowBytes());
 
         pair.control(true, true);
         pair.awaitEqual();
@@ -205,7 +209,11 @@ final class MirrorApplyTest {
         Tree tree = pair.mirror.leader().replica().tree();
         long before = tree.nodeCount();
 
-        pair.client.send(new ClientRequest.Write(new Request.Multi(IntStream.range(0, 10_000).mapToObj(i -> persistent("/big/" + i)).toList())), result -> {});
+        pair.client.send(
+                new ClientRequest.Write(new Request.Multi(IntStream.range(0, 10_000)
+                        .mapToObj(i -> persistent("/big/" + i))
+                        .toList())),
+                result -> {});
         pair.sites.await("the mirror has a part", () -> tree.nodeCount() > before);
 
         assertThat((long) tree.nodeCount()).isEqualTo(before + 10_000);
@@ -252,7 +260,9 @@ final class MirrorApplyTest {
     void m37_diffNamesTheDifferencesWithFewBytes() {
         SitePair pair = new SitePair(1, 1, 1, MirrorSettings.DEFAULTS);
         for (int i = 0; i < 4; i++) {
-            pair.write(new Request.Multi(IntStream.range(5_000 * i, 5_000 * (i + 1)).mapToObj(n -> SimRequests.create("/n" + n, "data", CreateMode.PERSISTENT)).toList()));
+            pair.write(new Request.Multi(IntStream.range(5_000 * i, 5_000 * (i + 1))
+                    .mapToObj(n -> SimRequests.create("/n" + n, "data", CreateMode.PERSISTENT))
+                    .toList()));
         }
         pair.follow(WHOLE).sites.run(5 * SECOND);
         List<String> spoilt = List.of("/n7", "/n7777", "/n17777");
@@ -261,7 +271,8 @@ final class MirrorApplyTest {
 
         MirrorDiff diff = pair.mirror.leader().await((tasks, then) -> tasks.diff("a", Paths.ROOT, then));
 
-        assertThat(diff.differences().stream().map(found -> Paths.text(found.path()))).containsExactlyInAnyOrderElementsOf(spoilt);
+        assertThat(diff.differences().stream().map(found -> Paths.text(found.path())))
+                .containsExactlyInAnyOrderElementsOf(spoilt);
         assertThat(diff.isExact()).isTrue();
         assertThat(pair.sites.line.bytes - before).isLessThan(300_000);
     }

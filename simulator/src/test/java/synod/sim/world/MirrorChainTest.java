@@ -39,7 +39,8 @@ final class MirrorChainTest {
         pair.create("/a");
         pair.awaitEqual();
         pair.awaitEqual(pair.mirror, last);
-        assertThat(last.leader().tasks().position()).isEqualTo(pair.source.leader().tasks().position());
+        assertThat(last.leader().tasks().position())
+                .isEqualTo(pair.source.leader().tasks().position());
 
         pair.mirror.leader().node.die();
         pair.create("/b");
@@ -80,14 +81,18 @@ final class MirrorChainTest {
         west.write(persistent("/west"));
         for (int i = 0; i < (IS_FULL ? 1_000 : 100); i++) {
             pair.set("/east", "x");
-            assertThat(west.write(SimRequests.setData("/west", "y", -1)).error()).isZero();
+            assertThat(west.write(SimRequests.setData("/west", "y", -1)).error())
+                    .isZero();
             pair.sites.run(50 * MILLISECOND);
         }
         pair.sites.run(7 * SECOND);
-        List<Position> before = pair.sites.all.stream().map(site -> site.leader().tasks().position()).toList();
+        List<Position> before = pair.sites.all.stream()
+                .map(site -> site.leader().tasks().position())
+                .toList();
         pair.sites.run(5 * SECOND);
 
-        assertThat(pair.sites.all.stream().map(site -> site.leader().tasks().position())).isEqualTo(before);
+        assertThat(pair.sites.all.stream().map(site -> site.leader().tasks().position()))
+                .isEqualTo(before);
         pair.awaitEqual();
         pair.awaitEqual(pair.mirror, pair.source);
         for (Site site : pair.sites.all) {
@@ -105,7 +110,10 @@ final class MirrorChainTest {
     }
 
     private static void awaitSemiSync(SitePair pair) {
-        pair.sites.await("semi-sync is on", () -> pair.source.servers().stream().allMatch(server -> server.tasks().acknowledgement() == Acknowledgement.SEMI_SYNC));
+        pair.sites.await(
+                "semi-sync is on",
+                () -> pair.source.servers().stream()
+                        .allMatch(server -> server.tasks().acknowledgement() == Acknowledgement.SEMI_SYNC));
     }
 
     /** 200 sources in the full level. */
@@ -127,7 +135,9 @@ final class MirrorChainTest {
             pair.source.servers().forEach(server -> server.node.die());
             pair.promoteWithLoss();
 
-            assertThat(answered).isNotEmpty().isSubsetOf(view(pair.mirror).znodes().keySet());
+            assertThat(answered)
+                    .isNotEmpty()
+                    .isSubsetOf(view(pair.mirror).znodes().keySet());
         }
     }
 
@@ -149,7 +159,8 @@ final class MirrorChainTest {
 
         pair.heal();
         awaitSemiSync(pair);
-        assertThat(pair.set("/a", "waits again")).isEqualTo(pair.state().applied().zxid());
+        assertThat(pair.set("/a", "waits again"))
+                .isEqualTo(pair.state().applied().zxid());
         assertThat(pair.source.notes).hasSize(2);
         assertThat(pair.source.notes.get(0)).contains("semi-sync is off");
         assertThat(pair.source.notes.get(1)).contains("semi-sync is on");
@@ -163,7 +174,9 @@ final class MirrorChainTest {
         pair.client.call(new ClientRequest.AddWatch(Paths.of("/a"), false));
         List<String> read = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            pair.client.send(new ClientRequest.Write(SimRequests.setData("/a", "v" + i, -1)), result -> assertThat(result.wasSemiSync()).isTrue());
+            pair.client.send(
+                    new ClientRequest.Write(SimRequests.setData("/a", "v" + i, -1)),
+                    result -> assertThat(result.wasSemiSync()).isTrue());
             pair.client.send(get("/a"), result -> read.add(result.text()));
             pair.sites.run(200 * MILLISECOND);
         }

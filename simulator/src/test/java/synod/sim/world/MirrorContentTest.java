@@ -47,10 +47,16 @@ final class MirrorContentTest {
         SitePair pair = new SitePair(1, 1);
         pair.create("/empty");
         pair.create("/old");
-        pair.source.leader().replica().tree().rows().put(row(pair.source, "/old").withCounters(0, Integer.MAX_VALUE - 1, 0), new Changes());
+        pair.source
+                .leader()
+                .replica()
+                .tree()
+                .rows()
+                .put(row(pair.source, "/old").withCounters(0, Integer.MAX_VALUE - 1, 0), new Changes());
         pair.follow(isWhole ? WHOLE : part("/empty", "/old"));
         for (int i = 0; i < 3; i++) {
-            pair.write(SimRequests.delete(pair.client.write(sequential("/empty/n")).text()));
+            pair.write(
+                    SimRequests.delete(pair.client.write(sequential("/empty/n")).text()));
         }
         pair.write(sequential("/old/n"));
         pair.promote();
@@ -68,14 +74,21 @@ final class MirrorContentTest {
         if (!isCopied) {
             pair.follow(WHOLE);
         }
-        List<Acl> acl = List.of(Acl.OPEN.get(0), Acl.of(1, "digest", "user:hash"), Acl.of(3, "ip", "10.0.0.0/8"), Acl.of(7, "sasl", "user"), Acl.of(15, "x509", "CN=user"));
+        List<Acl> acl = List.of(
+                Acl.OPEN.get(0),
+                Acl.of(1, "digest", "user:hash"),
+                Acl.of(3, "ip", "10.0.0.0/8"),
+                Acl.of(7, "sasl", "user"),
+                Acl.of(15, "x509", "CN=user"));
         pair.write(new Request.Create(Paths.of("/null"), null, acl, CreateMode.PERSISTENT, false));
         pair.write(SimRequests.create("/ttl", "", CreateMode.PERSISTENT_WITH_TTL, 8_000));
         pair.write(SimRequests.create("/box", "", CreateMode.CONTAINER));
         pair.create("/box/last");
         pair.create("/zookeeper/quota/null");
-        pair.write(SimRequests.create("/zookeeper/quota/null/zookeeper_limits", "count=5,bytes=-1", CreateMode.PERSISTENT));
-        pair.write(SimRequests.create("/zookeeper/quota/null/zookeeper_stats", "count=0,bytes=0", CreateMode.PERSISTENT));
+        pair.write(SimRequests.create(
+                "/zookeeper/quota/null/zookeeper_limits", "count=5,bytes=-1", CreateMode.PERSISTENT));
+        pair.write(
+                SimRequests.create("/zookeeper/quota/null/zookeeper_stats", "count=0,bytes=0", CreateMode.PERSISTENT));
         pair.create("/null/one");
         pair.follow(WHOLE).awaitEqual();
         pair.promote();
@@ -84,10 +97,13 @@ final class MirrorContentTest {
         assertThat(row(pair.mirror, "/null").acl()).isEqualTo(acl);
         SiteClient client = pair.clientOf(pair.mirror);
         client.write(persistent("/null/two"));
-        assertThat(client.call(get("/zookeeper/quota/null/zookeeper_stats")).text()).startsWith("count=3,");
+        assertThat(client.call(get("/zookeeper/quota/null/zookeeper_stats")).text())
+                .startsWith("count=3,");
         client.write(SimRequests.delete("/box/last"));
         assertThat(view(pair.mirror).znodes()).containsKey("/ttl");
-        pair.sites.await("both lapse", () -> view(pair.mirror).znodes().keySet().stream().noneMatch(List.of("/ttl", "/box")::contains));
+        pair.sites.await(
+                "both lapse",
+                () -> view(pair.mirror).znodes().keySet().stream().noneMatch(List.of("/ttl", "/box")::contains));
     }
 
     /** Each side has its own {@code /zookeeper/config}, and a change at the mirror takes no zxid. */
@@ -99,9 +115,11 @@ final class MirrorContentTest {
             for (Site site : pair.sites.all) {
                 String list = "server.1=n1:1:2\nserver.2=n2:1:2\nserver.3=" + "n3:1:2:" + role + "\n";
                 SiteServer leader = site.leader();
-                leader.node.input(replica -> replica.members().beginSteadily(leader.node.clock(), ServerList.parse(list), 2 * SECOND, outcome -> {}));
+                leader.node.input(replica -> replica.members()
+                        .beginSteadily(leader.node.clock(), ServerList.parse(list), 2 * SECOND, outcome -> {}));
                 pair.sites.run(3 * SECOND);
-                ZnodeRow config = Objects.requireNonNull(site.leader().replica().tree().rows().find(Paths.CONFIG));
+                ZnodeRow config = Objects.requireNonNull(
+                        site.leader().replica().tree().rows().find(Paths.CONFIG));
                 assertThat(Paths.text(Objects.requireNonNull(config.data()))).contains("n3:1:2:" + role);
                 pair.kill(site.leader(), 1);
             }
@@ -160,16 +178,29 @@ final class MirrorContentTest {
         SplittableRandom random = new SplittableRandom(23);
         for (int i = 0; i < 200; i++) {
             PathFilter filter = MirrorWorld.drawPart(random);
-            List<String> expected = all.stream().filter(path -> TreeView.isMirrored(filter, path)).toList();
+            List<String> expected = all.stream()
+                    .filter(path -> TreeView.isMirrored(filter, path))
+                    .toList();
 
-            assertThat(covered(filter, copy(tree, filter, 1 + i % 7))).as("copy with %s", filter).containsExactlyInAnyOrderElementsOf(expected);
-            List<ZnodeRow> changes = all.stream().map(path -> ZnodeRow.of(ZnodeRow.Kind.DATA, Paths.of(path))).filter(filter::selects).toList();
-            assertThat(changes.stream().map(row -> Paths.text(row.path()))).as("changes with %s", filter).containsExactlyElementsOf(expected);
+            assertThat(covered(filter, copy(tree, filter, 1 + i % 7)))
+                    .as("copy with %s", filter)
+                    .containsExactlyInAnyOrderElementsOf(expected);
+            List<ZnodeRow> changes = all.stream()
+                    .map(path -> ZnodeRow.of(ZnodeRow.Kind.DATA, Paths.of(path)))
+                    .filter(filter::selects)
+                    .toList();
+            assertThat(changes.stream().map(row -> Paths.text(row.path())))
+                    .as("changes with %s", filter)
+                    .containsExactlyElementsOf(expected);
         }
     }
 
     private static List<String> covered(PathFilter filter, List<ZnodeRow> rows) {
-        return rows.stream().map(ZnodeRow::path).filter(filter::covers).map(Paths::text).toList();
+        return rows.stream()
+                .map(ZnodeRow::path)
+                .filter(filter::covers)
+                .map(Paths::text)
+                .toList();
     }
 
     private static List<ZnodeRow> copy(TreeRows tree, PathFilter filter, int znodes) {
@@ -186,11 +217,14 @@ final class MirrorContentTest {
     @Test
     void m23_multiIsCutToItsPartAndStaysAtomic() {
         SitePair pair = new SitePair(1, 1).follow(PathFilter.part(List.of("/in"), List.of("/in/secret"), true));
-        pair.write(new Request.Multi(Stream.of("/in", "/out", "/in/secret", "/in/open").map(SitePair::persistent).toList()));
+        pair.write(new Request.Multi(Stream.of("/in", "/out", "/in/secret", "/in/open")
+                .map(SitePair::persistent)
+                .toList()));
         pair.awaitEqual();
 
         assertThat(view(pair.mirror).znodes()).doesNotContainKeys("/out", "/in/secret");
-        assertThat(row(pair.mirror, "/in/open").czxid()).isEqualTo(row(pair.mirror, "/in").czxid());
+        assertThat(row(pair.mirror, "/in/open").czxid())
+                .isEqualTo(row(pair.mirror, "/in").czxid());
     }
 
     @Test
@@ -198,7 +232,8 @@ final class MirrorContentTest {
         SitePair pair = new SitePair(1, 3).follow(part("/p"));
         SiteWriter writer = pair.load(100);
         pair.sites.run(2 * SECOND);
-        pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(part("/p", "/q", "/r"), "/", 0, false), false));
+        pair.mirror.submit(
+                new ShippingCommand.Configure(pair.source.config(part("/p", "/q", "/r"), "/", 0, false), false));
         pair.sites.await("the copy ends", () -> pair.state().copy() == null);
         writer.stop();
 
@@ -233,7 +268,12 @@ final class MirrorContentTest {
         SiteClient reader = pair.clientOf(pair.mirror);
         reader.acceptsReadOnly = true;
 
-        for (Request write : List.of(persistent("/a/b"), sequential("/a/"), SimRequests.delete("/a"), SimRequests.setData("/a", "x", -1), new Request.SetAcl(Paths.of("/a"), Acl.READ_ONLY, -1))) {
+        for (Request write : List.of(
+                persistent("/a/b"),
+                sequential("/a/"),
+                SimRequests.delete("/a"),
+                SimRequests.setData("/a", "x", -1),
+                new Request.SetAcl(Paths.of("/a"), Acl.READ_ONLY, -1))) {
             assertThat(usual.write(write).error()).isEqualTo(-102);
             assertThat(reader.write(write).error()).isEqualTo(-119);
         }
@@ -251,7 +291,11 @@ final class MirrorContentTest {
         pair.awaitEqual();
 
         SiteClient client = pair.clientOf(pair.mirror);
-        for (Request write : List.of(persistent("/own"), persistent("/app/shared2"), SimRequests.setData("/app", "x", -1), sequential("/app/shared"))) {
+        for (Request write : List.of(
+                persistent("/own"),
+                persistent("/app/shared2"),
+                SimRequests.setData("/app", "x", -1),
+                sequential("/app/shared"))) {
             assertThat(client.write(write).error()).as("%s", write).isZero();
         }
         pair.set("/app/shared", "later");

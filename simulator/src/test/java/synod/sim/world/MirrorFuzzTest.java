@@ -34,10 +34,12 @@ final class MirrorFuzzTest {
     void damagedMessagesCrashNoServer(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         SitePair pair = new SitePair(seed, 1, 1, MirrorSettings.TINY);
-        pair.follow(pair.source.config(seed % 2 == 0 ? WHOLE : MirrorWorld.drawPart(random), seed % 4 == 1 ? "/far" : "/", 0, seed % 3 == 0));
+        pair.follow(pair.source.config(
+                seed % 2 == 0 ? WHOLE : MirrorWorld.drawPart(random), seed % 4 == 1 ? "/far" : "/", 0, seed % 3 == 0));
         pair.sites.checker.comparesStates = false;
         SiteWriter writer = pair.load(50);
-        pair.sites.line.tap = (from, to, message) -> random.nextInt(5) == 0 ? damaged(message.encode(), random) : message.encode();
+        pair.sites.line.tap =
+                (from, to, message) -> random.nextInt(5) == 0 ? damaged(message.encode(), random) : message.encode();
         for (int round = 0; round < 40; round++) {
             pair.sites.run(700 * MILLISECOND);
             if (round % 4 == 0 || !pair.state().failure().isEmpty()) {

@@ -43,10 +43,29 @@ import synod.tree.ZnodeRow;
 @Tag("larger")
 final class MirrorHostileSourceTest {
     private static final int SEEDS = Integer.getInteger("synod.fuzz", IS_FULL ? 60 : 4);
-    private static final long[] NUMBERS = {0, 0, 0, 1, 2, -1, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE};
+    private static final long[] NUMBERS = {
+        0, 0, 0, 1, 2, -1, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE
+    };
     private static final List<String> PATHS = List.of(
-            "/", "/p", "/p/p", "/p/q", "/p/p/p", "/q", "/q/p", "/zookeeper", "/zookeeper/config", "/zookeeper/config/p", "/zookeeper/quota", "/zookeeper/quota/p",
-            "/zookeeper/quota/p/zookeeper_limits", "/zookeeper/quota/p/zookeeper_stats", "/synod", "/synod/fences", "/synod/fences/p", "/synod/limits", "/synod/limits/p");
+            "/",
+            "/p",
+            "/p/p",
+            "/p/q",
+            "/p/p/p",
+            "/q",
+            "/q/p",
+            "/zookeeper",
+            "/zookeeper/config",
+            "/zookeeper/config/p",
+            "/zookeeper/quota",
+            "/zookeeper/quota/p",
+            "/zookeeper/quota/p/zookeeper_limits",
+            "/zookeeper/quota/p/zookeeper_stats",
+            "/synod",
+            "/synod/fences",
+            "/synod/fences/p",
+            "/synod/limits",
+            "/synod/limits/p");
 
     private SplittableRandom random = new SplittableRandom(0);
 
@@ -59,7 +78,8 @@ final class MirrorHostileSourceTest {
     void anyRowsLeaveServerThatWorks(long seed) {
         random = new SplittableRandom(seed);
         SitePair pair = new SitePair(seed, 1, 1, MirrorSettings.TINY);
-        pair.follow(pair.source.config(seed % 3 > 0 ? WHOLE : part("/p/p", "/q"), seed % 6 == 0 ? "/far" : "/", 0, false));
+        pair.follow(
+                pair.source.config(seed % 3 > 0 ? WHOLE : part("/p/p", "/q"), seed % 6 == 0 ? "/far" : "/", 0, false));
         pair.sites.checker.comparesStates = false;
         pair.control(false, true);
         pair.source.leader().node.die();
@@ -79,7 +99,8 @@ final class MirrorHostileSourceTest {
 
         long applied = pair.state().applied().zxid();
         pair.sites.checker.onLossAccepted(pair.mirror);
-        assertThat(pair.mirror.operate((tasks, then) -> tasks.promoteWithLoss("a", applied, true, then))).isEmpty();
+        assertThat(pair.mirror.operate((tasks, then) -> tasks.promoteWithLoss("a", applied, true, then)))
+                .isEmpty();
         SiteWriter writer = new SiteWriter(pair.sites, pair.mirror.servers(), "", 200);
         pair.sites.run(SECOND);
         writer.stop();
@@ -103,19 +124,28 @@ final class MirrorHostileSourceTest {
     private @Nullable ShippingCommand draw(MirrorState state) {
         Position from = state.position();
         PendingCopy copy = state.copy();
-        Position next = new Position(from.isNone() ? 7 : from.formation(), random.nextInt(30) == 0 ? number() - 1 : from.zxid() + 1 + random.nextInt(3), from.number() + 1);
+        Position next = new Position(
+                from.isNone() ? 7 : from.formation(),
+                random.nextInt(30) == 0 ? number() - 1 : from.zxid() + 1 + random.nextInt(3),
+                from.number() + 1);
         try {
             if (from.isNone()) {
                 MirrorMessage refusal = new MirrorMessage.Refused(MirrorMessage.Reason.TOO_OLD, next, next, "");
-                return new ShippingCommand.Jump(state.generation(), ((MirrorMessage.Refused) MirrorMessage.decode(refusal.encode())).position());
+                return new ShippingCommand.Jump(
+                        state.generation(),
+                        ((MirrorMessage.Refused) MirrorMessage.decode(refusal.encode())).position());
             }
             if (copy != null && random.nextBoolean()) {
-                TreeChunk chunk = new TreeChunk(from, Lineage.EMPTY, copy.missing(), 0, true, rows(from, true, 15), sessions());
+                TreeChunk chunk =
+                        new TreeChunk(from, Lineage.EMPTY, copy.missing(), 0, true, rows(from, true, 15), sessions());
                 MirrorMessage.decode(new MirrorMessage.Chunk(1, chunk).encode());
                 return new ShippingCommand.Chunk(state.generation(), chunk);
             }
-            ChangeBatch batch = ChangeBatch.of(from, next, List.of(ChangeEntry.of(next, number(), number(), sessions(), rows(next, false, 2))));
-            ((MirrorMessage.Batch) MirrorMessage.decode(new MirrorMessage.Batch(batch).encode())).batch().check(true);
+            ChangeBatch batch = ChangeBatch.of(
+                    from, next, List.of(ChangeEntry.of(next, number(), number(), sessions(), rows(next, false, 2))));
+            ((MirrorMessage.Batch) MirrorMessage.decode(new MirrorMessage.Batch(batch).encode()))
+                    .batch()
+                    .check(true);
             return new ShippingCommand.Mirrored(state.generation(), batch);
         } catch (MalformedBytesException refused) {
             return null;
@@ -133,18 +163,39 @@ final class MirrorHostileSourceTest {
     private List<ZnodeRow> rows(Position position, boolean isChunk, int maximum) {
         List<ZnodeRow> rows = new ArrayList<>();
         for (int i = random.nextInt(maximum + 1); i > 0; i--) {
-            ZnodeRow.Kind kind = isChunk || random.nextBoolean() ? ZnodeRow.Kind.PUT : ZnodeRow.Kind.values()[random.nextInt(7)];
-            List<Acl> acl = random.nextInt(4) > 0 ? Acl.OPEN : List.of(Acl.OPEN.get(0), Acl.of((int) number(), random.nextBoolean() ? "" : "ip", ""));
+            ZnodeRow.Kind kind =
+                    isChunk || random.nextBoolean() ? ZnodeRow.Kind.PUT : ZnodeRow.Kind.values()[random.nextInt(7)];
+            List<Acl> acl = random.nextInt(4) > 0
+                    ? Acl.OPEN
+                    : List.of(Acl.OPEN.get(0), Acl.of((int) number(), random.nextBoolean() ? "" : "ip", ""));
             rows.add(new ZnodeRow(
-                    kind, Paths.of(PATHS.get(random.nextInt(PATHS.size()))), zxid(position), zxid(position), zxid(position), number(), number(),
-                    random.nextInt(3) == 0 ? number() : 0, (int) number(), (int) number(), (int) number(), (int) number(), acl,
+                    kind,
+                    Paths.of(PATHS.get(random.nextInt(PATHS.size()))),
+                    zxid(position),
+                    zxid(position),
+                    zxid(position),
+                    number(),
+                    number(),
+                    random.nextInt(3) == 0 ? number() : 0,
+                    (int) number(),
+                    (int) number(),
+                    (int) number(),
+                    (int) number(),
+                    acl,
                     random.nextBoolean() ? null : SimRequests.bytes(random.nextBoolean() ? "count=1,bytes=9" : "x")));
         }
         return rows;
     }
 
     private SessionRows sessions() {
-        List<SessionRows.Item> items = Stream.generate(() -> new SessionRows.Item(number(), (int) number(), random.nextBoolean())).limit(random.nextInt(3)).toList();
-        return new SessionRows(random.nextBoolean(), random.nextInt(20) == 0 ? number() : 5, SimRequests.bytes("k".repeat(random.nextInt(40))), items);
+        List<SessionRows.Item> items = Stream.generate(() -> new SessionRows.Item(
+                        random.nextInt(4) == 0 ? number() : 1, 2_000 * random.nextInt(-1, 3), random.nextBoolean()))
+                .limit(random.nextInt(3))
+                .toList();
+        return new SessionRows(
+                random.nextBoolean(),
+                random.nextInt(20) == 0 ? number() : 5,
+                SimRequests.bytes("k".repeat(random.nextInt(40))),
+                items);
     }
 }

@@ -15,6 +15,7 @@ import static synod.sim.world.Sites.SECOND;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.changes.PathFilter;
+import synod.kernel.Bytes;
+import synod.lock.LockCommand;
+import synod.lock.LockHold.Mode;
+import synod.lock.LockStatus;
+import synod.replica.lock.LockOperation;
+import synod.replica.lock.LockReply;
+import synod.replica.lock.LockRequest;
 import synod.replica.mirror.MirrorPort.Folder;
 import synod.replica.mirror.MirrorSettings;
 import synod.replica.mirror.MirrorStatus;
@@ -42,7 +50,8 @@ import synod.wire.zookeeper.ClientRequest;
 /** Items 39 to 49 of {@code docs/conformance/mirroring.md}: promotions. */
 @Tag("larger")
 final class MirrorPromotionTest {
-    private static final List<MirrorPhase> PLANNED = List.of(MirrorPhase.COMPARING, MirrorPhase.PAUSING, MirrorPhase.FENCING);
+    private static final List<MirrorPhase> PLANNED =
+            List.of(MirrorPhase.COMPARING, MirrorPhase.PAUSING, MirrorPhase.FENCING);
 
     @Test
     void m39_positionThatHasMovedIsRefused() {
@@ -54,7 +63,8 @@ final class MirrorPromotionTest {
         pair.awaitEqual();
 
         assertThat(pair.beginPromotionWithLoss(planned)).contains("look at the plan again");
-        assertThat(pair.mirror.operate((tasks, then) -> tasks.promoteWithLoss("a", planned, true, then))).contains("look at the plan again");
+        assertThat(pair.mirror.operate((tasks, then) -> tasks.promoteWithLoss("a", planned, true, then)))
+                .contains("look at the plan again");
         assertThat(pair.state().phase()).isEqualTo(MirrorPhase.FOLLOWING);
     }
 
@@ -69,7 +79,8 @@ final class MirrorPromotionTest {
             pair.mirror.leader().stall(Folder.RELAY, seed % 3 * SECOND);
             TreeMap<Long, String> answered = new TreeMap<>();
             for (int i = 0; i < 10 + seed % 3 * 10 + seed % 7; i++) {
-                answered.put(pair.write(SimRequests.create("/n" + i, "x".repeat(1_000), CreateMode.PERSISTENT)), "/n" + i);
+                answered.put(
+                        pair.write(SimRequests.create("/n" + i, "x".repeat(1_000), CreateMode.PERSISTENT)), "/n" + i);
                 pair.sites.run(pair.sites.random.nextLong(seed % 3 * 45 * MILLISECOND + MILLISECOND));
             }
             pair.source.leader().node.die();
@@ -79,9 +90,11 @@ final class MirrorPromotionTest {
             pair.promoteWithLoss();
 
             Set<String> kept = view(pair.mirror).znodes().keySet();
-            answered.forEach((zxid, path) -> assertThat(kept.contains(path)).isEqualTo(zxid <= plan.io().received().zxid()));
+            answered.forEach((zxid, path) -> assertThat(kept.contains(path))
+                    .isEqualTo(zxid <= plan.io().received().zxid()));
             long newest = plan.source().position().zxid();
-            assertThat(plan.lag().entriesToReceive()).isEqualTo(newest - plan.io().received().zxid());
+            assertThat(plan.lag().entriesToReceive())
+                    .isEqualTo(newest - plan.io().received().zxid());
             told += plan.lag().entriesToReceive();
             untold += answered.tailMap(newest, false).size();
         }
@@ -142,7 +155,8 @@ final class MirrorPromotionTest {
             });
 
             pair.sites.all.forEach(Site::heal);
-            assertThat(pair.clientOf(pair.mirror).write(persistent("/a/b")).error()).isZero();
+            assertThat(pair.clientOf(pair.mirror).write(persistent("/a/b")).error())
+                    .isZero();
             assertThat(pair.source.leader().state().isFrozen()).isEqualTo(!isLost);
         }
     }
@@ -162,7 +176,8 @@ final class MirrorPromotionTest {
         pair.sites.line.delayNanos = 100 * MILLISECOND;
         pair.beginPromotion();
         pair.awaitPhase(PLANNED.get(phase));
-        assertThat(pair.mirror.operate((tasks, then) -> tasks.cancel("a", then))).isEmpty();
+        assertThat(pair.mirror.operate((tasks, then) -> tasks.cancel("a", then)))
+                .isEmpty();
         pair.sites.run(SECOND);
         if (PLANNED.get(phase) == MirrorPhase.FENCING) {
             pair.source.submit(new ShippingCommand.Unfence());
@@ -201,13 +216,65 @@ final class MirrorPromotionTest {
         pair.cut();
         pair.promoteWithLoss();
         Request acquire = SimRequests.create("/lock/n", "", CreateMode.EPHEMERAL_SEQUENTIAL);
-        long successor = row(pair.mirror, pair.clientOf(pair.mirror).write(acquire).text()).czxid();
+        long successor = row(
+                        pair.mirror, pair.clientOf(pair.mirror).write(acquire).text())
+                .czxid();
 
         for (int elections = 0; elections < 3; elections++) {
             pair.kill(pair.source.leader(), 1);
             pair.sites.run(2 * SECOND);
             assertThat(pair.write(acquire)).isLessThan(successor);
         }
+    }
+
+    /** The sequencer of a named lock begins with the instance of its node. */
+    @Test
+    void m45_onlyTheWritableSideGrantsNamedLocks() {
+        SitePair pair = new SitePair(1, 1).follow(WHOLE);
+        long old = createAndAcquire(pair.source, "/lock").get(0).value();
+        assertThat(createAndAcquire(pair.mirror, "/lock"))
+                .extracting(LockReply::status)
+                .containsOnly(LockStatus.NO_PERMISSION);
+        pair.promote();
+
+        List<LockReply> successor = createAndAcquire(pair.mirror, "/lock");
+        assertThat(successor).extracting(LockReply::status).containsOnly(LockStatus.OK);
+        assertThat(successor.get(0).value()).isGreaterThan(old + Integer.MAX_VALUE);
+        assertThat(createAndAcquire(pair.source, "/other"))
+                .extracting(LockReply::status)
+                .containsOnly(LockStatus.NO_PERMISSION);
+    }
+
+    /** Returns the replies to the creation of a node, and to a request for the lock of the root. */
+    private static List<LockReply> createAndAcquire(Site site, String path) {
+        LockConnection connection =
+                new LockConnection(site.world, new SplittableRandom(site.sites.now()), new LockConnection.Owner() {
+                    @Override
+                    public void proceed() {}
+
+                    @Override
+                    public List<LockRequest.Handle> handles() {
+                        return List.of();
+                    }
+
+                    @Override
+                    public void onEvent(LockReply.Event event) {}
+
+                    @Override
+                    public void onSessionLost() {}
+                });
+        connection.avoidLongDelays();
+        connection.connect();
+        site.sites.await("a session of the lock service", connection::isSafe);
+        List<LockReply> replies = new ArrayList<>();
+        LockCommand create =
+                new LockCommand.Create(connection.session(), Paths.of(path), false, false, Bytes.EMPTY, null);
+        connection.request(LockOperation.COMMAND, LockRequest.command(create), 0, replies::add);
+        site.sites.await("the first reply", () -> replies.size() == 1);
+        LockCommand.Acquire acquire = new LockCommand.Acquire(connection.session(), 1, 1, Mode.SHARED, false, 0, false);
+        connection.request(LockOperation.ACQUIRE, LockRequest.acquire(acquire, 0), 0, replies::add);
+        site.sites.await("the second reply", () -> replies.size() == 2);
+        return replies;
     }
 
     @Test
@@ -217,7 +284,14 @@ final class MirrorPromotionTest {
         pair.create("/synod");
         // A new session takes a zxid that the tree does not have yet.
         long zxid = pair.clientOf(pair.source).call(get("/")).zxid();
-        FencePaths.write(pair.source.leader().replica().tree(), Paths.of(fence), Paths.of("/lock"), true, zxid, 0, new Changes());
+        FencePaths.write(
+                pair.source.leader().replica().tree(),
+                Paths.of(fence),
+                Paths.of("/lock"),
+                true,
+                zxid,
+                0,
+                new Changes());
         pair.follow(WHOLE).cut();
         int held = row(pair.mirror, fence).version();
         pair.promoteWithLoss();
@@ -246,10 +320,12 @@ final class MirrorPromotionTest {
     @Test
     void m47_plannedSwitchLosesAndRepeatsNothing() {
         SitePair pair = new SitePair(1, 3, 3, MirrorSettings.DEFAULTS).follow(WHOLE);
-        pair.client.moveTo(Stream.concat(pair.source.servers().stream(), pair.mirror.servers().stream()).toList());
+        pair.client.moveTo(Stream.concat(pair.source.servers().stream(), pair.mirror.servers().stream())
+                .toList());
         pair.sites.await("the client is at the source", () -> {
             if (pair.mirror.servers().contains(pair.client.server())) {
-                pair.client.moveTo(Stream.concat(pair.source.servers().stream(), pair.mirror.servers().stream()).toList());
+                pair.client.moveTo(Stream.concat(pair.source.servers().stream(), pair.mirror.servers().stream())
+                        .toList());
             }
             return pair.source.servers().contains(pair.client.server());
         });
@@ -273,7 +349,9 @@ final class MirrorPromotionTest {
         }
         pair.sites.run(SECOND);
 
-        assertThat(answers).anyMatch(zxid -> zxid < pair.state().promotionZxid()).anyMatch(zxid -> zxid > pair.state().promotionZxid());
+        assertThat(answers)
+                .anyMatch(zxid -> zxid < pair.state().promotionZxid())
+                .anyMatch(zxid -> zxid > pair.state().promotionZxid());
         assertThat(row(pair.mirror, "/count").version()).isBetween(answers.size(), answers.size() + unknown[0]);
         assertThat(pair.client.endedSessions).isZero();
     }
@@ -300,12 +378,19 @@ final class MirrorPromotionTest {
 
     @Test
     void m47_fenceCoversAllMirroredZnodesOfPart() {
-        SitePair pair = new SitePair(1, 1).follow(PathFilter.part(List.of("/a", "/a/b/c"), List.of("/a/b", "/a/n"), true));
+        SitePair pair =
+                new SitePair(1, 1).follow(PathFilter.part(List.of("/a", "/a/b/c"), List.of("/a/b", "/a/n"), true));
         Stream.of("/a", "/a/b", "/a/b/c").forEach(pair::create);
         pair.promote();
 
-        assertThat(pair.client.write(SimRequests.setData("/a/b", "needed by /a/b/c", -1)).error()).isEqualTo(-102);
-        assertThat(pair.client.write(SimRequests.create("/a/n", "", CreateMode.PERSISTENT_SEQUENTIAL)).error()).isEqualTo(-102);
+        assertThat(pair.client
+                        .write(SimRequests.setData("/a/b", "needed by /a/b/c", -1))
+                        .error())
+                .isEqualTo(-102);
+        assertThat(pair.client
+                        .write(SimRequests.create("/a/n", "", CreateMode.PERSISTENT_SEQUENTIAL))
+                        .error())
+                .isEqualTo(-102);
         pair.create("/a/b/excluded");
     }
 
@@ -325,12 +410,24 @@ final class MirrorPromotionTest {
 
         pair.source.submit(new ShippingCommand.Configure(pair.mirror.config(WHOLE, "/", 0, false), false));
         pair.sites.run(2 * SECOND);
-        assertThat(pair.source.leader().status().mirrors().get(0).io().branchedAt().zxid()).isEqualTo(common);
-        assertThat(changeLog(pair.source.leader(), common).stream().flatMap(entry -> entry.rows().stream()).map(row -> Paths.text(row.path()))).containsExactly("/branch", "/");
+        assertThat(pair.source
+                        .leader()
+                        .status()
+                        .mirrors()
+                        .get(0)
+                        .io()
+                        .branchedAt()
+                        .zxid())
+                .isEqualTo(common);
+        assertThat(changeLog(pair.source.leader(), common).stream()
+                        .flatMap(entry -> entry.rows().stream())
+                        .map(row -> Paths.text(row.path())))
+                .containsExactly("/branch", "/");
 
         pair.source.submit(new ShippingCommand.Repair("b", Paths.ROOT, true));
         pair.awaitEqual(pair.mirror, pair.source);
-        assertThat(pair.source.operate((tasks, then) -> tasks.promote("b", then))).isEmpty();
+        assertThat(pair.source.operate((tasks, then) -> tasks.promote("b", then)))
+                .isEmpty();
         pair.sites.await("the switch back ends", () -> pair.source.isIn(MirrorPhase.FINISHED, pair.mirror));
         pair.create("/back");
         assertThat(view(pair.source).znodes()).containsKeys("/common", "/new").doesNotContainKey("/branch");
@@ -347,7 +444,8 @@ final class MirrorPromotionTest {
         long mistake = pair.write(new Request.Multi(List.of(SimRequests.delete("/a/b"), SimRequests.delete("/a"))));
         pair.create("/later");
 
-        pair.mirror.submit(new ShippingCommand.Control("a", new MirrorControl(true, true, mistake, MirrorControl.NEVER)));
+        pair.mirror.submit(
+                new ShippingCommand.Control("a", new MirrorControl(true, true, mistake, MirrorControl.NEVER)));
         pair.sites.run(10 * SECOND);
 
         assertThat(pair.status().apply().state()).isEqualTo(ApplyState.STOPPED);

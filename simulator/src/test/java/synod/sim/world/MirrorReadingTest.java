@@ -103,7 +103,8 @@ final class MirrorReadingTest {
 
         mover.moveTo(pair.mirror.servers());
         List<Bytes> data = List.of(Paths.of("/same"), Paths.of("/changed"));
-        mover.call(new ClientRequest.SetWatches(seen, new Watches.Rearm(data, List.of(), List.of(), List.of(), List.of(Paths.of("/tree"))), false));
+        mover.call(new ClientRequest.SetWatches(
+                seen, new Watches.Rearm(data, List.of(), List.of(), List.of(), List.of(Paths.of("/tree"))), false));
 
         assertThat(mover.events).containsExactlyInAnyOrder("3 /changed", "1 /tree/leaf");
     }
@@ -197,7 +198,8 @@ final class MirrorReadingTest {
             assertThat(status.apply().state()).isEqualTo(ApplyState.DELAYED);
             assertThat(status.lag().millis()).isZero();
             assertThat(status.lag().delayLeftMillis()).isPositive();
-            pair.sites.await("the entry is applied", () -> pair.state().applied().zxid() >= zxid);
+            pair.sites.await(
+                    "the entry is applied", () -> pair.state().applied().zxid() >= zxid);
             assertThat(pair.sites.now() - time).isBetween(60 * SECOND, 61 * SECOND);
         });
     }

@@ -25,8 +25,11 @@ final class MirrorSimTest {
             }
         }
         assertThat(failures).isEmpty();
-        assertThat(totals).containsKeys("crash", "line cut", "whole mirror", "part mirror", "planned promotion", "copy completed");
-        assertThat(totals.get("state of a mirror compared")).isGreaterThan(5 * totals.getOrDefault("state of a mirror not compared", 0));
+        assertThat(totals)
+                .containsKeys(
+                        "crash", "line cut", "whole mirror", "part mirror", "planned promotion", "copy completed");
+        assertThat(totals.get("state of a mirror compared"))
+                .isGreaterThan(5 * totals.getOrDefault("state of a mirror not compared", 0));
     }
 
     @Test

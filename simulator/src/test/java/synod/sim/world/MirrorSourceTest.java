@@ -132,7 +132,9 @@ final class MirrorSourceTest {
         String first = pair.status().io().server();
         pair.control(false, true);
         pair.set("/a", "while the mirror sleeps");
-        pair.source.servers().stream().filter(server -> server.toString().equals(first)).forEach(server -> server.node.die());
+        pair.source.servers().stream()
+                .filter(server -> server.toString().equals(first))
+                .forEach(server -> server.node.die());
         pair.control(true, true);
 
         pair.awaitEqual();
@@ -149,7 +151,11 @@ final class MirrorSourceTest {
             pair.set("/a", KILOBYTE);
             pair.sites.run(20 * MILLISECOND);
             SimDisk folder = pair.source.leader().folder(Folder.CHANGES);
-            longest = Math.max(longest, folder.list().stream().mapToLong(name -> folder.contents(name).length).sum());
+            longest = Math.max(
+                    longest,
+                    folder.list().stream()
+                            .mapToLong(name -> folder.contents(name).length)
+                            .sum());
         }
         return longest;
     }
@@ -195,11 +201,14 @@ final class MirrorSourceTest {
     /** Scaled down: 1 MB in 200 chunks, over a line that is cut every 4 s. */
     @Test
     void m73_copyContinuesAfterEachCut() {
-        SitePair pair = new SitePair(1, 1, 1, new MirrorSettings(4_096, 16_384, 20, 65_536, 86_400_000, 1 << 20, 0, 600 * SECOND));
+        SitePair pair = new SitePair(
+                1, 1, 1, new MirrorSettings(4_096, 16_384, 20, 65_536, 86_400_000, 1 << 20, 0, 600 * SECOND));
         for (int i = 0; i < 1_000; i++) {
             pair.write(SimRequests.create("/n" + i, KILOBYTE, CreateMode.PERSISTENT));
         }
-        long bytes = view(pair.source).znodes().values().stream().mapToLong(ZnodeRow::bytes).sum();
+        long bytes = view(pair.source).znodes().values().stream()
+                .mapToLong(ZnodeRow::bytes)
+                .sum();
         pair.sites.line.delayNanos = 100 * MILLISECOND;
         pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(WHOLE, "/", 0, false), false));
         int cuts = 0;

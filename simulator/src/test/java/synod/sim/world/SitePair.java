@@ -48,7 +48,8 @@ final class SitePair {
     }
 
     Site add(int servers, MirrorSettings limits) {
-        return sites.add(new WorldSettings(servers, 0, 0, 0, 0, false, !limits.equals(MirrorSettings.DEFAULTS)), limits);
+        return sites.add(
+                new WorldSettings(servers, 0, 0, 0, 0, false, !limits.equals(MirrorSettings.DEFAULTS)), limits);
     }
 
     static PathFilter part(String... includes) {
@@ -85,7 +86,9 @@ final class SitePair {
         if (config.filter().isWhole()) {
             assertThat(view(follower).znodes()).isEqualTo(view(origin).znodes());
         } else {
-            assertThat(view(follower).mirrored(config)).isEqualTo(view(origin).selected(config.filter(), config.filter().hasEphemerals()));
+            assertThat(view(follower).mirrored(config))
+                    .isEqualTo(view(origin)
+                            .selected(config.filter(), config.filter().hasEphemerals()));
         }
     }
 
@@ -134,7 +137,8 @@ final class SitePair {
     }
 
     void control(boolean receives, boolean applies) {
-        mirror.submit(new ShippingCommand.Control(source.name, new MirrorControl(receives, applies, MirrorControl.NEVER, MirrorControl.NEVER)));
+        mirror.submit(new ShippingCommand.Control(
+                source.name, new MirrorControl(receives, applies, MirrorControl.NEVER, MirrorControl.NEVER)));
     }
 
     /** Loses all messages between the ensembles. */
@@ -180,12 +184,17 @@ final class SitePair {
     static List<ChangeEntry> changeLog(SiteServer server, long afterZxid) {
         List<ChangeEntry> entries = new ArrayList<>();
         while (true) {
-            long after = entries.isEmpty() ? afterZxid : entries.get(entries.size() - 1).position().zxid();
+            long after = entries.isEmpty()
+                    ? afterZxid
+                    : entries.get(entries.size() - 1).position().zxid();
             List<ChangeBatch> batches = server.await((tasks, then) -> tasks.read(null, after, then));
             if (batches.isEmpty()) {
                 return entries;
             }
-            batches.stream().flatMap(batch -> batch.entries().stream()).filter(entry -> entry.position().zxid() > after).forEach(entries::add);
+            batches.stream()
+                    .flatMap(batch -> batch.entries().stream())
+                    .filter(entry -> entry.position().zxid() > after)
+                    .forEach(entries::add);
         }
     }
 
