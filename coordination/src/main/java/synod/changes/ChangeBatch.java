@@ -69,6 +69,7 @@ public record ChangeBatch(Position from, Position to, Bytes encoded) {
      * @throws MalformedBytesException if an entry is unreadable, out of order or missing
      */
     public void check(boolean isComplete) throws MalformedBytesException {
+        to.checked();
         Position last = from;
         for (ChangeEntry entry : readEntries()) {
             Position next = entry.position();

@@ -22,6 +22,8 @@ public record Position(int formation, long zxid, long number) {
     /** The position of a mirror without data. It is before all others. */
     public static final Position NONE = new Position(0, -1, UNCOUNTED);
 
+    private static final long MAX_SHIPPED_ZXID = 0x7f00L << 48;
+
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{8}):0x([0-7]?[0-9a-f]{1,15})");
 
     /**
@@ -46,6 +48,18 @@ public record Position(int formation, long zxid, long number) {
     /** Returns true if this position is earlier than another one of the same history. */
     public boolean isBefore(Position other) {
         return zxid < other.zxid;
+    }
+
+    /**
+     * Checks a position from the network.
+     *
+     * @throws MalformedBytesException if its zxid leaves no room for the leaps of promotions
+     */
+    public Position checked() throws MalformedBytesException {
+        if (zxid > MAX_SHIPPED_ZXID) {
+            throw new MalformedBytesException("the zxid of " + this + " is too high");
+        }
+        return this;
     }
 
     /** Writes {@code formation:4 zxid:8 number:8}. */

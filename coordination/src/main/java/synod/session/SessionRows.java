@@ -20,6 +20,8 @@ public record SessionRows(boolean isComplete, long created, Bytes key, List<Item
     /** A complete list without sessions. */
     public static final SessionRows EMPTY = new SessionRows(true, 0, Bytes.EMPTY, List.of());
 
+    private static final long MAX_CREATED = 1L << 48;
+
     /**
      * One session.
      *
@@ -45,13 +47,19 @@ public record SessionRows(boolean isComplete, long created, Bytes key, List<Item
 
     /** Reads the bytes of {@link #write}. */
     public static SessionRows read(ByteReader in) throws MalformedBytesException {
-        return in.readBoolean()
-                ? new SessionRows(
-                        in.readBoolean(),
-                        in.readLong(),
-                        in.readSized(),
-                        in.readList(from -> new Item(from.readLong(), from.readInt(), from.readBoolean())))
-                : NONE;
+        if (!in.readBoolean()) {
+            return NONE;
+        }
+        SessionRows rows = new SessionRows(
+                in.readBoolean(),
+                in.readLong(),
+                in.readSized(),
+                in.readList(from -> new Item(from.readLong(), from.readInt(), from.readBoolean())));
+        // A snapshot cannot hold these values.
+        if (rows.created > MAX_CREATED || rows.items.stream().anyMatch(item -> item.id == Long.MIN_VALUE)) {
+            throw new MalformedBytesException("an impossible number or id of sessions");
+        }
+        return rows;
     }
 
     /** Leaves out the key. */

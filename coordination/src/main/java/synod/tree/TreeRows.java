@@ -110,6 +110,20 @@ public final class TreeRows {
         }
     }
 
+    /** Lowers all zxids that are above the last one of the tree. A snapshot would leave out their znodes. */
+    public void lowerNewerZxids() {
+        long last = tree.lastZxid();
+        for (Bytes path = Paths.ROOT; path != null; path = next(path, true)) {
+            ZnodeRow row = Objects.requireNonNull(find(path));
+            if (row.newestZxid() > last) {
+                put(
+                        row.withZxids(
+                                Math.min(last, row.czxid()), Math.min(last, row.mzxid()), Math.min(last, row.pzxid())),
+                        new Changes());
+            }
+        }
+    }
+
     /** A running snapshot recognizes later changes by their zxids. So it must be complete before a change without a new zxid. */
     private void finishSnapshot() {
         if (tree.cursor != null) {

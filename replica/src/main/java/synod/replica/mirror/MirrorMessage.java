@@ -246,7 +246,10 @@ public sealed interface MirrorMessage {
             case FOLLOW -> readFollow(in);
             case REFUSED ->
                 new Refused(
-                        in.readConstant(List.of(Reason.values())), Position.read(in), Position.read(in), in.readText());
+                        in.readConstant(List.of(Reason.values())),
+                        Position.read(in).checked(),
+                        Position.read(in),
+                        in.readText());
             case BATCH -> new Batch(ChangeBatch.read(in));
             case ACK -> new Ack(in.readLong(), in.readLong(), in.readBoolean());
             case PING -> new Ping(in.readLong());

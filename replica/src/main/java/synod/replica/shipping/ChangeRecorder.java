@@ -96,7 +96,12 @@ public final class ChangeRecorder {
     /** Moves a whole mirror to the position of the last chunk of a copy. */
     void jump(TreeChunk last, long coin, Consumer<Changes> work) {
         state.earlier = last.earlier();
+        boolean goesBack = last.position().zxid() < host.zxid();
         adopt(last.position(), last.sessions(), true, work);
+        if (goesBack) {
+            // A copy cannot delete reserved znodes, so they stay if the source does not send them.
+            host.tree().rows().lowerNewerZxids();
+        }
         if (state.logGeneration != 0) {
             restartLog(coin);
         }

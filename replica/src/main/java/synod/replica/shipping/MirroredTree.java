@@ -118,7 +118,9 @@ public final class MirroredTree {
     }
 
     private static boolean fits(ZnodeRow row, Shape own) {
+        // A reserved znode with an owner or a time to live would be deleted after a promotion.
         return !(row.isEphemeral() && own.children > 0)
+                && (row.lifetime() == 0 || !Paths.isReserved(row.path()))
                 && switch (row.kind()) {
                     case CREATE -> !own.exists;
                     case DATA -> own.exists && row.version() == own.version + 1;
