@@ -234,7 +234,7 @@ final class MirrorPromotionTest {
         long old = createAndAcquire(pair.source, "/lock").get(0).value();
         assertThat(createAndAcquire(pair.mirror, "/lock"))
                 .extracting(LockReply::status)
-                .containsOnly(LockStatus.NO_PERMISSION);
+                .containsOnly(LockStatus.READ_ONLY);
         pair.promote();
 
         List<LockReply> successor = createAndAcquire(pair.mirror, "/lock");
@@ -242,7 +242,7 @@ final class MirrorPromotionTest {
         assertThat(successor.get(0).value()).isGreaterThan(old + Integer.MAX_VALUE);
         assertThat(createAndAcquire(pair.source, "/other"))
                 .extracting(LockReply::status)
-                .containsOnly(LockStatus.NO_PERMISSION);
+                .containsOnly(LockStatus.READ_ONLY);
     }
 
     /** Returns the replies to the creation of a node, and to a request for the lock of the root. */
