@@ -165,7 +165,7 @@ final class StartHistory {
 
     private static long checksum(ByteBuffer bytes, int length) {
         CRC32C checksum = new CRC32C();
-        checksum.update(bytes.array(), 0, length);
+        checksum.update(bytes.slice(0, length));
         return checksum.getValue();
     }
 
