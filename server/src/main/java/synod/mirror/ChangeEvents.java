@@ -4,7 +4,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 import synod.changes.ChangeEntry;
 import synod.changes.Position;

@@ -1,6 +1,5 @@
 package synod.runtime;
 
-import io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
