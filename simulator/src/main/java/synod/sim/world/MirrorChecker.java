@@ -165,9 +165,10 @@ final class MirrorChecker {
     private static SortedMap<String, ZnodeRow> fenced(TreeView source, PathFilter filter) {
         SortedMap<String, ZnodeRow> rows = source.selected(filter, false);
         for (Bytes excluded : filter.excludes()) {
-            rows.computeIfPresent(
-                    Paths.text(Paths.parent(excluded)),
-                    (path, row) -> row.withCounters(row.version(), 0, row.lifetime()));
+            rows.replaceAll((path, row) ->
+                    Paths.contains(excluded, Paths.of(path)) || Paths.of(path).equals(Paths.parent(excluded))
+                            ? row.withCounters(row.version(), 0, row.lifetime())
+                            : row);
         }
         return rows;
     }

@@ -264,8 +264,9 @@ public final class MirrorWorld {
                 "the promotion ends",
                 () -> mirror.isIn(MirrorPhase.FOLLOWING, source) || mirror.isIn(MirrorPhase.FINISHED, source));
         if (mirror.isIn(MirrorPhase.FOLLOWING, source)) {
-            mirror.submit(new ShippingCommand.Control(source.name, MirrorControl.RUNNING));
+            ShippingCommand start = new ShippingCommand.Control(source.name, MirrorControl.RUNNING);
             if (!promotes) {
+                mirror.submit(start);
                 // After a jump of the source's clock, a delay can last a day.
                 mirror.submit(new ShippingCommand.Configure(
                         source.config(config.filter(), Paths.text(config.under()), 0, config.isSemiSync()), true));
@@ -273,8 +274,9 @@ public final class MirrorWorld {
                 sites.awaitEqual(source, mirror);
                 return;
             }
-            // A pause of the last attempt may still be in force, and a copy may be under way.
+            // A pause of the last attempt may still be in force, and a copy or a late promotion may be under way.
             sites.await("a planned promotion succeeds", () -> {
+                mirror.operate((tasks, then) -> tasks.submit(start, then));
                 mirror.operate((tasks, then) -> tasks.promote(source.name, then));
                 sites.run(SECOND);
                 return mirror.isIn(MirrorPhase.FINISHED, source);

@@ -17,6 +17,7 @@ import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
 import synod.sim.transactions.BankWorld;
 import synod.sim.world.LockWorld;
+import synod.sim.world.MirrorScripts;
 import synod.sim.world.MirrorWorld;
 import synod.sim.world.MixedLevelWorld;
 import synod.sim.world.WorldResult;
@@ -51,6 +52,11 @@ public final class Hunt {
     /** Simulates a source and its mirror, mostly with one server each, which is faster. Returns the first error, or null. */
     public static @Nullable String mirrors(long seed) {
         return MirrorWorld.run(seed, seed % 4 == 0 ? 3 : 1, null).failure();
+    }
+
+    /** Runs the scripted simulation of mirrors whose number is the seed. Returns the first error, or null. */
+    public static @Nullable String mirrorScripts(long seed) {
+        return MirrorScripts.run(seed);
     }
 
     /** Simulates the log while its members change. Returns the first error, or null. */

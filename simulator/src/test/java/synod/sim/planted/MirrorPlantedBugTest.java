@@ -12,10 +12,6 @@ final class MirrorPlantedBugTest {
     private static final String TASKS = "replica/src/main/java/synod/replica/mirror/";
 
     static Stream<PlantedBug> bugs() {
-        return Stream.concat(bugsOfFollowing(), bugsOfPromotions());
-    }
-
-    private static Stream<PlantedBug> bugsOfFollowing() {
         return Stream.of(
                 PlantedBug.of(
                         "a copy misses the entries between its chunks",
@@ -26,11 +22,6 @@ final class MirrorPlantedBugTest {
                         "entries are applied at any position",
                         STATE + "MirrorApplier.java",
                         "mirror == null || mirror.position().zxid() != batch.from().zxid()",
-                        "mirror == null"),
-                PlantedBug.of(
-                        "a chunk is applied at any position",
-                        STATE + "MirrorApplier.java",
-                        "mirror == null || mirror.position().zxid() != chunk.position().zxid()",
                         "mirror == null"),
                 PlantedBug.of(
                         "a gap between batches is skipped",
@@ -47,16 +38,6 @@ final class MirrorPlantedBugTest {
                         "batch.check(config.filter().isWhole());",
                         "batch.check(false);"),
                 PlantedBug.of(
-                        "a damaged record of a relay or change log is used",
-                        TASKS + "BatchFiles.java",
-                        "checksum(body, 0, length) == header.getInt(Integer.BYTES)",
-                        "true"),
-                PlantedBug.of(
-                        "a snapshot lacks the rows of a copy",
-                        STATE + "ShippingSection.java",
-                        "new ArrayDeque<>(mirror.copy.rows())",
-                        "new ArrayDeque<>()"),
-                PlantedBug.of(
                         "semi-sync answers before the mirror has the write",
                         TASKS + "SemiSync.java",
                         "? confirmed : Long.MAX_VALUE",
@@ -68,8 +49,23 @@ final class MirrorPlantedBugTest {
                         ""));
     }
 
-    private static Stream<PlantedBug> bugsOfPromotions() {
+    static Stream<PlantedBug> bugsOfScripts() {
         return Stream.of(
+                PlantedBug.of(
+                        "a chunk is applied at any position",
+                        STATE + "MirrorApplier.java",
+                        "mirror == null || mirror.position().zxid() != chunk.position().zxid()",
+                        "mirror == null"),
+                PlantedBug.of(
+                        "a damaged record of a relay or change log is used",
+                        TASKS + "BatchFiles.java",
+                        "checksum(body, 0, length) == header.getInt(Integer.BYTES)",
+                        "true"),
+                PlantedBug.of(
+                        "a snapshot lacks the rows of a copy",
+                        STATE + "ShippingSection.java",
+                        "new ArrayDeque<>(mirror.copy.rows())",
+                        "new ArrayDeque<>()"),
                 PlantedBug.of(
                         "a promotion takes only the next epoch",
                         STATE + "ChangeRecorder.java",
@@ -81,7 +77,7 @@ final class MirrorPlantedBugTest {
                         "filter.covers(path) && filter.selects(path)",
                         "false"),
                 PlantedBug.of(
-                        "a source ends its fence instead of confirming it",
+                        "a fenced source takes writes",
                         STATE + "ShippingState.java",
                         "whole != null || hasWholeFence(SourceFence.State.FENCED)",
                         "whole != null"),
@@ -107,5 +103,11 @@ final class MirrorPlantedBugTest {
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
         BugSearch.assertFound("mirrors", bug);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugsOfScripts")
+    void isFoundByScript(PlantedBug bug) throws Exception {
+        BugSearch.assertFound("mirrorScripts", bug);
     }
 }

@@ -36,6 +36,8 @@ final class PlantedBugTest {
                 new BugList("upgrade", UpgradePlantedBugTest.bugs().toList()),
                 new BugList("locks", LockPlantedBugTest.bugs().toList()),
                 new BugList("mirrors", MirrorPlantedBugTest.bugs().toList()),
+                new BugList(
+                        "mirrorScripts", MirrorPlantedBugTest.bugsOfScripts().toList()),
                 new BugList("twoPhases", CommitPlantedBugTest.bugsOfTwoPhases().toList()),
                 new BugList(
                         "threePhases", CommitPlantedBugTest.bugsOfThreePhases().toList()),

@@ -1,7 +1,6 @@
 package synod.sim.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.sim.world.SitePair.IS_FULL;
 import static synod.sim.world.SitePair.WHOLE;
 import static synod.sim.world.SitePair.changeLog;
 import static synod.sim.world.SitePair.get;
@@ -24,8 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.changes.ChangeBatch;
+import synod.changes.Lineage;
+import synod.changes.PathRange;
 import synod.changes.Position;
+import synod.changes.TreeChunk;
 import synod.kernel.Bytes;
+import synod.replica.Replica;
 import synod.replica.mirror.MirrorDiff;
 import synod.replica.mirror.MirrorPort.Folder;
 import synod.replica.mirror.MirrorSettings;
@@ -43,16 +46,16 @@ import synod.tree.ZnodeRow;
 import synod.wire.zookeeper.ClientRequest;
 
 /** Items 12 to 18 and 36 to 38 of {@code docs/conformance/mirroring.md}: relay log, apply task and divergence. */
-@Tag("larger")
+@Tag("full")
 final class MirrorApplyTest {
-    /** Each kind of mirror is killed 250 times in the full level, after 1 to 60 messages and disk operations. */
+    /** Each kind of mirror is killed 250 times, after 1 to 60 messages and disk operations. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void m12_killsNeitherRepeatNorSkipEntries(boolean isWhole) {
         SitePair pair = new SitePair(1, isWhole ? 3 : 1).follow(isWhole ? WHOLE : part("/p", "/q"));
         SiteWriter writer = pair.load(30);
         SplittableRandom random = new SplittableRandom(12);
-        for (int kills = 0; kills < (IS_FULL ? 250 : 10); kills++) {
+        for (int kills = 0; kills < 250; kills++) {
             SiteServer leader = pair.mirror.leader();
             pair.kill(leader, 1 + random.nextInt(60));
         }
@@ -87,7 +90,45 @@ final class MirrorApplyTest {
         pair.awaitEqual();
     }
 
-    /** The full level damages each of the last 350 bytes, which are two records. */
+    @Test
+    void m13_lateChunkHasNoEffect() {
+        SitePair pair = new SitePair(1, 1).follow(WHOLE);
+        pair.create("/a");
+        SiteServer origin = pair.source.leader();
+        TreeChunk late = TreeChunk.scan(
+                origin.replica().tree().rows(),
+                WHOLE,
+                PathRange.of(Paths.ROOT),
+                100,
+                origin.tasks().position(),
+                Lineage.EMPTY);
+        pair.set("/a", "newer");
+        pair.awaitEqual();
+        pair.control(false, true);
+        pair.mirror.submit(new ShippingCommand.Repair("a", Paths.ROOT, false));
+
+        ShippingCommand command = new ShippingCommand.Chunk(pair.state().generation(), late);
+        assertThat(pair.mirror.operate((tasks, then) -> tasks.submit(command, then)))
+                .isNotEmpty();
+    }
+
+    @Test
+    void copyContinuesFromSnapshot() {
+        SitePair pair = new SitePair(1, 1);
+        IntStream.range(0, 40).forEach(i -> pair.create("/n" + i));
+        pair.sites.line.delayNanos = 100 * MILLISECOND;
+        pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(WHOLE, "/", 0, false), false));
+        pair.sites.await("some chunks are copied", () -> pair.status().apply().copiedZnodes() > 10);
+        SiteServer server = pair.mirror.leader();
+        server.node.input(Replica::onSnapshotWanted);
+        pair.sites.run(50 * MILLISECOND);
+        pair.kill(server, 1);
+
+        assertThat(pair.status().apply().copiedZnodes()).isBetween(11L, 39L);
+        pair.awaitEqual();
+    }
+
+    /** Damages each of the last 350 bytes, which are two records. */
     @ParameterizedTest
     @ValueSource(strings = {"flipped", "shortened", "torn", "deleted"})
     void m14_damagedRelayLogIsFetchedAgain(String damage) {
@@ -95,7 +136,7 @@ final class MirrorApplyTest {
         pair.create("/a");
         SiteServer server = pair.mirror.leader();
         SimDisk folder = server.folder(Folder.RELAY);
-        for (int back = 1; back <= 350; back += IS_FULL && !damage.equals("deleted") ? 1 : 67) {
+        for (int back = 1; back <= 350; back += damage.equals("deleted") ? 67 : 1) {
             pair.control(true, false);
             for (int i = 0; i < 2; i++) {
                 pair.set("/a", "v" + i);
@@ -256,7 +297,6 @@ final class MirrorApplyTest {
 
     /** Scaled down to 20,000 znodes. The bytes of the three chunks do not grow with the tree, and each hash has about 150. */
     @Test
-    @Tag("full")
     void m37_diffNamesTheDifferencesWithFewBytes() {
         SitePair pair = new SitePair(1, 1, 1, MirrorSettings.DEFAULTS);
         for (int i = 0; i < 4; i++) {

@@ -1,7 +1,6 @@
 package synod.sim.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.sim.world.SitePair.IS_FULL;
 import static synod.sim.world.SitePair.WHOLE;
 import static synod.sim.world.SitePair.get;
 import static synod.sim.world.SitePair.part;
@@ -29,7 +28,7 @@ import synod.tree.Paths;
 import synod.wire.zookeeper.ClientRequest;
 
 /** Items 50 to 55 of {@code docs/conformance/mirroring.md}: chains, cycles and semi-sync. */
-@Tag("larger")
+@Tag("full")
 final class MirrorChainTest {
     @Test
     void m50_lastOfThreeReplacesTheMiddleOne() {
@@ -79,7 +78,7 @@ final class MirrorChainTest {
         SiteClient west = pair.clientOf(pair.mirror);
         pair.create("/east");
         west.write(persistent("/west"));
-        for (int i = 0; i < (IS_FULL ? 1_000 : 100); i++) {
+        for (int i = 0; i < 1_000; i++) {
             pair.set("/east", "x");
             assertThat(west.write(SimRequests.setData("/west", "y", -1)).error())
                     .isZero();
@@ -116,10 +115,10 @@ final class MirrorChainTest {
                         .allMatch(server -> server.tasks().acknowledgement() == Acknowledgement.SEMI_SYNC));
     }
 
-    /** 200 sources in the full level. */
+    /** 200 sources. */
     @Test
     void m53_answeredWritesSurviveTheSource() {
-        for (int seed = 1; seed <= (IS_FULL ? 200 : 4); seed++) {
+        for (int seed = 1; seed <= 200; seed++) {
             SitePair pair = semiSync(seed, 1 + seed % 2 * 2);
             List<String> answered = new ArrayList<>();
             for (int i = 0; i < 15 + seed % 11; i++) {

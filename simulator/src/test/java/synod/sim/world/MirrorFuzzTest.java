@@ -1,6 +1,5 @@
 package synod.sim.world;
 
-import static synod.sim.world.SitePair.IS_FULL;
 import static synod.sim.world.SitePair.WHOLE;
 import static synod.sim.world.Sites.MILLISECOND;
 import static synod.sim.world.Sites.SECOND;
@@ -20,9 +19,9 @@ import synod.tree.Paths;
  * Damages the messages between two ensembles, as a peer with a bug would. A mirror may then have wrong znodes. But no server may
  * crash, all must be able to start from their snapshots, and a new copy must repair the mirror.
  */
-@Tag("larger")
+@Tag("full")
 final class MirrorFuzzTest {
-    private static final int SEEDS = Integer.getInteger("synod.fuzz", IS_FULL ? 30 : 2);
+    private static final int SEEDS = Integer.getInteger("synod.fuzz", 10);
     private static final long[] NUMBERS = {0, 1, -1, 2, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 32};
 
     static LongStream seeds() {

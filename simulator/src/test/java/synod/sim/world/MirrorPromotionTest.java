@@ -1,7 +1,6 @@
 package synod.sim.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.sim.world.SitePair.IS_FULL;
 import static synod.sim.world.SitePair.WHOLE;
 import static synod.sim.world.SitePair.changeLog;
 import static synod.sim.world.SitePair.get;
@@ -48,7 +47,7 @@ import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
 
 /** Items 39 to 49 of {@code docs/conformance/mirroring.md}: promotions. */
-@Tag("larger")
+@Tag("full")
 final class MirrorPromotionTest {
     private static final List<MirrorPhase> PLANNED =
             List.of(MirrorPhase.COMPARING, MirrorPhase.PAUSING, MirrorPhase.FENCING);
@@ -68,12 +67,12 @@ final class MirrorPromotionTest {
         assertThat(pair.state().phase()).isEqualTo(MirrorPhase.FOLLOWING);
     }
 
-    /** 200 sources in the full level. A stalled relay log closes the window in some, so that heartbeats overtake entries. */
+    /** 200 sources. A stalled relay log closes the window in some, so that heartbeats overtake entries. */
     @Test
     void m40_lostEntriesAreThoseAfterTheReceivedPosition() {
         long told = 0;
         long untold = 0;
-        for (int seed = 1; seed <= (IS_FULL ? 200 : 6); seed++) {
+        for (int seed = 1; seed <= 200; seed++) {
             SitePair pair = new SitePair(seed, 1, 1, MirrorSettings.TINY).follow(WHOLE);
             pair.sites.line.delayNanos = 20 * MILLISECOND;
             pair.mirror.leader().stall(Folder.RELAY, seed % 3 * SECOND);
@@ -114,6 +113,23 @@ final class MirrorPromotionTest {
         assertThat(view(pair.mirror).znodes()).containsKey("/tail");
     }
 
+    /** The window closes just before the pause, so the answers of the source overtake its last entries. */
+    @Test
+    void m41_promotionWaitsForTheLastEntries() {
+        SitePair pair = new SitePair(1, 1).follow(WHOLE);
+        pair.create("/a");
+        pair.sites.line.delayNanos = 300 * MILLISECOND;
+        pair.beginPromotion();
+        pair.awaitPhase(MirrorPhase.PAUSING);
+        pair.mirror.leader().stall(Folder.RELAY, 3 * SECOND);
+        for (int i = 0; i < 25; i++) {
+            pair.set("/a", "x".repeat(1_000));
+        }
+        pair.awaitPhase(MirrorPhase.FINISHED);
+
+        assertThat(row(pair.mirror, "/a").version()).isEqualTo(25);
+    }
+
     @Test
     void m42_longestRelayLogIsUsed() {
         SitePair pair = new SitePair(1, 3).follow(WHOLE);
@@ -130,11 +146,11 @@ final class MirrorPromotionTest {
         assertThat(view(pair.mirror).znodes()).containsKey("/at-one-follower");
     }
 
-    /** The full level kills the mirror after each of its first 60 effects, and the source too in a planned promotion. */
+    /** Kills the mirror after each of its first 60 effects, and the source too in a planned promotion. */
     @ParameterizedTest
     @ValueSource(strings = {"mirror", "source", "lost source"})
     void m43_promotionSurvivesCrashBetweenAnyTwoSteps(String victim) {
-        for (int effects = 1; effects <= 60; effects += IS_FULL ? 1 : 13) {
+        for (int effects = 1; effects <= 60; effects++) {
             SitePair pair = new SitePair(1, 1).follow(WHOLE);
             pair.create("/a");
             pair.awaitEqual();

@@ -10,6 +10,7 @@ import static synod.sim.world.Sites.SECOND;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import synod.tree.Watches;
 import synod.wire.zookeeper.ClientRequest;
 
 /** Items 28 to 35 of {@code docs/conformance/mirroring.md}: clients of a mirror, and its status. */
+@Tag("full")
 final class MirrorReadingTest {
     private static final long HOUR_MILLIS = 3_600_000;
 

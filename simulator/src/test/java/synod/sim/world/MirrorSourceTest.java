@@ -1,7 +1,6 @@
 package synod.sim.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.sim.world.SitePair.IS_FULL;
 import static synod.sim.world.SitePair.WHOLE;
 import static synod.sim.world.SitePair.changeLog;
 import static synod.sim.world.SitePair.persistent;
@@ -11,6 +10,7 @@ import static synod.sim.world.Sites.SECOND;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +28,7 @@ import synod.tree.CreateMode;
 import synod.tree.ZnodeRow;
 
 /** Items 2 to 10 and 73 of {@code docs/conformance/mirroring.md}: the change log and the dump task. */
+@Tag("full")
 final class MirrorSourceTest {
     private static final String KILOBYTE = "x".repeat(1_000);
 
@@ -117,7 +118,7 @@ final class MirrorSourceTest {
         pair.source.world.network().heal();
         pair.follow(WHOLE);
         SiteWriter writer = pair.load(100);
-        for (int effects = 1; effects <= (IS_FULL ? 40 : 8); effects++) {
+        for (int effects = 1; effects <= 40; effects++) {
             pair.sites.run(200 * MILLISECOND);
             pair.kill(pair.source.leader(), effects);
         }
