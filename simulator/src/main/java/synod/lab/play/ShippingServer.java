@@ -347,7 +347,7 @@ final class ShippingServer extends LabPorts
 
     @Override
     public <T> void onDisk(Folder folder, Function<Disk, T> work, Consumer<T> then) {
-        diskWork.addLast(() -> then.accept(work.apply(disks.get(1 + folder.ordinal()))));
+        diskWork.addLast(() -> then.accept(work.apply(disks.get(folder == Folder.CHANGES ? 1 : 2))));
     }
 
     private final class LineEnd implements MirrorLink {

@@ -114,7 +114,7 @@ final class SiteLine {
             Bytes encoded = tap.carry(server, other.server, message);
             if (encoded != null) {
                 bytes += encoded.length();
-                server.site.world.mix(message.kind().ordinal(), encoded.length());
+                server.site.world.mix(other.server.node.id.value(), encoded.length());
                 carry(() -> other.receive(encoded));
             }
         }

@@ -61,13 +61,17 @@ final class SiteServer implements MirrorPort {
         return tasks().state();
     }
 
+    private static int index(Folder folder) {
+        return folder == Folder.CHANGES ? 0 : 1;
+    }
+
     SimDisk folder(Folder folder) {
-        return folders[folder.ordinal()];
+        return folders[index(folder)];
     }
 
     /** Lets the work on a folder wait. */
     void stall(Folder folder, long nanos) {
-        busyUntil[folder.ordinal()] = Math.max(busyUntil[folder.ordinal()], site.sites.now() + nanos);
+        busyUntil[index(folder)] = Math.max(busyUntil[index(folder)], site.sites.now() + nanos);
     }
 
     void repairFolders() {
@@ -128,8 +132,8 @@ final class SiteServer implements MirrorPort {
     public <T> void onDisk(Folder folder, Function<Disk, T> work, Consumer<T> then) {
         int startedIn = incarnation;
         long now = site.sites.now();
-        long at = Math.max(now, busyUntil[folder.ordinal()]) + 1 + random.nextLong(2 * MILLISECOND);
-        busyUntil[folder.ordinal()] = at;
+        long at = Math.max(now, busyUntil[index(folder)]) + 1 + random.nextLong(2 * MILLISECOND);
+        busyUntil[index(folder)] = at;
         site.sites.timeline.after(at - now, () -> {
             if (startedIn == incarnation) {
                 node.guarded(() -> {

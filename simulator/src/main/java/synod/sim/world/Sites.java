@@ -63,8 +63,8 @@ final class Sites {
     }
 
     /** Waits until all servers of a mirror have the position of their source. The checker has then compared their znodes. */
-    void awaitEqual(Site source, Site mirror) {
-        await(mirror + " catches up with " + source, () -> mirror.hasCaughtUpWith(source));
+    void awaitEqual(Site origin, Site follower) {
+        await(follower + " catches up with " + origin, () -> follower.hasCaughtUpWith(origin));
     }
 
     /** Adds up the results of all ensembles. */

@@ -1,7 +1,6 @@
 package synod.sim.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static synod.sim.world.SitePair.IS_FULL;
 import static synod.sim.world.SitePair.WHOLE;
 import static synod.sim.world.SitePair.part;
 import static synod.sim.world.SitePair.persistent;
@@ -42,7 +41,7 @@ import synod.tree.ZnodeRow;
  */
 @Tag("larger")
 final class MirrorHostileSourceTest {
-    private static final int SEEDS = Integer.getInteger("synod.fuzz", IS_FULL ? 60 : 4);
+    private static final int SEEDS = Integer.getInteger("synod.fuzz", Integer.getInteger("synod.worlds", 100) / 25);
     private static final long[] NUMBERS = {
         0, 0, 0, 1, 2, -1, Integer.MAX_VALUE, Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE
     };
@@ -163,8 +162,9 @@ final class MirrorHostileSourceTest {
     private List<ZnodeRow> rows(Position position, boolean isChunk, int maximum) {
         List<ZnodeRow> rows = new ArrayList<>();
         for (int i = random.nextInt(maximum + 1); i > 0; i--) {
-            ZnodeRow.Kind kind =
-                    isChunk || random.nextBoolean() ? ZnodeRow.Kind.PUT : ZnodeRow.Kind.values()[random.nextInt(7)];
+            ZnodeRow.Kind kind = isChunk || random.nextBoolean()
+                    ? ZnodeRow.Kind.PUT
+                    : List.of(ZnodeRow.Kind.values()).get(random.nextInt(7));
             List<Acl> acl = random.nextInt(4) > 0
                     ? Acl.OPEN
                     : List.of(Acl.OPEN.get(0), Acl.of((int) number(), random.nextBoolean() ? "" : "ip", ""));

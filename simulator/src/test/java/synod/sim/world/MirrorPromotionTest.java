@@ -80,7 +80,7 @@ final class MirrorPromotionTest {
             for (int i = 0; i < 10 + seed % 3 * 10 + seed % 7; i++) {
                 answered.put(
                         pair.write(SimRequests.create("/n" + i, "x".repeat(1_000), CreateMode.PERSISTENT)), "/n" + i);
-                pair.sites.run(pair.sites.random.nextLong(seed % 3 * 45 * MILLISECOND + MILLISECOND));
+                pair.sites.run(pair.sites.random.nextLong(seed % 3 * 45L * MILLISECOND + MILLISECOND));
             }
             pair.source.leader().node.die();
             pair.cut();

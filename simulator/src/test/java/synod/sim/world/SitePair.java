@@ -25,9 +25,6 @@ import synod.wire.zookeeper.ClientRequest;
 final class SitePair {
     static final PathFilter WHOLE = PathFilter.whole(true);
 
-    /** True in the full test level. */
-    static final boolean IS_FULL = Integer.getInteger("synod.worlds", 100) > 100;
-
     final Sites sites;
     final Site source;
     final Site mirror;
