@@ -2,6 +2,7 @@ package synod.replica.shipping;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +112,7 @@ public final class MirroredTree {
         return null;
     }
 
-    private Shape shape(Bytes path, TreeMap<Bytes, Shape> changed) {
+    private Shape shape(Bytes path, Map<Bytes, Shape> changed) {
         ZnodeRow row = rows.find(config.toLocal(path));
         return changed.getOrDefault(
                 path, row == null ? Shape.MISSING : new Shape(true, row.version(), row.children(), row.isEphemeral()));
