@@ -63,14 +63,16 @@ final class MetricsTest extends ServersTestCase {
     /** Starts three servers with all features that have metrics. */
     private List<Server> ensembleWithEverything() throws IOException, GeneralSecurityException {
         Path keys = SelfMade.of("CN=server").writeKeys(folder.resolve("keys.p12"), StoreType.PKCS12);
-        return ensemble(SUPER + "audit.enable=true\nsynod.audit.file=HOME/audit\nsynod.backup.dir=HOME/backups\nsnapCount=20\n"
-                + "client.portUnification=true\nssl.clientAuth=none\nssl.keyStore.location=" + keys
-                + "\nssl.keyStore.password=" + SelfMade.SECRET + "\n");
+        return ensemble(
+                SUPER + "audit.enable=true\nsynod.audit.file=HOME/audit\nsynod.backup.dir=HOME/backups\nsnapCount=20\n"
+                        + "client.portUnification=true\nssl.clientAuth=none\nssl.keyStore.location=" + keys
+                        + "\nssl.keyStore.password=" + SelfMade.SECRET + "\n");
     }
 
     /** Opens a session and creates a znode with a quota, so that every metric has a reason to exist. */
     private static void useAll(Server server) throws IOException {
-        assertThat(getAsSuper(server, "/commands/mirror_add?name=a&from=127.0.0.1:1&include=/a")).contains("\"error\" : null");
+        assertThat(getAsSuper(server, "/commands/mirror_add?name=a&from=127.0.0.1:1&include=/a"))
+                .contains("\"error\" : null");
         try (Wire wire = session(server)) {
             writeWithQuota(wire, "/app");
             for (int i = 0; i < 100; i++) {

@@ -162,7 +162,8 @@ final class ApacheLink implements MirrorLink {
         } catch (NotConnectedException e) {
             // The rest of the message is advice for users of the shell.
             List<String> lines = String.valueOf(e.getMessage()).lines().limit(2).toList();
-            return MirrorMessage.refusal(Reason.UNAVAILABLE, lines.get(lines.size() - 1).strip().replaceFirst(";.*", ""));
+            return MirrorMessage.refusal(
+                    Reason.UNAVAILABLE, lines.get(lines.size() - 1).strip().replaceFirst(";.*", ""));
         }
     }
 

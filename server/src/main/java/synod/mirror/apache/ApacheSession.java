@@ -133,7 +133,8 @@ final class ApacheSession implements AutoCloseable {
      * can also contain that text itself. A write that cannot succeed shows the difference.
      */
     void requireWhole(String path, List<AccessRule> acl) throws InterruptedException {
-        if (acl.stream().noneMatch(rule -> rule.scheme().equals("digest") && rule.id().endsWith(":x"))) {
+        if (acl.stream()
+                .noneMatch(rule -> rule.scheme().equals("digest") && rule.id().endsWith(":x"))) {
             return;
         }
         try {

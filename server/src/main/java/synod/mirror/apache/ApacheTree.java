@@ -166,7 +166,9 @@ final class ApacheTree {
             }
         }
         read(paths, Purpose.CHECK, new ArrayList<>());
-        return paths.size() < GROUP_ZNODES ? null : cut(range, paths.get(paths.size() - 1)).rest();
+        return paths.size() < GROUP_ZNODES
+                ? null
+                : cut(range, paths.get(paths.size() - 1)).rest();
     }
 
     /**
@@ -209,8 +211,8 @@ final class ApacheTree {
 
     /** Reads znodes in the order of the tree, and returns their number. Only a copy can end early, if the data is long. */
     private int read(List<Bytes> paths, Purpose purpose, List<ZnodeRow> copied) throws InterruptedException {
-        List<CompletableFuture<Call.AccessList>> lists =
-                session.sendAll(paths.stream().map(path -> Call.acl(Paths.text(path))).toList());
+        List<CompletableFuture<Call.AccessList>> lists = session.sendAll(
+                paths.stream().map(path -> Call.acl(Paths.text(path))).toList());
         int count = 0;
         while (count < paths.size() && (count == 0 || purpose != Purpose.COPY)) {
             List<Reading> readings = new ArrayList<>();
@@ -221,7 +223,8 @@ final class ApacheTree {
                 readings.add(reading);
             }
             Iterator<CompletableFuture<Call.Data>> data = send(readings, Reading::needsData, Call::data);
-            Iterator<CompletableFuture<Call.Children>> children = send(readings, Reading::needsChildren, Call::children);
+            Iterator<CompletableFuture<Call.Children>> children =
+                    send(readings, Reading::needsChildren, Call::children);
             for (Reading reading : readings) {
                 ZnodeRow row = finish(
                         reading,
@@ -259,7 +262,8 @@ final class ApacheTree {
             session.requireWhole(Paths.text(path), list.acl());
         }
         // The usage of a quota changes without a trace in the Stat.
-        boolean isEqual = known != null && known.isRead && known.stat.equals(stat) && !Paths.contains(Paths.QUOTA, path);
+        boolean isEqual =
+                known != null && known.isRead && known.stat.equals(stat) && !Paths.contains(Paths.QUOTA, path);
         boolean needsData = !isIndexing && (purpose == Purpose.COPY || !isEqual);
         boolean isListed = known != null && !isNew && haveSameChildren(known.listed, stat);
         boolean needsChildren = !isListed
@@ -275,7 +279,9 @@ final class ApacheTree {
     }
 
     /** Puts the replies into the index. Returns the row if the data was read. */
-    private @Nullable ZnodeRow finish(Reading reading, Call.@Nullable Data data, Call.@Nullable Children children, Purpose purpose) throws InterruptedException {
+    private @Nullable ZnodeRow finish(
+            Reading reading, Call.@Nullable Data data, Call.@Nullable Children children, Purpose purpose)
+            throws InterruptedException {
         Bytes path = reading.path();
         Call.AccessList list = reading.list();
         if (list == null) {
@@ -284,7 +290,8 @@ final class ApacheTree {
         }
         long czxid = list.stat().czxid();
         if ((reading.needsData() && (data == null || data.stat().czxid() != czxid))
-                || (reading.needsChildren() && (children == null || children.stat().czxid() != czxid))) {
+                || (reading.needsChildren()
+                        && (children == null || children.stat().czxid() != czxid))) {
             // The znode was deleted between the reads.
             remove(path);
             unread.add(path);
@@ -342,7 +349,8 @@ final class ApacheTree {
     private ZnodeRow update(Bytes path, Known known, Call.AccessList list, Call.Data data, boolean isNew)
             throws InterruptedException {
         Stat stat = data.stat();
-        // If the access list has changed between the reads, its version stays with it. The next read then differs again.
+        // If the access list has changed between the reads, its version stays with it. The next read then differs
+        // again.
         int aversion = list.stat().aversion();
         byte[] bytes = data.data();
         ZnodeRow row = new ZnodeRow(
@@ -398,8 +406,8 @@ final class ApacheTree {
                 differences.onOwner(owner, false);
             }
             if (known.isRead) {
-                differences.add(ZnodeRow.of(ZnodeRow.Kind.DELETE, paths.get(i))
-                        .withCounters(known.stat.version(), 0, owner));
+                differences.add(
+                        ZnodeRow.of(ZnodeRow.Kind.DELETE, paths.get(i)).withCounters(known.stat.version(), 0, owner));
             }
         }
     }

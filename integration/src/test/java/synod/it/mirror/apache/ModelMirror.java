@@ -50,7 +50,15 @@ final class ModelMirror implements AutoCloseable {
 
     ModelMirror(String address) {
         config = new MirrorConfig(
-                "old", List.of(address), "", true, PathFilter.whole(true), Paths.ROOT, 0, MirrorConfig.Serve.NONE, false);
+                "old",
+                List.of(address),
+                "",
+                true,
+                PathFilter.whole(true),
+                Paths.ROOT,
+                0,
+                MirrorConfig.Serve.NONE,
+                false);
     }
 
     Position position() {
@@ -135,7 +143,8 @@ final class ModelMirror implements AutoCloseable {
         if (!isCopying) {
             String text = row.kind() + " " + Paths.text(path);
             assertThat(znodes.containsKey(path)).as(text).isEqualTo(row.kind() != ZnodeRow.Kind.CREATE);
-            assertThat(Objects.requireNonNull(znodes.get(Paths.parent(path)), text).isEphemeral())
+            assertThat(Objects.requireNonNull(znodes.get(Paths.parent(path)), text)
+                            .isEphemeral())
                     .as(text)
                     .isFalse();
             Bytes next = znodes.higherKey(path);

@@ -58,7 +58,9 @@ final class OldEnsembles {
         Cluster cluster = Cluster.prepare(new Shape(Product.APACHE, size), List.of("tickTime=" + TICK_MILLIS));
         Path jars = Path.of("..", "third-party", "zookeeper-" + version, "target", "lib")
                 .toAbsolutePath();
-        assertThat(jars).as("'mvn package -pl integration -am' fetches the jars").isDirectory();
+        assertThat(jars)
+                .as("'mvn package -pl integration -am' fetches the jars")
+                .isDirectory();
         cluster.servers().forEach(server -> {
             server.install(Path.of(jars + File.separator + "*"));
             server.addJavaOptions(List.of(superUser(), "-Dzookeeper.forceSync=no"));
@@ -195,7 +197,9 @@ final class OldEnsembles {
         }
         String shown = data == null
                 ? "null"
-                : data.length > 200 ? "#" + Arrays.hashCode(data) : HexFormat.of().formatHex(data);
+                : data.length > 200
+                        ? "#" + Arrays.hashCode(data)
+                        : HexFormat.of().formatHex(data);
         return stat.toString().strip() + " " + acl + " " + shown;
     }
 

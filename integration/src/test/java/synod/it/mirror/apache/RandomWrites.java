@@ -52,7 +52,8 @@ final class RandomWrites implements AutoCloseable {
             case 2, 3 -> send(List.of(Op.delete(path, -1)));
             case 4 -> send(List.of(Op.setData(path, data, -1)));
             case 5 -> send(List.of(Op.delete(path, -1), create));
-            case 6 -> send(List.of(Op.create("/queue/n-", data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL)));
+            case 6 ->
+                send(List.of(Op.create("/queue/n-", data, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL)));
             default ->
                 client.setACL(
                         path,

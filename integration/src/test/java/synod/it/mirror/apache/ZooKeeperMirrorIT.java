@@ -132,7 +132,8 @@ class ZooKeeperMirrorIT {
         leader.start();
         old.awaitServing();
         synod.cluster.awaitServing();
-        await().atMost(Cluster.MAX_WAIT).until(() -> synod.order("mirror status").matches("(?s).*io +streaming.*"));
+        await().atMost(Cluster.MAX_WAIT)
+                .until(() -> synod.order("mirror status").matches("(?s).*io +streaming.*"));
         assertThat(synod.ask(synod.cluster.awaitFollower(), "mirror diff old").err())
                 .contains("only the leader");
     }
@@ -185,11 +186,13 @@ class ZooKeeperMirrorIT {
             Stat atSynod = new Stat();
             assertThat(reader.create(prefix, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL, atSynod))
                     .isEqualTo(writer.create(prefix, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL));
-            assertThat(atSynod.getCzxid() >>> 32).isGreaterThan((writer.exists("/queue", false).getPzxid() >>> 32) + 60_000);
+            assertThat(atSynod.getCzxid() >>> 32)
+                    .isGreaterThan((writer.exists("/queue", false).getPzxid() >>> 32) + 60_000);
         }
         // Each close waits for a tenth of a second.
         owners.forEach(owner -> new Thread(() -> close(owner)).start());
-        await().atMost(Cluster.MAX_WAIT).until(() -> reader.getChildren("/owned", false).size() == 2);
+        await().atMost(Cluster.MAX_WAIT)
+                .until(() -> reader.getChildren("/owned", false).size() == 2);
     }
 
     private static void close(ZooKeeper client) {
@@ -319,7 +322,8 @@ class ZooKeeperMirrorIT {
         assertThat(accepted.getSessionId()).isEqualTo(session);
         assertThat(accepted.getPasswd()).isNotEqualTo(old);
         server.inject("wall 30000");
-        await().atMost(Cluster.MAX_WAIT).until(() -> attach(server, session, old).getTimeOut() == 0);
+        await().atMost(Cluster.MAX_WAIT)
+                .until(() -> attach(server, session, old).getTimeOut() == 0);
         assertThat(attach(server, session, accepted.getPasswd()).getSessionId()).isEqualTo(session);
     }
 
