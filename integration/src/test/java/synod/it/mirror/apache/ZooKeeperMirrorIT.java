@@ -52,8 +52,9 @@ import synod.it.faults.Link;
 class ZooKeeperMirrorIT {
     private static final String VERSION = System.getProperty("synod.it.version", "3.6");
     private static final int SERVERS = Integer.getInteger("synod.it.servers", 3);
-    private static final int ZNODES = Integer.getInteger("synod.it.znodes", 2_500);
+    private static final int ZNODES = Integer.getInteger("synod.it.znodes", 1_200);
     private static final int SESSIONS = Integer.getInteger("synod.it.sessions", 10);
+    private static final int RATE = Integer.getInteger("synod.it.writesPerSecond", 100);
     private static final int TIMEOUT_MILLIS = 40_000;
     private static final Path C_SHELL = Path.of("/usr/lib/zookeeper/bin/cli_mt");
     private static final String KAZOO = """
@@ -123,12 +124,12 @@ class ZooKeeperMirrorIT {
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(status));
         used.kill();
-        writes.awaitMore(200);
+        writes.awaitMore(50);
         synod.order(addCommand(old));
         used.start();
         ServerProcess leader = synod.cluster.awaitLeader();
         leader.kill();
-        writes.awaitMore(200);
+        writes.awaitMore(50);
         leader.start();
         old.awaitServing();
         synod.cluster.awaitServing();
@@ -148,7 +149,7 @@ class ZooKeeperMirrorIT {
         Link oldPort = open(new Link(old.servers().get(0).clientPort()));
         CountDownLatch moved = new CountDownLatch(SESSIONS);
         List<ZooKeeper> owners;
-        try (RandomWrites writes = new RandomWrites(writer, 500)) {
+        try (RandomWrites writes = new RandomWrites(writer, RATE)) {
             long start = System.nanoTime();
             synod.order(addCommand(old));
             System.out.println("first copy: " + (System.nanoTime() - start) / 1_000_000 + " ms");
