@@ -78,7 +78,7 @@ final class LockPlantedBugTest {
                                 "case CHECK -> ErrorCode.OK; case MULTI -> ((Request.Multi) request).parts().get(0)"
                                         + " instanceof Request.Check check && tree.find(check.path(), znode)"
                                         + " && znode.version() != check.version() ? ErrorCode.NO_AUTH : ErrorCode.OK;")
-                        .and(TREE + "Tree.java", "rules.check(check, caller, pending)", "ErrorCode.OK")
+                        .and(TREE + "TxnBuilder.java", "rules.check(check, caller, pending)", "ErrorCode.OK")
                         .and(TREE + "Guards.java", "return ErrorCode.BAD_VERSION;", "return ErrorCode.OK;"),
                 PlantedBug.of(
                         "a fence is deleted and created again",
