@@ -222,7 +222,7 @@ public final class MetricNames {
         own("load", "Measures of the load; 1 is the limit of the server");
         own("requests_waiting", "Requests that wait because the server is busy or a limit is reached");
         own("sessions_waiting", "Clients that wait for a session because many connect at once");
-        own("requests_delayed_total", "Requests that had to wait");
+        own("requests_delayed_total", "Requests that had to wait for a later turn of the event loop");
         own("requests_rejected_total", "Requests refused because the server is busy or a limit is reached");
         own("waiting_closed_total", "Connections closed because their requests waited too long");
         own("write_window", "Maximum number of writes of this server in the log");
