@@ -473,9 +473,11 @@ public final class SimDisk implements Disk {
                 byte[] flipped = old == null ? new byte[SimFile.SECTOR_BYTES] : old.clone();
                 flipped[chance.below(SimFile.SECTOR_BYTES)] ^= (byte) (1 << chance.below(8));
                 file.damage(sector, flipped);
+                isNewestLost = true;
             }
             if (fresh != null && chance.happens(faults.zeroed())) {
                 file.damage(fresh[chance.below(fresh.length)], null);
+                isNewestLost = true;
             }
         }
 

@@ -1,5 +1,6 @@
 package synod.sim.disk;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,6 +64,23 @@ class SimDiskTest {
         assertThat(disk.contents("note"))
                 .as("after another force")
                 .isNotEqualTo(filled(512, 5).array());
+    }
+
+    @Test
+    void keepsTheNoteAboutAnFsyncThatHasDamagedItsData() {
+        int always = 1_000_000;
+        for (DiskFaults faults :
+                List.of(new DiskFaults(0, always, 0, 0, 0, 0, 0), new DiskFaults(0, 0, always, 0, 0, 0, 0))) {
+            SimDisk damaging = new SimDisk(Chance.of(new SplittableRandom(1)));
+            damaging.put("note", filled(512, 1).array());
+            damaging.faults(faults);
+            DiskFile file = damaging.open("a");
+            file.write(0, filled(512, 1));
+            file.fsync();
+            damaging.open("note").write(0, filled(512, 2));
+            damaging.crash(CrashStyle.LOST);
+            assertThat(damaging.contents("note")).isEqualTo(filled(512, 2).array());
+        }
     }
 
     @Test
