@@ -34,15 +34,13 @@ final class NextRelease {
         arguments.add(edit(
                 sources,
                 "replica/src/main/java/synod/replica/zookeeper/ZooKeeperCommands.java",
-                "            reply = tree.execute(request, caller, zxid, turn.timeMillis(), changes);\n",
+                "tree.execute(request, caller, zxid, turn.timeMillis(), changes)",
                 """
-                            boolean isRefused = turn.featureLevel() > 1
-                                    && request instanceof Request.SetData set
-                                    && new String(set.path().toArray()).equals("%s");
-                            reply = isRefused
-                                    ? tree.apply(
-                                            new Txn.Failed(zxid, turn.timeMillis(), ErrorCode.BAD_ARGUMENTS), changes)
-                                    : tree.execute(request, caller, zxid, turn.timeMillis(), changes);
+                turn.featureLevel() > 1
+                        && request instanceof Request.SetData set
+                        && new String(set.path().toArray()).equals("%s")
+                    ? tree.apply(new Txn.Failed(zxid, turn.timeMillis(), ErrorCode.BAD_ARGUMENTS), changes)
+                    : tree.execute(request, caller, zxid, turn.timeMillis(), changes)
                 """.formatted(PROTECTED)));
         int result = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(new String[0]));
         assertThat(result).as("exit code of javac").isZero();
