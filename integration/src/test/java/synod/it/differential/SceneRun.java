@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.awaitility.Awaitility;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
 import synod.it.cluster.ServerProcess;
@@ -42,7 +44,7 @@ final class SceneRun implements AutoCloseable {
         }
         transcript.begin(made.header().getZxid());
         for (SceneSession session : sessions) {
-            session.pendingEvents("", false);
+            session.pendingEvents("", false, made.header().getZxid());
         }
     }
 
@@ -73,7 +75,8 @@ final class SceneRun implements AutoCloseable {
             return "";
         }
         for (int i = 0; i < sessions.size(); i++) {
-            text.append(sessions.get(i).pendingEvents(" | s" + i + ": ", isFree));
+            text.append(sessions.get(i)
+                    .pendingEvents(" | s" + i + ": ", isFree, session.identity().zxid()));
         }
         return text.toString();
     }
@@ -85,6 +88,12 @@ final class SceneRun implements AutoCloseable {
 
     private String act(SceneSession session, Action act) throws IOException {
         if (act instanceof Action.Connect connect) {
+            String answer = connect(session, connect);
+            if (!answer.equals("closed")) {
+                return answer;
+            }
+            // A server refuses a client that has seen a later zxid. On a slow machine, a follower can be behind.
+            awaitZxid(server(connect.server()), session.identity().zxid());
             return connect(session, connect);
         }
         if (act instanceof Action.MarkZxid) {
@@ -121,6 +130,17 @@ final class SceneRun implements AutoCloseable {
         }
         session.disconnect();
         return "";
+    }
+
+    private static void awaitZxid(ServerProcess server, long zxid) {
+        Awaitility.await()
+                .atMost(Cluster.MAX_WAIT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> server.ask("srvr")
+                        .orElse("")
+                        .lines()
+                        .anyMatch(line ->
+                                line.startsWith("Zxid: ") && Long.decode(line.substring("Zxid: ".length())) >= zxid));
     }
 
     private String connect(SceneSession session, Action.Connect connect) throws IOException {

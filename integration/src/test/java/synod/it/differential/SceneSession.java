@@ -10,6 +10,7 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.jspecify.annotations.Nullable;
+import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
 import synod.it.cluster.ServerProcess;
 import synod.kernel.Bytes;
@@ -19,6 +20,8 @@ final class SceneSession {
     private static final int EVENT_XID = -1;
 
     /** The xid of requests that wait for pending events. It is far from the xids of scenes. */
+    private static final int MAX_SYNCS = 1_000;
+
     private static final int PROBE_XID = 1_700_000_000;
 
     private final Transcript transcript;
@@ -118,19 +121,25 @@ final class SceneSession {
      * Returns the events of the session up to now. Events of all earlier changes are included.
      *
      * @param isFree true if the order of the events is not defined
+     * @param zxid the last change
      */
-    String pendingEvents(String prefix, boolean isFree) throws IOException {
+    String pendingEvents(String prefix, boolean isFree, long zxid) throws IOException {
         if (!isOpen) {
             return "";
         }
         List<String> events = new ArrayList<>();
-        try {
-            client.send(PROBE_XID, OpCode.sync, new SyncRequest("/"));
-        } catch (SocketException e) {
-            isOpen = false;
-            return prefix + "closed ";
-        }
-        String answer = next(PROBE_XID, OpCode.sync, events);
+        // Apache's leader can answer a sync before it has applied a write that a follower has answered. Synod must not.
+        int syncs = server.product() == Product.APACHE ? MAX_SYNCS : 1;
+        String answer;
+        do {
+            try {
+                client.send(PROBE_XID, OpCode.sync, new SyncRequest("/"));
+            } catch (SocketException e) {
+                isOpen = false;
+                return prefix + "closed ";
+            }
+            answer = next(PROBE_XID, OpCode.sync, events);
+        } while (isOpen && identity.zxid() < zxid && --syncs > 0);
         return join(prefix, events, isFree) + (isOpen ? "" : prefix + answer + " ");
     }
 
