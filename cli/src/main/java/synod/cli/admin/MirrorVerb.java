@@ -22,8 +22,8 @@ import synod.cli.shell.JsonText;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "A mirror is an ensemble that copies the changes of its source, and never slows",
-            "it down. Run the commands against a server of the mirror, except fence and",
+            "A mirror is an ensemble that copies the changes of its source, which does not",
+            "wait for it. Run the commands against a server of the mirror, except fence and",
             "forget. See docs/mirrors.md.",
             "",
             "Changes need a login with the role admin; log and diff need the role operator.",

@@ -144,6 +144,9 @@ final class Explanation {
         if (list != null) {
             text.append("; the access list: ").append(list);
         }
+        if ("world:anyone:cdrwa".equals(list) && !verb.equals("multi")) {
+            return text + "; the list allows it, so the path is reserved, mirrored or fenced: see synod mirror status";
+        }
         return text.append("; add an identity with --auth, or addauth in the shell")
                 .toString();
     }
