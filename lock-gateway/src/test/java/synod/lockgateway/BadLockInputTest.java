@@ -13,8 +13,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.logging.Handler;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
@@ -44,6 +46,7 @@ import synod.locks.v1.ListRequest;
 import synod.locks.v1.ListUsageRequest;
 import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.OpenSessionRequest;
+import synod.locks.v1.ReadReply;
 import synod.locks.v1.ReadRequest;
 import synod.locks.v1.ReleaseRequest;
 import synod.locks.v1.Session;
@@ -284,13 +287,28 @@ final class BadLockInputTest {
         assertThat(state()).isEqualTo(before);
     }
 
-    /** {@link RepeatedFailuresTest} checks the lengths of the delays. */
+    /** {@link RepeatedFailuresTest} checks the lengths of the delays. A stalled machine can hide one, so the test has several attempts. */
     @Test
-    void delayedRepliesArrive() {
-        ReadRequest request =
-                ReadRequest.newBuilder().setSession(session).setPath("/missing").build();
-        for (int i = 0; i < RepeatedFailures.FREE_FAILURES + 7; i++) {
-            assertThat(stub.read(request).hasNode()).isFalse();
+    void laterCallsOvertakeTheDelayedReplyToARepeatedFailure() throws Exception {
+        boolean isOvertaken = false;
+        for (int attempt = 0; attempt < 5 && !isOvertaken; attempt++) {
+            ReadRequest.Builder request =
+                    ReadRequest.newBuilder().setSession(session).setPath("/missing" + attempt);
+            List<Future<ReadReply>> replies = new ArrayList<>();
+            for (int i = 0; i < RepeatedFailures.FREE_FAILURES + 11; i++) {
+                replies.add(LocksGrpc.newFutureStub(channel).read(request.build()));
+            }
+            replies.get(0).get();
+            for (int i = 0; i < 3; i++) {
+                assertThat(stub.read(request.setPath("/other" + attempt).build())
+                                .hasNode())
+                        .isFalse();
+            }
+            isOvertaken = !replies.stream().allMatch(Future::isDone);
+            for (Future<ReadReply> reply : replies) {
+                assertThat(reply.get().hasNode()).isFalse();
+            }
         }
+        assertThat(isOvertaken).isTrue();
     }
 }
