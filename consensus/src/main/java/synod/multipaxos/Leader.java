@@ -45,6 +45,9 @@ final class Leader {
     /** Time to send the watermark alone, unless a proposal carries it earlier. */
     private long watermarkAt = Long.MAX_VALUE;
 
+    /** True if other members wait for a slot that was proposed since the window was last empty. */
+    private boolean isAwaited;
+
     private long repeatAt = Long.MAX_VALUE;
 
     /** Number of repetitions that each voter has not answered, by index. */
@@ -150,8 +153,14 @@ final class Leader {
         repeatAt = now + settings.retransmitNanos();
     }
 
-    /** Proposes a value. The caller has checked {@link #hasRoom}. */
-    void propose(long now, Value value, Effects<Message, Record, Value> out) {
+    /** Proposes a command. The caller has checked {@link #hasRoom}. */
+    void propose(long now, Event.Propose event, Effects<Message, Record, Value> out) {
+        boolean wasAwaited = isAwaited;
+        propose(now, new Value.Command(event.command()), out);
+        isAwaited = wasAwaited || event.isAwaited();
+    }
+
+    private void propose(long now, Value value, Effects<Message, Record, Value> out) {
         if (!isEstablished) {
             throw LogRule.ESTABLISHED_FIRST.broken("would propose before slot " + leadSlot + " is chosen");
         }
@@ -258,6 +267,7 @@ final class Leader {
         if (window.next() - 1 == ownDurable) {
             ownWaitingSince = now;
         }
+        isAwaited = true;
         long slot = window.open(value.weight(), now);
         acceptor.accept(ballot, slot, value, out);
         return slot;
@@ -349,8 +359,9 @@ final class Leader {
                 heartbeats.beat(now, learner.chosenUpTo(), out);
             } else if (!members.others().isEmpty()) {
                 // The next tick sends it. A proposal in the same batch of events carries it earlier.
-                watermarkAt = now;
+                watermarkAt = isAwaited ? now : now + settings.watermarkDelayNanos();
             }
+            isAwaited = false;
         }
     }
 

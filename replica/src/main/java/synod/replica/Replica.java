@@ -475,7 +475,7 @@ public final class Replica extends ZooKeeperNode {
         if (level != FeatureLevel.NONE && log.hasRoom()) {
             levels.onProposed();
             inFlightCommands++;
-            log.propose(now, LogApplier.raise(level));
+            log.propose(now, LogApplier.raise(level), true);
             releaseReads();
         }
         ProposalQueue proposals = batches.proposals();
@@ -485,7 +485,8 @@ public final class Replica extends ZooKeeperNode {
                 && inFlightCommands < settings.log().inFlightCommands()
                 && log.hasRoom()) {
             inFlightCommands++;
-            log.propose(now, proposals.nextCommand(wallMillis));
+            boolean isAwaited = proposals.isAwaited();
+            log.propose(now, proposals.nextCommand(wallMillis), isAwaited);
             releaseReads();
         }
     }
