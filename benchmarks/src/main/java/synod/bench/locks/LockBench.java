@@ -41,10 +41,12 @@ public record LockBench(
     private static final int SERVERS = 3;
     private static final int CONTENDERS = 8;
     private static final int WARM_UP_LOCKS = 16;
+    private static final int SLICES_PER_SECOND = 10;
+    private static final List<LockSystem> SYSTEMS = List.of(LockSystem.values());
     private static final Pattern PORT = Pattern.compile("locks on port (\\d+)");
 
     /** The results of one system in one round. Fairness is the lowest number of turns of a client, divided by the highest. */
-    private record Round(double medianMillis, double p99Millis, double handOvers, double fairness) {}
+    private record Round(double medianMillis, double relative, double p99Millis, double handOvers, double fairness) {}
 
     private RunningEnsemble start() throws IOException, InterruptedException {
         return RunningEnsemble.start(
@@ -86,21 +88,24 @@ public record LockBench(
                 takeTurns(LockSystem.CURATOR, leaders, 1, WARM_UP_LOCKS);
             }
             for (int round = 1; round <= rounds; round++) {
-                for (int index : Contender.order(LockSystem.values().length, round)) {
-                    LockSystem system = List.of(LockSystem.values()).get(index);
-                    Round result = measure(system, leaders);
+                List<Histogram> alone = freeLocks(leaders);
+                for (int index : Contender.order(SYSTEMS.size(), round)) {
+                    LockSystem system = SYSTEMS.get(index);
+                    Round result =
+                            measure(system, leaders, alone.get(index), alone.get(SYSTEMS.indexOf(LockSystem.SYNOD)));
                     results.computeIfAbsent(system, key -> new ArrayList<>()).add(result);
                     out.printf(Locale.ROOT, "round %d, %s: %.2f ms%n", round, system.title, result.medianMillis());
                 }
             }
             out.println(
-                    "\n| System | Acquire and release, ms | p99, ms | Hand-overs per second | Fairness | Late writes of "
-                            + PausedHolder.LOCKS + " | With a check |\n| --- |" + " ---: |".repeat(6));
+                    "\n| System | Acquire and release, ms | Relative | p99, ms | Hand-overs per second | Fairness | Late writes of "
+                            + PausedHolder.LOCKS + " | With a check |\n| --- |" + " ---: |".repeat(7));
             for (Map.Entry<LockSystem, List<Round>> entry : results.entrySet()) {
                 List<Round> all = entry.getValue();
                 row(
                         entry.getKey().title,
                         spread(all, Round::medianMillis, 2),
+                        spread(all, Round::relative, 2),
                         spread(all, Round::p99Millis, 1),
                         spread(all, Round::handOvers, 0),
                         spread(all, Round::fairness, 2),
@@ -109,13 +114,38 @@ public record LockBench(
         }
     }
 
-    private Round measure(LockSystem system, LockSystem.Leaders leaders) throws Exception {
-        Histogram alone = takeTurns(system, leaders, 1, 1).get(0);
+    /**
+     * Lets one client of each system acquire and release a free lock, and returns the nanoseconds. The systems alternate
+     * several times per second, because the speed of a machine varies more within a round than the systems differ.
+     */
+    private List<Histogram> freeLocks(LockSystem.Leaders leaders) throws Exception {
+        List<LockUser> users = new ArrayList<>();
+        try {
+            List<Histogram> times = new ArrayList<>();
+            for (LockSystem system : SYSTEMS) {
+                users.add(system.connect(leaders, LEASE_SECONDS));
+                times.add(new Histogram(3));
+            }
+            for (int slice = 1; slice <= seconds * SLICES_PER_SECOND; slice++) {
+                for (int index : Contender.order(SYSTEMS.size(), slice)) {
+                    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1) / SLICES_PER_SECOND;
+                    times.get(index).add(takeTurns(users.get(index), "turns0", end));
+                }
+            }
+            return times;
+        } finally {
+            users.forEach(LockUser::close);
+        }
+    }
+
+    private Round measure(LockSystem system, LockSystem.Leaders leaders, Histogram alone, Histogram ofSynod)
+            throws Exception {
         LongSummaryStatistics turns = takeTurns(system, leaders, CONTENDERS, 1).stream()
                 .mapToLong(Histogram::getTotalCount)
                 .summaryStatistics();
         return new Round(
                 alone.getValueAtPercentile(50) / 1e6,
+                (double) alone.getValueAtPercentile(50) / ofSynod.getValueAtPercentile(50),
                 alone.getValueAtPercentile(99) / 1e6,
                 (double) turns.getSum() / seconds,
                 (double) turns.getMin() / turns.getMax());
