@@ -31,9 +31,9 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
 
     /** A folder and its thread. The queue needs no limit, because each task waits for its last results. */
     private record LogFolder(FileDisk disk, ExecutorService thread) {
-        static LogFolder open(Path folder) {
-            return new LogFolder(FileDisk.open(folder), Executors.newSingleThreadExecutor(work -> {
-                Thread thread = new Thread(work, "synod-" + folder.getFileName());
+        static LogFolder of(FileDisk disk, String name) {
+            return new LogFolder(disk, Executors.newSingleThreadExecutor(work -> {
+                Thread thread = new Thread(work, "synod-" + name);
                 thread.setDaemon(true);
                 return thread;
             }));
@@ -77,8 +77,8 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
         this.settings = settings;
         this.environment = environment;
         this.dialers = () -> new SourceDialer(transport, settings.logins(), tls);
-        this.changes = LogFolder.open(folder.resolve("changes"));
-        this.relay = LogFolder.open(folder.resolve("relay"));
+        this.changes = LogFolder.of(FileDisk.open(folder.resolve("changes")).withDirectWrites(), "changes");
+        this.relay = LogFolder.of(FileDisk.open(folder.resolve("relay")), "relay");
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,6 +34,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final Path folder;
     private final FileChannel lockFile;
     private final FileLock lock;
+    private @Nullable DirectWrites direct;
+    private volatile @Nullable FileStore store;
 
     private FileDisk(Path folder, FileChannel lockFile, FileLock lock) {
         this.folder = folder;
@@ -73,6 +76,12 @@ public final class FileDisk implements Disk, AutoCloseable {
         throw inUse;
     }
 
+    /** Lets long writes bypass the page cache, where that is possible. Call it before the first use. Returns this disk. */
+    public FileDisk withDirectWrites() {
+        direct = new DirectWrites();
+        return this;
+    }
+
     /** Thrown if another process uses the folder, usually a running server. */
     public static final class FolderInUseException extends DiskFailureException {
         private static final long serialVersionUID = 1L;
@@ -106,7 +115,8 @@ public final class FileDisk implements Disk, AutoCloseable {
             return new OpenFile(
                     path,
                     FileChannel.open(
-                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                    direct);
         } catch (IOException e) {
             throw failure("open", path, e);
         }
@@ -119,7 +129,7 @@ public final class FileDisk implements Disk, AutoCloseable {
      */
     public static DiskFile readOnly(Path path) {
         try {
-            return new OpenFile(path, FileChannel.open(path, StandardOpenOption.READ));
+            return new OpenFile(path, FileChannel.open(path, StandardOpenOption.READ), null);
         } catch (IOException e) {
             throw failure("open", path, e);
         }
@@ -160,7 +170,10 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public long freeBytes() {
         try {
-            return Files.getFileStore(folder).getUsableSpace();
+            // To find the store, Java reads the list of all mounts.
+            FileStore known = store == null ? Files.getFileStore(folder) : store;
+            store = known;
+            return known.getUsableSpace();
         } catch (IOException e) {
             throw failure("read the free space of", folder, e);
         }
@@ -216,7 +229,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /** File of the folder. */
-    private record OpenFile(Path path, FileChannel channel) implements DiskFile {
+    private record OpenFile(
+            Path path, FileChannel channel, @Nullable DirectWrites direct) implements DiskFile {
         @Override
         public int read(long position, ByteBuffer into) {
             int total = 0;
@@ -236,6 +250,10 @@ public final class FileDisk implements Disk, AutoCloseable {
 
         @Override
         public void write(long position, ByteBuffer from) {
+            if (direct != null) {
+                direct.write(path, position, from, new OpenFile(path, channel, null));
+                return;
+            }
             long at = position;
             try {
                 while (from.hasRemaining()) {

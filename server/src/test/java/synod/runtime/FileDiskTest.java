@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.journal.DiskFailureException;
@@ -43,6 +45,33 @@ class FileDiskTest {
             file.truncate(100);
             assertThat(file.size()).isEqualTo(6);
         }
+    }
+
+    /** The writes begin and end within blocks and at their borders, and one is longer than the buffer for direct writes. */
+    @Test
+    void directWritesLeaveTheSameBytesAsCachedOnes() throws IOException {
+        int enough = DirectWrites.MIN_BYTES;
+        int[] lengths = {enough, enough + 1, 7, enough + 4_088, 5 << 20, enough - 1, enough + 100};
+        byte[] all = new byte[Arrays.stream(lengths).sum()];
+        new SplittableRandom(1).nextBytes(all);
+        try (FileDisk disk = FileDisk.open(folder).withDirectWrites();
+                DiskFile file = disk.open("a")) {
+            int at = 0;
+            for (int length : lengths) {
+                ByteBuffer piece = ByteBuffer.wrap(all, at, length);
+                file.write(at, piece);
+                assertThat(piece.hasRemaining()).isFalse();
+                ByteBuffer read = ByteBuffer.allocate(length + 1);
+                assertThat(file.read(at, read)).isEqualTo(length);
+                assertThat(read.flip().mismatch(ByteBuffer.wrap(all, at, length)))
+                        .isEqualTo(-1);
+                at += length;
+            }
+            file.write(3, ByteBuffer.wrap(all, 11, 2 * enough));
+            System.arraycopy(all, 11, all, 3, 2 * enough);
+        }
+        assertThat(Arrays.mismatch(Files.readAllBytes(folder.resolve("a")), all))
+                .isEqualTo(-1);
     }
 
     @Test

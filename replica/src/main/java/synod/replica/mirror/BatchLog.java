@@ -14,6 +14,9 @@ final class BatchLog {
     /** If this many windows wait for the disk, a change log drops the oldest batches. */
     private static final int MAX_UNWRITTEN_WINDOWS = 16;
 
+    /** Nobody waits for the files of a change log, so it has few and long writes. */
+    private static final int BATCHES_PER_WRITE = 6;
+
     private static final long RELAY_WRITE_NANOS = 100 * TaskContext.MILLISECOND;
 
     private final TaskContext context;
@@ -116,11 +119,16 @@ final class BatchLog {
         }
     }
 
+    /** Returns true if so many bytes wait for the disk that the next step writes them. */
+    boolean hasFullWrite() {
+        return unwrittenBytes >= (isRelay() ? 1L : BATCHES_PER_WRITE) * context.settings.batchBytes()
+                && error() == null;
+    }
+
     /** Writes to the disk if it is time. The entries after {@code neededZxid} should stay. */
     void step(long neededZxid) {
         long interval = isRelay() && unwrittenBytes > 0 && error() == null ? RELAY_WRITE_NANOS : TaskContext.SECOND;
-        boolean isDue = context.now - writtenAt >= interval
-                || (unwrittenBytes >= context.settings.batchBytes() && error() == null);
+        boolean isDue = context.now - writtenAt >= interval || hasFullWrite();
         if (writes == 0 && isDue) {
             write(neededZxid, isRelay() && unwrittenBytes > 0);
         }

@@ -23,12 +23,16 @@ final class ChangeLog {
         batches.continueAt(last);
     }
 
-    void add(ChangeEntry entry) {
+    /** Adds an entry, and asks for a step when batches of this distance are due. A mirror that waits has a short distance. */
+    void add(ChangeEntry entry, long distanceNanos) {
+        context.wake(nanosToSeal(distanceNanos));
         entry.write(open);
         last = entry.position();
         if (open.length() >= context.settings.batchBytes()) {
             seal();
-            context.wake(0);
+            if (batches.hasFullWrite()) {
+                context.wake(0);
+            }
         }
     }
 
@@ -42,7 +46,7 @@ final class ChangeLog {
     }
 
     /** Returns the time until the next batch is due, if batches have this distance. */
-    long nanosToSeal(long distanceNanos) {
+    private long nanosToSeal(long distanceNanos) {
         return Math.max(0, sealedAt + distanceNanos - context.now);
     }
 

@@ -351,9 +351,7 @@ public final class MirrorTasks implements ServerTask {
     private final class Results implements ShippingObserver {
         @Override
         public void onEntry(ChangeEntry entry) {
-            ChangeLog log = Objects.requireNonNull(changes);
-            log.add(entry);
-            context.wake(log.nanosToSeal(batchNanos));
+            Objects.requireNonNull(changes).add(entry, batchNanos);
         }
 
         @Override
