@@ -93,6 +93,14 @@ public final class Call<T> {
                 in -> new Created(in.readString(), in.readStat()));
     }
 
+    /** Creates a persistent znode with the request that ZooKeeper 3.4 knows too. Returns its path. */
+    public static Call<String> createWithoutStat(String path, byte @Nullable [] data, List<AccessRule> acl) {
+        return write(
+                new Request.Create(bytes(path), wrap(data), entries(acl), CreateOptions.PERSISTENT.mode(), 0, false),
+                path,
+                ReplyDecoder::readString);
+    }
+
     /**
      * Replaces data.
      *

@@ -60,7 +60,8 @@ public enum ServerError {
         return apiName;
     }
 
-    static ServerError of(int number) {
+    /** Returns the error with a number of the protocol; {@link #OTHER} if it is unknown. */
+    public static ServerError of(int number) {
         for (ServerError each : values()) {
             if (each.number == number) {
                 return each;

@@ -18,6 +18,7 @@ import synod.cli.shell.JsonText;
 /** Implements {@code synod mirror}, which lets an ensemble follow another one, and promotes it. */
 @Command(
         name = "mirror",
+        subcommands = WriteBackVerb.class,
         description = "Lets this ensemble follow another one, and promotes it.",
         mixinStandardHelpOptions = true,
         footer = {

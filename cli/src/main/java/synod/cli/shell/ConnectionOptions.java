@@ -106,11 +106,16 @@ public final class ConnectionOptions {
     }
 
     Client connect(Client.Listener listener) throws IOException, InterruptedException {
-        return Client.connect(servers(), transport(), millis(SESSION_MILLIS), credentials(), listener);
+        return connect(servers(), listener);
+    }
+
+    /** Opens a session with other servers than those of the option. */
+    public Client connect(Servers others, Client.Listener listener) throws IOException, InterruptedException {
+        return Client.connect(others, transport(), millis(SESSION_MILLIS), credentials(), listener);
     }
 
     /** Opens a session that stays with one server. */
     public Client connect(Servers.Address one, Client.Listener listener) throws IOException, InterruptedException {
-        return Client.connect(new Servers(List.of(one)), transport(), millis(SESSION_MILLIS), credentials(), listener);
+        return connect(new Servers(List.of(one)), listener);
     }
 }

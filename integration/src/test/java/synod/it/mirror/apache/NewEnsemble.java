@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import synod.it.Commands;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.Ports;
@@ -19,7 +20,7 @@ final class NewEnsemble implements AutoCloseable {
     final Cluster cluster;
 
     private final List<Integer> adminPorts = new ArrayList<>();
-    private final Commands commands;
+    final Commands commands;
 
     NewEnsemble(Product product, int size, Path folder) throws IOException {
         cluster = Cluster.prepare(
@@ -52,6 +53,14 @@ final class NewEnsemble implements AutoCloseable {
         words.addAll(List.of("--admin", "127.0.0.1:" + adminPorts.get(server.id() - 1)));
         words.addAll(List.of("--auth-file", server.folder() + "/data/mirror-logins/old"));
         return commands.run("", words.toArray(String[]::new));
+    }
+
+    /** Returns the words of a write-back to an old ensemble, as the super user. */
+    static String[] writeBack(Cluster old, String... more) {
+        return Stream.concat(
+                        Stream.of("mirror", "write-back", "--to", old.connectString(), "--auth", OldEnsembles.LOGIN),
+                        Stream.of(more))
+                .toArray(String[]::new);
     }
 
     /** Runs a command against the leader, and expects success. */
