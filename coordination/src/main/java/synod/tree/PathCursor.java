@@ -1,6 +1,7 @@
 package synod.tree;
 
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 
@@ -90,6 +91,28 @@ final class PathCursor {
     boolean toChild(byte[] array, int offset, int length) {
         Directory directory = directory();
         return directory != null && directory.find(Paths.hash(array, offset, length), array, offset, length, child);
+    }
+
+    /** Tests the records of the existing znodes on a valid path, except those whose paths are shorter than {@code minLength}. */
+    boolean allMatch(Bytes path, int minLength, Predicate<byte[]> test) {
+        byte[] array = path.array();
+        Object at = root;
+        int end = 1;
+        while (end < minLength || test.test(Page.record(at))) {
+            int start = end == 1 ? 1 : end + 1;
+            end = start;
+            while (end < path.length() && array[path.offset() + end] != '/') {
+                end++;
+            }
+            int name = path.offset() + start;
+            if (end == start
+                    || !(at instanceof Directory directory)
+                    || !directory.find(Paths.hash(array, name, end - start), array, name, end - start, child)) {
+                return true;
+            }
+            at = child.entry();
+        }
+        return false;
     }
 
     /** Returns the current znode: a packed record or a directory. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
@@ -441,6 +442,11 @@ public final class Tree {
         }
         node.show(this, walk.record(), walk.directory());
         return true;
+    }
+
+    /** Returns true if a test accepts the access lists of all existing znodes from the root of a subtree down to a path in it. */
+    public boolean allAclsMatch(Bytes subtree, Bytes path, Predicate<List<Acl>> test) {
+        return walk.allMatch(path, subtree.length(), record -> test.test(acl(record)));
     }
 
     /** Returns the znodes as rows, for mirrors. */

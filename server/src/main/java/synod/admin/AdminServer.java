@@ -33,7 +33,7 @@ public final class AdminServer implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 32;
 
     /** Mirrors and readers of changes have a limit of their own, so that they cannot keep out health checks. */
-    private static final int MAX_LASTING = 64;
+    private static final int MAX_LASTING = 128;
 
     private static final int MAX_LINE_BYTES = 4096;
     private static final int MAX_HEADER_BYTES = 8192;

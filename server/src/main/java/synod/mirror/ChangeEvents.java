@@ -22,16 +22,16 @@ final class ChangeEvents {
                 && !Paths.contains(Paths.CONFIG, row.path());
     }
 
-    /** Returns one of the {@code parts} events of a transaction. */
+    /** Returns one of the {@code parts} events of a transaction. Its id ends with {@code index}. */
     static Map<String, @Nullable Object> change(
-            ChangeEntry entry, ZnodeRow row, int part, int parts, boolean hasValues) {
+            ChangeEntry entry, ZnodeRow row, int index, int part, int parts, boolean hasValues) {
         String op = switch (row.kind()) {
             case CREATE -> "c";
             case DATA, PUT, ACL, CHILDREN -> "u";
             case DELETE -> "d";
             case RESET -> "reset";
         };
-        Map<String, @Nullable Object> event = begin(op, entry.position() + "/" + part);
+        Map<String, @Nullable Object> event = begin(op, entry.position() + "/" + index);
         event.put("path", Paths.text(row.path()));
         if (op.equals("u")) {
             event.put("what", row.kind() == ZnodeRow.Kind.ACL ? "acl" : "data");

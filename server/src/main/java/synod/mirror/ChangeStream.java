@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -25,18 +26,18 @@ import synod.changes.TreeChunk;
 import synod.replica.mirror.MirrorLink;
 import synod.replica.mirror.MirrorMessage;
 import synod.replica.shipping.PendingCopy;
+import synod.replica.shipping.ShippingState;
 import synod.runtime.MirrorInputs;
 import synod.tree.AccessControl;
 import synod.tree.Acl;
 import synod.tree.Identity;
-import synod.tree.Znode;
 import synod.tree.ZnodeRow;
 
 /**
  * One reader of {@code GET /changes}. It follows a dump task of this server, as a mirror does, and acknowledges a batch when its
  * events have left. So a slow reader needs memory for one window only, and the rest waits in the change log.
  *
- * <p>It runs on the thread of its channel. Only the check of permissions runs on the event loop.
+ * <p>It runs on the thread of its channel. Only the checks of permissions and of the fence run on the event loop.
  */
 // Ignore these futures: the timer ends with the channel, and a failed write closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -52,8 +53,13 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     /** The estimated memory of a row of a copy, besides its bytes. */
     private static final int ROW_OVERHEAD_BYTES = 200;
 
-    /** The rows of one transaction, or some rows of the first copy if there is no entry. */
-    private record Group(Position position, @Nullable ChangeEntry entry, List<ZnodeRow> rows) {}
+    /**
+     * The events of one transaction, or some rows of the first copy if there is no entry.
+     *
+     * @param rows those that the reader could read at that time. Their indexes never change, so they are the ids
+     * @param hidden the indexes of those that it may not read now
+     */
+    private record Group(Position position, @Nullable ChangeEntry entry, List<ZnodeRow> rows, BitSet hidden) {}
 
     private final ChangeQuery query;
     private final @Nullable List<Identity> reader;
@@ -140,17 +146,37 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             case REFUSED -> onRefused((MirrorMessage.Refused) message);
             case BATCH -> onBatch(((MirrorMessage.Batch) message).batch());
             case CHUNK -> onChunk(((MirrorMessage.Chunk) message).chunk());
-            case HEARTBEAT -> {
-                // If there are later entries, the status depends on whether the server still has them.
-                if (copy == null
-                        && !writer.isBegun()
-                        && !position.isBefore(((MirrorMessage.Heartbeat) message).position())) {
-                    writer.begin();
-                    heartbeat();
-                }
-            }
+            case HEARTBEAT -> onHeartbeat(((MirrorMessage.Heartbeat) message).position());
             case FOLLOW, ACK, PING, ASK, FENCE, FENCED ->
                 throw new IllegalStateException("a dump task has sent " + message.kind());
+        }
+    }
+
+    private void onHeartbeat(Position newest) {
+        // If there are later entries, the status depends on whether the server still has them.
+        if (copy != null || position.isBefore(newest)) {
+            return;
+        }
+        if (!writer.isBegun()) {
+            writer.begin();
+            heartbeat();
+        }
+        inputs.take(replica -> {
+            ShippingState state = replica.mirrors().state();
+            if (state.isFrozen() && state.whole() == null) {
+                Position last = replica.mirrors().position();
+                channel.eventLoop().execute(() -> endAtFence(last));
+            }
+        });
+    }
+
+    /** Heartbeats alone would hide that the changes happen elsewhere now. The change log of the successor has the last position. */
+    private void endAtFence(Position last) {
+        if (!isEnded && !isWriting && !position.isBefore(last) && !position.isBefore(query.from())) {
+            writer.heartbeat(position);
+            fail(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE,
+                    Map.of("error", "this ensemble is fenced: continue at its successor, from " + position));
         }
     }
 
@@ -173,21 +199,34 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
                                 refusal.oldest().toString(),
                                 "error",
                                 refusal.text() + ". Begin again with from=start"));
-            case BRANCHED, UNRELATED ->
-                fail(
-                        HttpResponseStatus.CONFLICT,
-                        Map.of(
-                                "error",
-                                "the history of this ensemble does not contain " + query.from()
-                                        + ". Check the address, or begin again with from=start"));
+            case BRANCHED, UNRELATED, SET_BACK -> failWithConflict();
             case CYCLE, DENIED, UNAVAILABLE ->
                 fail(HttpResponseStatus.SERVICE_UNAVAILABLE, Map.of("error", refusal.text()));
         }
     }
 
+    private void failWithConflict() {
+        fail(
+                HttpResponseStatus.CONFLICT,
+                Map.of(
+                        "error",
+                        "the history of this ensemble does not contain " + query.from()
+                                + ". Check the address, or begin again with from=start"));
+    }
+
+    /** The dump task has checked only the position before the reader's transaction. A promotion may have lost exactly that one. */
+    private boolean skipsOwnTransaction(ChangeBatch batch) {
+        Position own = query.from();
+        return batch.from().isBefore(own)
+                && batch.to().formation() != own.formation()
+                && batch.entries().stream().noneMatch(entry -> entry.position().zxid() == own.zxid());
+    }
+
     private void onBatch(ChangeBatch batch) {
         PendingCopy pending = copy;
-        if (pending == null) {
+        if (skipsOwnTransaction(batch)) {
+            failWithConflict();
+        } else if (pending == null) {
             batches.addLast(batch);
             writer.begin();
             writeNext();
@@ -260,7 +299,7 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
                     bytes += slice.get(slice.size() - 1).bytes()) {
                 slice.add(rows.next());
             }
-            write(List.of(new Group(position, null, slice)), () -> {});
+            write(List.of(group(position, null, slice)), () -> {});
         } else if (rows != null) {
             releaseCopy();
             writer.add(ChangeEvents.begin("snapshot-end", position.toString()));
@@ -270,26 +309,45 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             position = batch.to();
             write(
                     batch.entries().stream()
-                            .map(entry -> new Group(entry.position(), entry, entry.rows()))
+                            .map(entry -> group(entry.position(), entry, entry.rows()))
                             .toList(),
                     () -> acknowledge(batch));
         }
     }
 
+    /** The list of the row counts too: a new znode with the same path must not reveal the data of an old one. */
+    private Group group(Position at, @Nullable ChangeEntry entry, List<ZnodeRow> rows) {
+        return new Group(
+                at,
+                entry,
+                rows.stream()
+                        .filter(row -> ChangeEvents.isEvent(row, query.path()) && mayRead(row.acl()))
+                        .toList(),
+                new BitSet());
+    }
+
+    private boolean mayRead(List<Acl> acl) {
+        return reader == null || AccessControl.allows(acl, Acl.READ, reader);
+    }
+
     private void write(List<Group> groups, Runnable then) {
         isWriting = true;
         stalledSeconds = 0;
-        List<Identity> identities = reader;
-        if (identities == null) {
+        if (reader == null) {
             writePermitted(groups, then);
             return;
         }
         inputs.take(replica -> {
-            Znode present = new Znode();
-            // The list of the row counts too: a new znode with the same path must not reveal the data of an old one.
-            groups.forEach(group -> group.rows.removeIf(row -> !AccessControl.allows(row.acl(), Acl.READ, identities)
-                    || (replica.tree().find(row.path(), present)
-                            && !AccessControl.allows(present.acl(), Acl.READ, identities))));
+            // The ancestors count too: a client that may not read a znode cannot list its children.
+            for (Group group : groups) {
+                for (int i = 0; i < group.rows.size(); i++) {
+                    group.hidden.set(
+                            i,
+                            !replica.tree()
+                                    .allAclsMatch(
+                                            query.path(), group.rows.get(i).path(), this::mayRead));
+                }
+            }
             channel.eventLoop().execute(() -> writePermitted(groups, then));
         });
     }
@@ -318,16 +376,16 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     }
 
     private void add(Group group) {
-        List<ZnodeRow> rows = group.rows.stream()
-                .filter(row -> ChangeEvents.isEvent(row, query.path()))
-                .toList();
         int lastSent = query.from().isBefore(group.position) ? -1 : query.lastPart();
-        for (int part = 0; part < rows.size(); part++) {
+        int parts = group.rows.size() - group.hidden.cardinality();
+        int part = 0;
+        for (int i = group.hidden.nextClearBit(0); i < group.rows.size(); i = group.hidden.nextClearBit(i + 1)) {
             if (group.entry == null) {
-                writer.add(ChangeEvents.read(group.position, rows.get(part), query.hasValues()));
-            } else if (part > lastSent) {
-                writer.add(ChangeEvents.change(group.entry, rows.get(part), part, rows.size(), query.hasValues()));
+                writer.add(ChangeEvents.read(group.position, group.rows.get(i), query.hasValues()));
+            } else if (i > lastSent) {
+                writer.add(ChangeEvents.change(group.entry, group.rows.get(i), i, part, parts, query.hasValues()));
             }
+            part++;
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,10 @@ import synod.changes.Position;
 import synod.kernel.Bytes;
 import synod.replica.Replica;
 import synod.replica.mirror.MirrorStatus;
+import synod.replica.mirror.MirrorStatus.IoState;
 import synod.replica.shipping.MirrorConfig;
 import synod.replica.shipping.MirrorControl;
+import synod.replica.shipping.MirrorPhase;
 import synod.replica.shipping.ShippingCommand;
 import synod.runtime.MirrorInputs;
 
@@ -30,6 +33,8 @@ import synod.runtime.MirrorInputs;
 final class MirrorCommands {
     private static final int MAX_SECONDS = 20;
     private static final int MAX_DIFF_SECONDS = 600;
+    private static final String COPY_SKIPS_DELAY =
+            "A copy shows the present state of the source, with all changes that wait for their delay. If you want that, add --skip-delay";
 
     /** A command with checked arguments. It runs as an input of the replica. */
     private interface Action {
@@ -57,19 +62,9 @@ final class MirrorCommands {
                         arguments -> (replica, then) -> then.accept(AdminAnswer.of(MirrorFields.status(replica)))),
                 command("mirror_diff", operator, MAX_DIFF_SECONDS, MirrorCommands::diff),
                 command("mirror_log", operator, MAX_SECONDS, MirrorCommands::log),
-                command(
-                        "mirror_add",
-                        admin,
-                        MAX_SECONDS,
-                        arguments -> submit(
-                                new ShippingCommand.Configure(config(arguments), arguments.flag("replace", false)))),
+                command("mirror_add", admin, MAX_SECONDS, MirrorCommands::add),
                 command("mirror_control", admin, MAX_SECONDS, MirrorCommands::control),
-                command(
-                        "mirror_repair",
-                        admin,
-                        MAX_SECONDS,
-                        arguments -> submit(new ShippingCommand.Repair(
-                                arguments.text("name"), arguments.path("path"), arguments.flag("start_over", false)))),
+                command("mirror_repair", admin, MAX_SECONDS, MirrorCommands::repair),
                 command(
                         "mirror_remove",
                         admin,
@@ -124,6 +119,46 @@ final class MirrorCommands {
 
     private static Action submit(ShippingCommand command) {
         return (replica, then) -> replica.mirrors().submit(command, result(then));
+    }
+
+    /** Runs an action, unless a test accepts the present status of a mirror that follows its source. */
+    private static Action unless(String name, Predicate<MirrorStatus> test, String refusal, Action action) {
+        return (replica, then) -> {
+            if (find(replica, name)
+                    .filter(mirror -> mirror.phase() == MirrorPhase.FOLLOWING)
+                    .filter(test)
+                    .isPresent()) {
+                then.accept(AdminAnswer.failed("the mirror " + name + " " + refusal));
+            } else {
+                action.run(replica, then);
+            }
+        };
+    }
+
+    private static boolean isDelayed(MirrorStatus mirror) {
+        return mirror.config().delayMillis() > 0 && !mirror.apply().applied().isNone();
+    }
+
+    private static Action add(MirrorArguments arguments) {
+        MirrorConfig config = config(arguments);
+        boolean skipsDelay = arguments.flag("skip_delay", false);
+        return unless(
+                config.name(),
+                mirror -> !skipsDelay
+                        && isDelayed(mirror)
+                        && !mirror.config().filter().equals(config.filter()),
+                "has another content, so it needs a new copy. " + COPY_SKIPS_DELAY,
+                submit(new ShippingCommand.Configure(config, arguments.flag("replace", false))));
+    }
+
+    private static Action repair(MirrorArguments arguments) {
+        String name = arguments.text("name");
+        boolean skipsDelay = arguments.flag("skip_delay", false);
+        return unless(
+                name,
+                mirror -> !skipsDelay && isDelayed(mirror),
+                "is delayed. " + COPY_SKIPS_DELAY,
+                submit(new ShippingCommand.Repair(name, arguments.path("path"), arguments.flag("start_over", false))));
     }
 
     private static MirrorConfig config(MirrorArguments arguments) {
@@ -197,7 +232,15 @@ final class MirrorCommands {
         String name = arguments.text("name");
         String step = arguments.word("step", "switch", "drain", "as_it_is", "cancel");
         if (step.equals("switch")) {
-            return (replica, then) -> replica.mirrors().promote(name, result(then));
+            // Such a switch would fail only after it has applied the changes that wait for their delay.
+            return unless(
+                    name,
+                    mirror -> mirror.io().state() == IoState.STOPPED
+                            || (isDelayed(mirror)
+                                    && (mirror.io().state() == IoState.CONNECTING
+                                            || mirror.io().state() == IoState.REFUSED)),
+                    "has no link to its source: see synod mirror status. If the source is lost, use synod mirror promote",
+                    (replica, then) -> replica.mirrors().promote(name, result(then)));
         }
         if (step.equals("cancel")) {
             return (replica, then) -> replica.mirrors().cancel(name, result(then));

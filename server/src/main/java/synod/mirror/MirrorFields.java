@@ -96,6 +96,7 @@ final class MirrorFields {
         fields.put("appliedMillis", mirror.apply().appliedMillis());
         putLag(mirror, fields);
         fields.put("relayBytes", mirror.io().relayBytes());
+        fields.put("copying", mirror.apply().isCopying());
         fields.put("copiedZnodes", mirror.apply().copiedZnodes());
         fields.put("sourceZnodes", mirror.source().znodes());
         fields.put(
@@ -109,6 +110,7 @@ final class MirrorFields {
         fields.put("branchedAt", text(mirror.io().branchedAt()));
         fields.put("equalAt", text(mirror.apply().compared()));
         MirrorControl control = mirror.control();
+        fields.put("receives", control.receives());
         fields.put(
                 "stopsBeforeZxid",
                 control.beforeZxid() == MirrorControl.NEVER ? null : ChangeEvents.hex(control.beforeZxid()));
@@ -183,7 +185,7 @@ final class MirrorFields {
                             .toList();
                     for (int part = 0; part < rows.size(); part++) {
                         Map<String, @Nullable Object> event =
-                                ChangeEvents.change(entry, rows.get(part), part, rows.size(), true);
+                                ChangeEvents.change(entry, rows.get(part), part, part, rows.size(), true);
                         event.put("session", ChangeEvents.hex(entry.session()));
                         event.put(
                                 "acl",

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -46,11 +47,15 @@ public final class MirrorRoutes {
 
     private static final int LOGIN_CHECK_SECONDS = 2;
 
+    /** This is below the limit of the HTTP server for lasting connections, so that readers cannot keep out mirrors. */
+    private static final int MAX_READERS = 64;
+
     private final MirrorHost host;
     private final NodeHost node;
     private final ScheduledExecutorService loop;
     private final TokenFile tokens;
     private final ClientRules rules;
+    private final Semaphore readers = new Semaphore(MAX_READERS);
 
     /** The memory that the first copies of all change streams may still take. */
     private final AtomicLong copyBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
@@ -141,8 +146,27 @@ public final class MirrorRoutes {
             try {
                 ChangeQuery query = ChangeQuery.of(
                         new MirrorArguments(request.arguments()), http.headers().get("Last-Event-ID"));
-                new ChangeStream(query, reader(request, http.headers().get("Synod-Login")), channel, inputs, copyBytes)
-                        .start();
+                List<Identity> reader = reader(request, http.headers().get("Synod-Login"));
+                if (reader != null && !hasRequiredScheme(reader)) {
+                    ChangeWriter.refuse(
+                            channel,
+                            HttpResponseStatus.FORBIDDEN,
+                            Map.of(
+                                    "error",
+                                    "clients of this server must log in with one of "
+                                            + rules.requiredSchemes().stream()
+                                                    .map(Paths::text)
+                                                    .toList()
+                                            + ". Use a token with the role mirror, or the header Synod-Login for digest"));
+                } else if (readers.tryAcquire()) {
+                    channel.closeFuture().addListener(closed -> readers.release());
+                    new ChangeStream(query, rules.skipAcl() ? null : reader, channel, inputs, copyBytes).start();
+                } else {
+                    ChangeWriter.refuse(
+                            channel,
+                            HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            Map.of("error", "this server has " + MAX_READERS + " readers of changes: use another one"));
+                }
             } catch (IllegalArgumentException e) {
                 ChangeWriter.refuse(
                         channel, HttpResponseStatus.BAD_REQUEST, Map.of("error", String.valueOf(e.getMessage())));
@@ -150,10 +174,17 @@ public final class MirrorRoutes {
         });
     }
 
+    /** If the client port demands a login, an open access list does not mean that everyone may read. */
+    private boolean hasRequiredScheme(List<Identity> reader) {
+        return rules.requiredSchemes().isEmpty()
+                || new SessionlessCaller(reader, false).isSuper()
+                || reader.stream().map(Identity::scheme).anyMatch(rules.requiredSchemes()::contains);
+    }
+
     /** Returns the identities whose permissions apply to a change stream; null if the caller may read everything. */
     private @Nullable List<Identity> reader(AdminRequest request, @Nullable String login) {
         AdminTokens.Entry token = tokens.entryOf(request.authorization());
-        if (rules.skipAcl() || (token != null && token.role().includes(AdminRole.MIRROR))) {
+        if (token != null && token.role().includes(AdminRole.MIRROR)) {
             return null;
         }
         String proof = token == null ? request.authorization() : login;

@@ -38,6 +38,8 @@ final class SourceHandshake extends SimpleChannelInboundHandler<FullHttpResponse
      */
     SourceHandshake(SourceAddress address, String login, Consumer<Channel> opened, MirrorLink receiver) {
         HttpHeaders headers = new DefaultHttpHeaders().set(HttpHeaderNames.AUTHORIZATION, login.replaceFirst(":", " "));
+        // URI has no host for a name with an underscore.
+        headers.set(HttpHeaderNames.HOST, address.port().toString());
         URI uri = URI.create("ws://" + address.port() + MirrorRoutes.LINK);
         this.handshaker = WebSocketClientHandshakerFactory.newHandshaker(
                 uri,

@@ -44,7 +44,7 @@ final class RouteDescriptions {
             migration_finish | admin | Ends a migration, and with it the way back
             migration_switch to=paxos drop=locks | admin | Switches the protocol to paxos or zab
             mirror_add name=a from=db1:8080 zookeeper=false credentials=a include=/app exclude=/app/tmp under=/a ephemerals=true \
-            sessions=true serve=all delay_millis=0 ack=false replace=false | admin | Adds or changes a mirror; line breaks divide lists
+            sessions=true serve=all delay_millis=0 ack=false replace=false skip_delay=false | admin | Adds or changes a mirror; line breaks divide lists
             mirror_control name=a io=true apply=true before=f3a9c1d0:0x5 before_millis=1 | admin | Starts and stops the tasks of a mirror
             mirror_diff name=a path=/ | operator | Lists the znodes that differ from the source
             mirror_fence end=true | admin | Makes this ensemble read-only, or ends all fences
@@ -52,7 +52,7 @@ final class RouteDescriptions {
             mirror_log name=a after=f3a9c1d0:0x5 path=/ since_millis=0 | operator | Returns a part of a relay log or of the change log
             mirror_promote name=a step=cancel position=f3a9c1d0:0x5 | admin | Promotes a mirror: switch, drain, as_it_is or cancel
             mirror_remove name=a | admin | Ends a mirror, and keeps its znodes
-            mirror_repair name=a path=/ start_over=false | admin | Copies a subtree of the source again
+            mirror_repair name=a path=/ start_over=false skip_delay=false | admin | Copies a subtree of the source again
             mirrors | viewer | Returns the state of the mirrors and of the change log
             monitor | viewer | Returns the metrics of mntr
             observer_connection_stat_reset | viewer | Has no effect; exists for scripts

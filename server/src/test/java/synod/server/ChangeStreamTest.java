@@ -2,7 +2,9 @@ package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -23,6 +25,8 @@ import synod.client.CreateOptions;
 /** Tests of {@code GET /changes} against running servers: items 56 to 63 of the mirrors. */
 final class ChangeStreamTest extends ShippingTestCase {
     private static final String LINES = "format=jsonl&path=/app&from=";
+    private static final List<AccessRule> SECRET =
+            List.of(new AccessRule(31, "digest", "bob:fyVmFCwVbTJYrznoSu1koqYEYF0="));
 
     private static String data(String event) {
         return new String(Base64.getDecoder().decode(field(event, "data")), StandardCharsets.UTF_8);
@@ -173,14 +177,14 @@ final class ChangeStreamTest extends ShippingTestCase {
         Server server = single("a", "");
         Client client = client(server);
         String viewer = token("a", AdminRole.VIEWER).replace(':', ' ');
-        List<AccessRule> secret = List.of(new AccessRule(31, "digest", "bob:fyVmFCwVbTJYrznoSu1koqYEYF0="));
+
         client.call(creation("/app", ""));
         Reader live = changes(server, LINES + "now", "Authorization", viewer);
         String begin = field(live.line(), "id");
         client.call(Call.multi(List.of(
-                Call.create("/app/secret", null, secret, CreateOptions.PERSISTENT), creation("/app/open", ""))));
+                Call.create("/app/secret", null, SECRET, CreateOptions.PERSISTENT), creation("/app/open", ""))));
         assertThat(live.event()).contains("/app/open", "\"part\":0,\"parts\":1");
-        client.call(Call.setAcl("/app/open", secret, -1));
+        client.call(Call.setAcl("/app/open", SECRET, -1));
         client.call(update("/app/open", "closed now"));
         client.call(Call.delete("/app/secret", -1));
         client.call(creation("/app/secret", "public"));
@@ -242,6 +246,116 @@ final class ChangeStreamTest extends ShippingTestCase {
         }
         assertThat(List.of(line, events.line(), events.line()))
                 .containsExactly("id: " + field(event, "id"), "data: " + event, "");
+    }
+
+    @Test
+    void item57_readerContinuesWithinMultiAfterLossOfPermission() throws Exception {
+        Server server = single("a", "");
+        Client client = client(server);
+        String viewer = token("a", AdminRole.VIEWER).replace(':', ' ');
+        client.call(creation("/app", ""));
+        Reader live = changes(server, LINES + "now", "Authorization", viewer);
+        client.call(Call.multi(List.of(creation("/app/a", ""), creation("/app/b", ""))));
+        String had = field(live.event(), "id");
+        String next = field(live.event(), "id");
+        client.call(Call.setAcl("/app/a", SECRET, -1));
+        client.call(creation("/app/end", ""));
+
+        assertThat(changes(server, LINES + had, "Authorization", viewer).event())
+                .contains("/app/b", next);
+    }
+
+    @Test
+    void item60_readerCannotListTheChildrenOfHiddenZnode() throws Exception {
+        Server server = single("a", "");
+        Client client = client(server);
+        String viewer = token("a", AdminRole.VIEWER).replace(':', ' ');
+        client.call(creation("/app", ""));
+        client.call(Call.create("/app/secret", null, SECRET, CreateOptions.PERSISTENT));
+        client.call(creation("/app/secret/name", ""));
+        client.call(creation("/app/secret/name/below", ""));
+
+        Reader all = changes(server, LINES + "start", "Authorization", viewer);
+        assertThat(List.of(field(all.event(), "path"), field(all.event(), "op")))
+                .containsExactly("/app", "snapshot-end");
+        client.call(update("/app/secret/name/below", ""));
+        client.call(update("/app", ""));
+        assertThat(field(all.event(), "path")).isEqualTo("/app");
+        Reader named = changes(server, "format=jsonl&from=start&path=/app/secret/name", "Authorization", viewer);
+        assertThat(field(named.event(), "path")).isEqualTo("/app/secret/name");
+    }
+
+    @Test
+    void item60_readerNeedsTheLoginThatClientsNeed() throws Exception {
+        Server server = single("a", "enforce.auth.enabled=true\nenforce.auth.schemes=digest\n");
+        String viewer = token("a", AdminRole.VIEWER).replace(':', ' ');
+
+        Reader refused = changes(server, "", "Authorization", viewer);
+        assertThat(refused.status()).isEqualTo(403);
+        assertThat(refused.line()).contains("[digest]");
+        assertThat(changes(server, "", "Authorization", viewer, "Synod-Login", "digest bob:secret")
+                        .status())
+                .isEqualTo(200);
+        assertThat(changes(
+                                server,
+                                "",
+                                "Authorization",
+                                token("a", AdminRole.MIRROR).replace(':', ' '))
+                        .status())
+                .isEqualTo(200);
+    }
+
+    /** The mirror has everything before the last event of the reader. */
+    @Test
+    void readerOfTheFirstLostChangeGetsConflict() throws Exception {
+        Server source = single("a", "");
+        Server mirror = mirrorOf(source);
+        Client client = client(source);
+        Reader atMirror = changes(mirror, LINES + "now");
+        client.call(creation("/app", ""));
+        String kept = field(atMirror.event(), "id");
+        getAsSuper(mirror, "/commands/mirror_control?name=main&io=false&apply=false");
+        client.call(update("/app", "lost"));
+        String lost = field(changes(source, LINES + kept).event(), "id");
+        getAsSuper(mirror, "/commands/mirror_promote?name=main&step=as_it_is&position=" + kept.replace("/0", ""));
+        client(mirror).call(update("/app", "new"));
+
+        assertThat(changes(mirror, LINES + lost).status()).isEqualTo(409);
+        assertThat(data(changes(mirror, LINES + kept).event())).isEqualTo("new");
+    }
+
+    @Test
+    void readerOfFencedSourceIsSentToTheSuccessor() throws Exception {
+        Server source = single("a", "");
+        Server mirror = mirrorOf(source);
+        Reader reader = changes(source, LINES + "now");
+        client(source).call(creation("/app", ""));
+        getAsSuper(mirror, "/commands/mirror_promote?name=main&step=switch");
+        awaitStatus(mirror, "\"phase\" : \"finished\"");
+        client(mirror).call(update("/app", "new"));
+
+        assertThat(field(reader.event(), "op")).isEqualTo("c");
+        String last = field(reader.line(), "id");
+        String line = reader.line();
+        // A slow machine has a regular heartbeat before the last one.
+        for (int i = 0; i < 2 && field(line, "op").equals("heartbeat"); i++) {
+            last = field(line, "id");
+            line = reader.line();
+        }
+        assertThat(line).contains("is fenced");
+        assertThat(data(changes(mirror, LINES + last).event())).isEqualTo("new");
+    }
+
+    private Server mirrorOf(Server source) throws IOException {
+        Server mirror = single("b", "");
+        Files.writeString(
+                Files.createDirectories(folder.resolve("b/mirror-logins")).resolve("main"),
+                token("a", AdminRole.MIRROR));
+        getAsSuper(
+                mirror,
+                "/commands/mirror_add?name=main&from=127.0.0.1:" + ports(source).adminPort());
+        awaitStatus(mirror, "\"apply\" : \"caught-up\"");
+        return mirror;
     }
 
     @Test

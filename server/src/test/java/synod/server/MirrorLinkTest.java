@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.admin.AdminRole;
 import synod.admin.TokenFile;
@@ -124,6 +127,88 @@ final class MirrorLinkTest extends ShippingTestCase {
         add(mirror, "", ports(mirror).adminPort());
         login("digest:super:test");
         awaitStatus(mirror, "remove one mirror of the cycle");
+    }
+
+    /** A single server uses the same zxids again, so its history fits the position of the mirror after some writes. */
+    @Test
+    @Tag("full")
+    void mirrorDoesNotJoinSourceThatWasSetBack() throws Exception {
+        Server source = single("a", "");
+        Server mirror = single("b", "");
+        login(token("a", AdminRole.MIRROR));
+        client(source).call(creation("/app", ""));
+        add(mirror, "", ports(source).adminPort());
+        awaitStatus(mirror, "\"apply\" : \"caught-up\"");
+        servers.remove(source);
+        source.close();
+        try (Stream<Path> files = Files.walk(folder.resolve("a"))) {
+            for (Path file : files.toList()) {
+                Files.copy(
+                        file, folder.resolve("old").resolve(folder.resolve("a").relativize(file)));
+            }
+        }
+        source = single("a", "");
+        Client client = client(source);
+        for (int i = 0; i < 10; i++) {
+            client.call(creation("/lost" + i, "newer"));
+        }
+        add(mirror, "", ports(source).adminPort());
+        awaitStatus(mirror, "\"applied\" : \"" + field(get(source, "/commands/mirrors"), "position"));
+
+        Server old = single("old", "");
+        add(mirror, "", ports(old).adminPort());
+        awaitStatus(mirror, "\"io\" : \"refused\"");
+        awaitStatus(mirror, "\"receives\" : false");
+        client = client(old);
+        for (int i = 0; i < 20; i++) {
+            client.call(update("/app", "other"));
+        }
+        assertThat(awaitStatus(mirror, "was set back")).contains("\"io\" : \"refused\"");
+
+        assertThat(command(mirror, "mirror_repair?name=main&start_over=true")).isEqualTo("null");
+        assertThat(command(mirror, "mirror_control?name=main&io=true")).isEqualTo("null");
+        assertThat(readAfterSync(mirror, "/app")).isEqualTo("other");
+    }
+
+    @Test
+    void delayedMirrorLosesItsDelayOnlyOnRequest() throws Exception {
+        Server source = single("a", "");
+        Server mirror = single("b", "");
+        login(token("a", AdminRole.MIRROR));
+        Client client = client(source);
+        client.call(creation("/app", "right"));
+        String add = "mirror_add?name=main&delay_millis=3600000&from=127.0.0.1:"
+                + ports(source).adminPort() + "&include=/app";
+        assertThat(command(mirror, add)).isEqualTo("null");
+        awaitStatus(mirror, "\"apply\" : \"caught-up\"");
+        client.call(update("/app", "mistake"));
+        awaitStatus(mirror, "\"apply\" : \"delayed\"");
+
+        assertThat(command(mirror, add)).isEqualTo("null");
+        assertThat(command(mirror, add + "&ephemerals=false")).contains("--skip-delay");
+        assertThat(command(mirror, "mirror_repair?name=main&path=/app/other")).contains("--skip-delay");
+        assertThat(command(mirror, "mirror_control?name=main&io=false")).isEqualTo("null");
+        assertThat(command(mirror, "mirror_promote?name=main&step=switch")).contains("has no link to its source");
+        assertThat(get(mirror, "/commands/mirrors")).contains("\"apply\" : \"delayed\"");
+
+        assertThat(command(mirror, "mirror_repair?name=main&skip_delay=true")).isEqualTo("null");
+        assertThat(get(mirror, "/commands/mirrors")).contains("\"copying\" : true");
+        assertThat(command(mirror, "mirror_control?name=main&io=true")).isEqualTo("null");
+        assertThat(readAfterSync(mirror, "/app")).isEqualTo("mistake");
+    }
+
+    @Test
+    void readersOfChangesCannotKeepOutMirrors() throws Exception {
+        Server source = single("a", "");
+        Server mirror = single("b", "");
+        login(token("a", AdminRole.MIRROR));
+        client(source).call(creation("/app", "content"));
+        int status = 200;
+        while (status == 200) {
+            status = changes(source, "").status();
+        }
+        add(mirror, "", ports(source).adminPort());
+        assertThat(readAfterSync(mirror, "/app")).isEqualTo("content");
     }
 
     private String stores() throws IOException, GeneralSecurityException {

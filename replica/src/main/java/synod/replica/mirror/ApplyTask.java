@@ -114,9 +114,13 @@ final class ApplyTask {
         return true;
     }
 
-    /** Only the clock of the source counts, so a server without a heartbeat waits. */
+    /**
+     * Only the clock of the source counts. A restarted server may get no heartbeat before it has applied its relay log, because that
+     * is full or too old for the source. It then waits for the whole delay once more.
+     */
     private boolean isDue(long entryMillis) {
-        return delayMillis() == 0 || (io.source.last() != null && io.source.nowMillis() - entryMillis >= delayMillis());
+        long age = io.source.last() == null ? io.millisSinceLastBatch() : io.source.nowMillis() - entryMillis;
+        return delayMillis() == 0 || age >= delayMillis();
     }
 
     private Position lastDue(ChangeBatch batch) {

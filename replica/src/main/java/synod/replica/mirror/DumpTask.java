@@ -149,6 +149,10 @@ final class DumpTask implements MirrorLink {
             refuse(Reason.UNAVAILABLE, "the source is a mirror that has not caught up yet");
         } else if (!wanted.isNone() && common.isNone()) {
             refuseUnrelated(wanted);
+        } else if (common.equals(context.position())
+                && common.isBefore(wanted)
+                && common.formation() == wanted.formation()) {
+            refuseAsSetBack(wanted);
         } else if (common.isBefore(wanted)) {
             refuse(new MirrorMessage.Refused(
                     Reason.BRANCHED,
@@ -164,6 +168,13 @@ final class DumpTask implements MirrorLink {
                 Reason.UNRELATED,
                 "the source is another ensemble: it does not know " + wanted
                         + ". Check the address, or run synod mirror repair --start-over");
+    }
+
+    private void refuseAsSetBack(Position wanted) {
+        refuse(
+                Reason.SET_BACK,
+                "the source was set back to older data, and does not have " + wanted
+                        + ". The I/O task stops. If the source is right, run synod mirror repair --start-over --discard-branch");
     }
 
     private void subscribe(MirrorMessage.Follow request) {
@@ -261,6 +272,10 @@ final class DumpTask implements MirrorLink {
                 break;
             }
             ChangeBatch batch = hasCredit() ? entries.after(sent) : null;
+            if (batch != null && sentBytes == 0 && !continuesAtSent(batch)) {
+                refuseAsSetBack(sent);
+                return;
+            }
             ChangeBatch selected = batch == null
                     ? null
                     : filter.select(limit.isBefore(batch.to()) ? batch.between(sent, limit) : batch);
@@ -276,6 +291,12 @@ final class DumpTask implements MirrorLink {
             bytes += batch.bytes();
         }
         context.wake(0);
+    }
+
+    /** A zxid between two epochs looks like a position of this history, but its number does not fit. */
+    private boolean continuesAtSent(ChangeBatch batch) {
+        return sent.number() == Position.UNCOUNTED
+                || batch.entries().get(0).position().number() == sent.number() + 1;
     }
 
     private MirrorMessage.Chunk answer(MirrorMessage.Ask ask, PathFilter filter) {

@@ -12,7 +12,9 @@ import synod.changes.TreeChunk;
 import synod.kernel.MalformedBytesException;
 import synod.replica.mirror.MirrorMessage.Reason;
 import synod.replica.shipping.MirrorConfig;
+import synod.replica.shipping.MirrorControl;
 import synod.replica.shipping.MirrorState;
+import synod.replica.shipping.ShippingCommand;
 import synod.replica.shipping.SourceFence;
 
 /** Fetches the entries of a source into the relay log of this server. If a server of the source fails, it tries the next one. */
@@ -42,6 +44,7 @@ final class IoTask {
     private Position copyAt = Position.NONE;
     private int failures;
     private long dialAt;
+    private long lastBatchAt;
     private long lastToken;
     private boolean wantsPing;
 
@@ -51,6 +54,12 @@ final class IoTask {
         this.relay = new BatchLog(context, MirrorPort.Folder.RELAY, mirror.generation());
         this.source = new SourceClock(context);
         this.dialAt = context.now;
+        this.lastBatchAt = context.now;
+    }
+
+    /** Returns the time since the last batch or the start of this task. All entries of the relay log are at least this old. */
+    long millisSinceLastBatch() {
+        return (context.now - lastBatchAt) / TaskContext.MILLISECOND;
     }
 
     /** Returns true if the source has accepted the present link. */
@@ -182,6 +191,16 @@ final class IoTask {
         dialAt = context.now + (failures % servers == 0 ? TaskContext.SECOND : NEXT_SERVER_NANOS);
     }
 
+    /** After some further writes, a source that was set back would accept the position again. So an operator must decide first. */
+    private void stopOnAllServers() {
+        MirrorControl old = mirror.control();
+        MirrorControl stopped = new MirrorControl(false, old.applies(), old.beforeZxid(), old.beforeMillis());
+        if (context.isServing && old.receives()) {
+            // If this is refused, the next refusal of the source repeats it.
+            context.submit(new ShippingCommand.Control(mirror.config().name(), stopped), refused -> {});
+        }
+    }
+
     private void onProgress() {
         if (failures > 0) {
             context.info("mirror " + mirror.config().name() + " follows " + address + " at " + relay.last());
@@ -232,6 +251,9 @@ final class IoTask {
                     refusal = refused.reason() == Reason.UNAVAILABLE ? refusal : refused;
                     copyAt = refused.reason() == Reason.TOO_OLD ? refused.position() : copyAt;
                     fail(refused.text());
+                    if (refused.reason() == Reason.SET_BACK) {
+                        context.later(IoTask.this::stopOnAllServers);
+                    }
                 }
                 case FOLLOW, ACK, PING, ASK, FENCE -> fail("a source must not send " + message.kind());
             }
@@ -249,6 +271,7 @@ final class IoTask {
                 return;
             }
             relay.append(batch);
+            lastBatchAt = context.now;
             receivedBytes += batch.bytes();
             onProgress();
         }

@@ -36,7 +36,9 @@ public sealed interface MirrorMessage {
         /** The credentials, the format or a message are wrong. */
         DENIED,
         /** The server cannot answer at present. */
-        UNAVAILABLE
+        UNAVAILABLE,
+        /** The source has lost changes without a new formation, so it uses their zxids again. The last common position is unknown. */
+        SET_BACK
     }
 
     /** The kinds. Their order is part of the format. */

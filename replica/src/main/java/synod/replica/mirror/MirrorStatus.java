@@ -72,6 +72,7 @@ public record MirrorStatus(
      * The apply task.
      *
      * @param appliedMillis the source's time of the last applied entry; 0 if there was none
+     * @param isCopying true if a copy is not complete, also while the task is stopped
      * @param copiedZnodes the progress of a copy
      * @param compared the end of the last comparison without a difference; none if there was none
      * @param failure empty unless the state is {@code FAILED}
@@ -81,6 +82,7 @@ public record MirrorStatus(
             Position applied,
             long appliedMillis,
             long entriesPerSecond,
+            boolean isCopying,
             long copiedZnodes,
             Position compared,
             String failure,

@@ -172,6 +172,7 @@ final class RunningMirror {
                         mirror.applied(),
                         mirror.appliedMillis(),
                         rate.perSecond(),
+                        copy != null,
                         copy == null ? 0 : copy.copied(),
                         mirror.compared(),
                         mirror.failure(),
@@ -196,7 +197,10 @@ final class RunningMirror {
             return IoState.STANDBY;
         }
         if (!io.isWanted()) {
-            return IoState.STOPPED;
+            boolean isSetBack = io.refusal != null
+                    && io.refusal.reason() == MirrorMessage.Reason.SET_BACK
+                    && !mirror.phase().isWritable();
+            return isSetBack ? IoState.REFUSED : IoState.STOPPED;
         }
         if (io.relay.isFull()) {
             return IoState.FULL;

@@ -16,7 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.changes.ChangeBatch;
 import synod.changes.ChangeEntry;
+import synod.changes.Lineage;
+import synod.changes.Position;
 import synod.replica.Replica;
+import synod.replica.mirror.MirrorLink;
 import synod.replica.mirror.MirrorMessage;
 import synod.replica.mirror.MirrorPort.Folder;
 import synod.replica.mirror.MirrorSettings;
@@ -221,5 +224,41 @@ final class MirrorSourceTest {
         assertThat(cuts).isBetween(5, 30);
         assertThat(pair.sites.line.bytes).isBetween(bytes, bytes * 12 / 10);
         pair.awaitEqual();
+    }
+
+    /** The source was set back and has elected a leader, so the position of the mirror is between two of its entries. */
+    @Test
+    void positionThatTheSourceNeverHadIsRefused() {
+        SitePair pair = new SitePair(1, 3, 1, MirrorSettings.TINY).follow(SitePair.part("/a"));
+        pair.create("/a");
+        pair.awaitEqual();
+        Position real = pair.state().applied();
+        pair.kill(pair.source.leader(), 1);
+        pair.sites.run(5 * SECOND);
+        pair.create("/a/later");
+        Position lost = new Position(real.formation(), real.zxid() + 100, real.number() + 100);
+        assertThat(lost.isBefore(pair.source.leader().tasks().position())).isTrue();
+
+        List<MirrorMessage> answers = new ArrayList<>();
+        MirrorLink mirror = new MirrorLink() {
+            @Override
+            public void send(MirrorMessage message) {
+                answers.add(message);
+            }
+
+            @Override
+            public void close(String reason) {}
+        };
+        MirrorMessage follow = new MirrorMessage.Follow("other", 7, Lineage.EMPTY.with(lost), SitePair.part("/a"));
+        pair.source
+                .leader()
+                .node
+                .input(replica -> replica.mirrors().accept(mirror).send(follow));
+        pair.sites.await("the source answers", () -> !answers.isEmpty());
+
+        assertThat(answers.get(0))
+                .isInstanceOfSatisfying(
+                        MirrorMessage.Refused.class,
+                        refusal -> assertThat(refusal.text()).contains("was set back"));
     }
 }
