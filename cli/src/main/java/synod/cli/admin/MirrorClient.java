@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -61,10 +62,16 @@ final class MirrorClient {
         long copied = -1;
         for (int polls = 1; ; polls++) {
             AnswerFields mirror = find(status(), name);
+            if (mirror.flag("copying") && mirror.is("apply", "stopped")) {
+                throw failure("the copy waits for the apply task: run synod mirror start " + name);
+            }
             if (!mirror.is("apply", "copying") && !mirror.is("io", "connecting") && !mirror.is("io", "refused")) {
                 out.println("The mirror " + name + " is at " + mirror.text("applied") + ": io " + mirror.text("io")
                         + ", apply " + mirror.text("apply") + ".");
                 return;
+            }
+            if (mirror.is("io", "refused") && !mirror.flag("receives")) {
+                throw failure(mirror.text("lastIoError"));
             }
             if (mirror.is("io", "stopped")) {
                 throw failure("the copy waits for the I/O task: run synod mirror start " + name);
@@ -120,6 +127,16 @@ final class MirrorClient {
         if (!mirror.has("applied")) {
             throw failure("the mirror " + name + " has no complete copy yet");
         }
+        if (!asItIs
+                && (mirror.flag("copying")
+                        || mirror.is("apply", "stopped")
+                        || mirror.is("apply", "failed")
+                        || mirror.has("stopsBeforeZxid")
+                        || mirror.has("stopsBeforeMillis"))) {
+            throw failure("the mirror " + name
+                    + " cannot apply all that it has received, see synod mirror status. Start or repair it, or add --as-it-is to promote it at "
+                    + mirror.text("applied"));
+        }
         MirrorText.plan(status, mirror, asItIs).forEach(out::println);
         if (MirrorText.isReachable(mirror) && !asItIs) {
             out.println(
@@ -166,11 +183,31 @@ final class MirrorClient {
     }
 
     /** Writes the changes that only this ensemble has to a new file, before a new copy replaces them. */
-    void saveBranch(String after, Path file) throws InterruptedException {
+    void saveBranch(AnswerFields mirror) throws InterruptedException {
+        if (!mirror.has("branchedAt")) {
+            if (mirror.is("io", "connecting") || mirror.is("io", "full") || !mirror.flag("receives")) {
+                throw failure(
+                        "the mirror has no link to its source, so a branch cannot be saved: see synod mirror status, or add --discard-branch");
+            }
+            return;
+        }
+        if (!mirror.flag("whole")) {
+            throw failure(
+                    "a mirror of subtrees cannot list its branch. Nothing has changed. Export the subtrees, and add --discard-branch");
+        }
+        String after = mirror.text("branchedAt");
+        Path file = Path.of("branch-" + mirror.text("name") + "-" + after.substring(after.indexOf(':') + 1) + ".jsonl");
         List<String> lines = new ArrayList<>();
         try {
             read(null, after, Map.of(), event -> lines.add(JsonText.line(event.values())));
-            Files.write(file, lines, StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+            // The file has data and access lists, whatever these allow.
+            if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.createFile(
+                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            } else {
+                Files.createFile(file);
+            }
+            Files.write(file, lines, StandardCharsets.UTF_8, StandardOpenOption.SYNC);
         } catch (IOException | AdminException e) {
             throw failure("cannot save the branch (" + (e instanceof IOException ? e : e.getMessage())
                     + "). Nothing has changed. Take a backup, and add --discard-branch");

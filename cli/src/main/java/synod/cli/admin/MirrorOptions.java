@@ -68,6 +68,9 @@ final class MirrorOptions {
     @Option(names = "--replace", description = "Allows the mirror to overwrite znodes of this ensemble.")
     private boolean replacesData;
 
+    @Option(names = "--skip-delay", description = "Allows a delayed mirror to copy the present state of its source.")
+    private boolean skipsDelay;
+
     /** Returns the arguments of {@code mirror_add}. */
     Map<String, String> arguments(String name) {
         Map<String, String> arguments = new LinkedHashMap<>();
@@ -84,6 +87,7 @@ final class MirrorOptions {
         arguments.put("serve", serve);
         arguments.put("ack", Boolean.toString(isSemiSync));
         arguments.put("replace", Boolean.toString(replacesData));
+        arguments.put("skip_delay", Boolean.toString(skipsDelay));
         return arguments;
     }
 

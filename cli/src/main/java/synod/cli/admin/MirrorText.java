@@ -117,8 +117,10 @@ final class MirrorText {
         if (mirror.has("branchedAt")) {
             row(
                     "BRANCHED",
-                    "after " + mirror.text("branchedAt") + ". To list the branch: synod mirror log --after "
-                            + mirror.text("branchedAt"));
+                    "after " + mirror.text("branchedAt")
+                            + (mirror.flag("whole")
+                                    ? ". To list the branch: synod mirror log --after " + mirror.text("branchedAt")
+                                    : ""));
         }
         if (mirror.has("cancellation")) {
             row("promotion", "was cancelled: " + mirror.text("cancellation"));
@@ -190,10 +192,14 @@ final class MirrorText {
                         + (mirror.number("appliedMillis") > 0
                                 ? ", written " + time(mirror.number("appliedMillis"))
                                 : ""));
-        text.row(
-                asItIs ? "DROPPED" : "received",
-                mirror.text("received") + ", " + entries(mirror.number("entriesToApply"))
-                        + (asItIs ? " that synod mirror log " + mirror.text("name") + " lists" : " to apply first"));
+        if (!mirror.flag("copying")) {
+            text.row(
+                    asItIs ? "DROPPED" : "received",
+                    mirror.text("received") + ", " + entries(mirror.number("entriesToApply"))
+                            + (asItIs
+                                    ? " that synod mirror log " + mirror.text("name") + " lists"
+                                    : " to apply first"));
+        }
         String heard = mirror.has("lastHeartbeatMillis")
                 ? "its last heartbeat, " + age(mirror.number("lastHeartbeatMillis")) + " ago"
                 : "the received position";
@@ -204,8 +210,11 @@ final class MirrorText {
                         : "does not answer, or the I/O task does not run");
         text.row(
                 "LOST",
-                entries(mirror.number("entriesToReceive"))
-                        + " that the source has reported and this server has not received");
+                mirror.flag("copying")
+                        ? "all changes after " + mirror.text("applied")
+                                + ", because the copy that has them is not complete"
+                        : entries(mirror.number("entriesToReceive"))
+                                + " that the source has reported and this server has not received");
         text.row(
                 "UNKNOWN",
                 "all that the source has answered after " + heard
@@ -222,6 +231,9 @@ final class MirrorText {
             text.row("ephemerals", "those of the source are deleted");
         }
         text.row("old source", "NOT FENCED until this ensemble reaches it. Stop it, or run synod mirror fence there");
+        if (!mirror.flag("whole")) {
+            text.row("", "That command stops the writes to all its paths, not only to the mirrored ones");
+        }
         return text.lines;
     }
 

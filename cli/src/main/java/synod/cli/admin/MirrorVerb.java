@@ -1,7 +1,6 @@
 package synod.cli.admin;
 
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -242,7 +241,10 @@ public final class MirrorVerb {
                                 : "the mirror is behind its source, so the list can contain changes that are on their way");
             }
             if (!isJson) {
-                out().println("No difference.");
+                out().println(
+                                diff.flag("exact")
+                                        ? "No difference."
+                                        : "No difference so far. The mirror is behind: znodes that the source has changed since were not compared.");
             }
         });
     }
@@ -273,20 +275,31 @@ public final class MirrorVerb {
                                     "Drops the position, and copies everything from a source with another history.")
                     boolean startsOver,
             @Option(names = "--discard-branch", description = "Does not save the branch.") boolean discardsBranch,
+            @Option(
+                            names = "--skip-delay",
+                            description = "Allows a delayed mirror to copy the present state of its source.")
+                    boolean skipsDelay,
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(server, client -> {
             AnswerFields mirror = MirrorClient.find(client.status(), name);
-            if (startsOver && !discardsBranch && mirror.has("branchedAt")) {
-                String after = mirror.text("branchedAt");
-                client.saveBranch(
-                        after, Path.of("branch-" + name + "-" + after.substring(after.indexOf(':') + 1) + ".jsonl"));
-            } else if (startsOver && !discardsBranch && mirror.is("io", "connecting")) {
-                throw new AdminException(
-                        AdminException.FAILED,
-                        "the source does not answer, so a branch cannot be saved: wait for it, or add --discard-branch");
+            if (startsOver && !discardsBranch) {
+                client.saveBranch(mirror);
             }
-            client.run("mirror_repair", Map.of("name", name, "path", path, "start_over", Boolean.toString(startsOver)));
+            client.run(
+                    "mirror_repair",
+                    Map.of(
+                            "name",
+                            name,
+                            "path",
+                            path,
+                            "start_over",
+                            Boolean.toString(startsOver),
+                            "skip_delay",
+                            Boolean.toString(skipsDelay)));
+            if (startsOver && !mirror.flag("receives")) {
+                client.run("mirror_control", control(name, "io", true));
+            }
             client.awaitCopy(name);
         });
     }
@@ -337,6 +350,9 @@ public final class MirrorVerb {
         return run(server, client -> {
             if (cancels) {
                 client.run("mirror_promote", Map.of("name", name, "step", "cancel"));
+                out().println(
+                                "The mirror " + name
+                                        + " follows its source. If the source was fenced already, it takes no writes until you run synod mirror fence --end there.");
             } else if (position == null) {
                 client.plan(name, asItIs);
             } else {
@@ -375,7 +391,7 @@ public final class MirrorVerb {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Ends a mirror. Its znodes stay, and become writable.",
+            description = "Ends a mirror. Its znodes stay, and are writable unless fenced.",
             footer = {"", "The source is not fenced, and keeps its change log until synod mirror forget."})
     int remove(
             @Parameters(index = "0", paramLabel = "NAME", description = "Name of the mirror.") String name,
@@ -384,6 +400,10 @@ public final class MirrorVerb {
         return run(server, client -> {
             client.run("mirror_remove", Map.of("name", name));
             out().println("Removed " + name + ". To free the change log of its source, run synod mirror forget there.");
+            if (!client.status().objects("fences").isEmpty()) {
+                out().println(
+                                "This ensemble is still fenced, see synod mirror status. To end that: synod mirror fence --end");
+            }
         });
     }
 
