@@ -115,8 +115,8 @@ final class ApplyTask {
     }
 
     /**
-     * Only the clock of the source counts. A restarted server may get no heartbeat before it has applied its relay log, because that
-     * is full or too old for the source. It then waits for the whole delay once more.
+     * Only the clock of the source counts. A restarted server with a full relay log opens no link, so it gets no heartbeat. It
+     * then waits for the whole delay once more.
      */
     private boolean isDue(long entryMillis) {
         long age = io.source.last() == null ? io.millisSinceLastBatch() : io.source.nowMillis() - entryMillis;

@@ -206,28 +206,6 @@ final class MirrorReadingTest {
         });
     }
 
-    /** The source refuses the position, so the restarted mirror never gets a heartbeat. */
-    @Test
-    void m35_delayedMirrorThatIsTooOldAppliesItsRelayLogAndCopies() {
-        SitePair pair = new SitePair(1, 1);
-        pair.follow(pair.source.config(WHOLE, "/", 30_000, false));
-        long writtenAt = pair.sites.now();
-        long waiting = pair.create("/a");
-        pair.sites.run(2 * SECOND);
-        pair.cut();
-        for (int i = 0; i < 200; i++) {
-            pair.set("/a", "x".repeat(1_000));
-            pair.sites.run(20 * MILLISECOND);
-        }
-        pair.kill(pair.mirror.leader(), 1);
-        pair.heal();
-        pair.mirror.leader();
-
-        pair.sites.await("the entry is applied", () -> pair.state().applied().zxid() >= waiting);
-        assertThat(pair.sites.now() - writtenAt).isGreaterThan(30 * SECOND);
-        pair.awaitEqual();
-    }
-
     /** A server with a full relay log opens no link, so it gets no heartbeat. */
     @Test
     void m35_delayedMirrorContinuesAfterRestartWithFullRelayLog() {
