@@ -265,6 +265,9 @@ final class IoTask {
                     throw new MalformedBytesException("a gap: expected the entries after " + relay.last()
                             + ", but got those after " + batch.from());
                 }
+                if (receivedBytes - acknowledged.bytes() >= context.settings.windowBytes()) {
+                    throw new MalformedBytesException("the source sends more than the mirror has room for");
+                }
                 batch.check(config.filter().isWhole());
             } catch (MalformedBytesException e) {
                 fail(e.getMessage() + ". The mirror asks again");

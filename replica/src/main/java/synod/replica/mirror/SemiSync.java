@@ -4,7 +4,7 @@ import synod.replica.shipping.Subscriber;
 import synod.replica.zookeeper.HeldReplies;
 
 /**
- * Lets the answers to writes wait until a semi-synchronous mirror has applied them. If a write waits for a second, the server
+ * Lets the answers to writes wait until all semi-synchronous mirrors have applied them. If a write waits for a second, the server
  * answers without the mirror until the mirror has caught up.
  */
 final class SemiSync {
@@ -33,9 +33,12 @@ final class SemiSync {
     }
 
     void step() {
+        // The slowest mirror counts, because a faster one need not include the written path.
         long confirmed = -1;
         for (Subscriber subscriber : context.state.subscribers().values()) {
-            confirmed = Math.max(confirmed, subscriber.isSemiSync() ? subscriber.neededZxid() : -1);
+            if (subscriber.isSemiSync() && (confirmed < 0 || subscriber.neededZxid() < confirmed)) {
+                confirmed = subscriber.neededZxid();
+            }
         }
         long waited = context.now - awaitedSince;
         if (confirmed < 0) {
@@ -56,7 +59,7 @@ final class SemiSync {
                 && (waited >= TaskContext.SECOND || replies.bytes() > MAX_HELD_BYTES)) {
             state = ShippingStatus.Acknowledgement.DEGRADED;
             context.warn(
-                    "semi-sync is off: no mirror has confirmed a write for a second. Until one catches up, answered writes are lost with this ensemble");
+                    "semi-sync is off: a mirror has not confirmed a write for a second. Until it catches up, answered writes can be lost with this ensemble");
         }
         replies.release(state == ShippingStatus.Acknowledgement.SEMI_SYNC ? confirmed : Long.MAX_VALUE);
     }

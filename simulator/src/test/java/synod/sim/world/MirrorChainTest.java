@@ -24,6 +24,7 @@ import synod.replica.mirror.ShippingStatus.Acknowledgement;
 import synod.replica.shipping.MirrorConfig;
 import synod.replica.shipping.MirrorPhase;
 import synod.replica.shipping.ShippingCommand;
+import synod.replica.shipping.Subscriber;
 import synod.tree.Paths;
 import synod.wire.zookeeper.ClientRequest;
 
@@ -138,6 +139,18 @@ final class MirrorChainTest {
                     .isNotEmpty()
                     .isSubsetOf(view(pair.mirror).znodes().keySet());
         }
+    }
+
+    @Test
+    void m53_fastMirrorDoesNotConfirmForAnother() {
+        SitePair pair = semiSync(1, 1);
+        pair.source.submit(new ShippingCommand.Subscribe(
+                new Subscriber("silent", pair.state().position().zxid(), true)));
+        long began = pair.sites.now();
+        pair.set("/a", "waits");
+
+        assertThat(pair.sites.now() - began).isGreaterThan(800 * MILLISECOND);
+        assertThat(pair.source.leader().tasks().acknowledgement()).isEqualTo(Acknowledgement.DEGRADED);
     }
 
     @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
+import synod.replica.mirror.MirrorMessage;
 import synod.replica.mirror.MirrorPort.Folder;
 import synod.replica.mirror.MirrorSettings;
 import synod.replica.mirror.MirrorStatus;
@@ -220,5 +221,29 @@ final class MirrorReadingTest {
         pair.kill(pair.mirror.leader(), 1);
 
         pair.awaitEqual();
+    }
+
+    /** The line forges acknowledgements, so the source never waits. */
+    @Test
+    void sourceThatIgnoresTheWindowIsDisconnected() {
+        SitePair pair = new SitePair(1, 1);
+        long[] sent = {0};
+        pair.sites.line.tap = (from, to, message) -> {
+            sent[0] +=
+                    message instanceof MirrorMessage.Batch batch ? batch.batch().bytes() : 0;
+            return message instanceof MirrorMessage.Ping ping && ping.token() % 2 == 0
+                    ? new MirrorMessage.Ack(sent[0], -1, false).encode()
+                    : message.encode();
+        };
+        pair.follow(WHOLE);
+        pair.create("/a");
+        pair.control(true, false);
+        for (int i = 0; i < 200; i++) {
+            pair.set("/a", "x".repeat(1_000));
+            pair.sites.run(300 * MILLISECOND);
+        }
+
+        assertThat(pair.status().io().relayBytes())
+                .isLessThan(MirrorSettings.TINY.maxBytes() + 2L * MirrorSettings.TINY.windowBytes());
     }
 }
