@@ -26,6 +26,7 @@ final class CommandList implements IHelpSectionRenderer {
                             "server",
                             "ensemble",
                             "status",
+                            "doctor",
                             "seed",
                             "backup",
                             "snapshot",

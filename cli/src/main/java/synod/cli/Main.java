@@ -14,6 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.admin.BackupVerb;
+import synod.cli.admin.DoctorVerb;
 import synod.cli.admin.LadderVerb;
 import synod.cli.admin.LimitsVerb;
 import synod.cli.admin.MemberVerb;
@@ -40,6 +41,7 @@ import synod.server.Release;
         subcommands = {
             ServerVerb.class,
             EnsembleVerb.class,
+            DoctorVerb.class,
             SeedVerb.class,
             DetachVerb.class,
             MemberVerb.class,
@@ -83,6 +85,7 @@ public final class Main implements Runnable {
     private static final List<String> OTHERS = List.of(
             "server",
             "ensemble",
+            "doctor",
             "seed",
             "detach",
             "member",

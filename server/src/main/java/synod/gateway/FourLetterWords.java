@@ -2,7 +2,10 @@ package synod.gateway;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import synod.kernel.Bytes;
 import synod.runtime.Latencies;
@@ -28,6 +31,7 @@ final class FourLetterWords {
 
     private final ClientGateway gateway;
     private final FourLetterData data;
+    private final SortedMap<String, Long> refusedNanos = new TreeMap<>();
     private long traceMask = FIRST_TRACE_MASK;
 
     FourLetterWords(ClientGateway gateway, FourLetterData data) {
@@ -52,6 +56,7 @@ final class FourLetterWords {
         connection.stats().onWord();
         gateway.counters().onWord();
         if (!gateway.settings().allows(word)) {
+            refusedNanos.put(word, gateway.events().now());
             connection.stopReading();
             send(connection, word + " is not executed because it is not in the whitelist.\n");
             return true;
@@ -84,6 +89,13 @@ final class FourLetterWords {
             return "rw";
         }
         return gateway.events().isReadOnly() ? "ro" : "null";
+    }
+
+    /** Returns the commands that the whitelist has refused in the last hour. */
+    List<String> refusedWords() {
+        long now = gateway.events().now();
+        refusedNanos.values().removeIf(nanos -> now - nanos > TimeUnit.HOURS.toNanos(1));
+        return List.copyOf(refusedNanos.keySet());
     }
 
     long traceMask() {

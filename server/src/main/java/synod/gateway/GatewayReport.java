@@ -109,6 +109,11 @@ public final class GatewayReport {
         return MonitorReport.metrics(gateway, data, false);
     }
 
+    /** Returns the four-letter commands that the whitelist has refused in the last hour. */
+    public List<String> refusedWords() {
+        return gateway.words().refusedWords();
+    }
+
     /** Returns the watched paths of each session. */
     public Map<String, @Nullable Object> watchesBySession() {
         Map<Long, Set<String>> sessions = new TreeMap<>();

@@ -286,6 +286,11 @@ final class ConfigurationValues {
         }
     }
 
+    /** Returns the known keys that the operator has set. */
+    List<String> givenKeys() {
+        return List.copyOf(values.keySet());
+    }
+
     /** Returns the warnings without duplicates. */
     List<String> warnings() {
         return warnings.stream().distinct().toList();

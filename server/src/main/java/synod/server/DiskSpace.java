@@ -43,7 +43,8 @@ final class DiskSpace {
         }
     }
 
-    private static long largestFile(Path folder) {
+    /** Returns the length of the largest file in a folder; 0 if it is unknown. */
+    static long largestFile(Path folder) {
         try (Stream<Path> files = Files.list(folder)) {
             return files.mapToLong(file -> file.toFile().length()).max().orElse(0);
         } catch (IOException e) {

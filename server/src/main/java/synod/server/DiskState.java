@@ -40,14 +40,23 @@ enum DiskState {
         return one.compareTo(other) <= 0 ? one : other;
     }
 
+    /** Returns the free space below which a disk is {@link #LOW}. */
+    static long lowBytes(long size, long snapshot) {
+        return Math.max(4 * snapshot + 4 * SEGMENT_BYTES, Math.min(size / 5, MAX_LOW_BYTES));
+    }
+
+    /** Returns the free space below which a disk is in {@link #RESERVE}. */
+    static long reserveBytes(long snapshot) {
+        return snapshot + 2 * SEGMENT_BYTES;
+    }
+
     private static DiskState of(long free, long size, long snapshot, double margin) {
-        long low = Math.max(4 * snapshot + 4 * SEGMENT_BYTES, Math.min(size / 5, MAX_LOW_BYTES));
         if (free < MEBIBYTE * margin) {
             return FULL;
         }
-        if (free < (snapshot + 2 * SEGMENT_BYTES) * margin) {
+        if (free < reserveBytes(snapshot) * margin) {
             return RESERVE;
         }
-        return free < low * margin ? LOW : OK;
+        return free < lowBytes(size, snapshot) * margin ? LOW : OK;
     }
 }

@@ -1,5 +1,6 @@
 package synod.server;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class HttpPorts implements AutoCloseable {
     private final MirrorHost mirrors;
     private final TlsContexts tls;
     private final HealthPages health;
+    private final DoctorRoute doctor;
     private final Background background;
     private final PauseMeter pauses = new PauseMeter();
     private final @Nullable AdminServer admin;
@@ -64,6 +66,7 @@ final class HttpPorts implements AutoCloseable {
         GatewayReport report = gateway.report(data);
         this.state = new StatePublisher(sockets, node, report);
         this.health = new HealthPages(state::latest);
+        this.doctor = new DoctorRoute(configuration, report, sockets.loop());
         Map<String, AdminPage> pages = new HashMap<>(health.all());
         AdminPage figures = metrics(node, gateway, upkeep, audit, true);
         pages.put(METRICS, configuration.access().isOpen() ? figures : withLogin(figures));
@@ -83,7 +86,7 @@ final class HttpPorts implements AutoCloseable {
                         sockets.loop(),
                         Stream.concat(
                                         AdminCommands.of(configuration, node, data, report, sockets, callers).stream(),
-                                        shipping(configuration, node, sockets, callers).stream())
+                                        routes(configuration, node, sockets, callers).stream())
                                 .toList(),
                         () -> node.clientEvents().isServing()
                                 || node.clientEvents().isReadOnly(),
@@ -98,10 +101,13 @@ final class HttpPorts implements AutoCloseable {
                         Map.of(METRICS, metrics(node, gateway, upkeep, audit, more.withJvm())));
     }
 
-    private List<AdminCommand> shipping(
+    private List<AdminCommand> routes(
             ServerConfiguration configuration, NodeHost node, Sockets sockets, AdminCallers callers) {
-        return new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules())
-                .all(callers::reading, callers::only);
+        List<AdminCommand> commands =
+                new ArrayList<>(new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules())
+                        .all(callers::reading, callers::only));
+        commands.add(doctor.command(callers));
+        return commands;
     }
 
     /** Returns the page for callers with a token. Others get an error. */
@@ -174,6 +180,7 @@ final class HttpPorts implements AutoCloseable {
     @Override
     public void close() {
         state.close();
+        doctor.close();
         if (admin != null) {
             admin.close();
         }

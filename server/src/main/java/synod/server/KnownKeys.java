@@ -84,6 +84,7 @@ final class KnownKeys {
                         + " synod.audit.format synod.audit.onFull synod.backup.dir synod.backup.everyMinutes"
                         + " synod.backup.keep synod.backup.keepDays synod.import synod.flow synod.locks.port"
                         + " synod.locks.address synod.locks.cell synod.locks.dnsPort synod.locks.serverPorts");
+        supported(Scope.BARE, "synod.zone");
         for (String family : List.of("server.", "group.", "weight.")) {
             families.put(family, new Key(family + "N", Scope.FILE, null, ""));
         }

@@ -27,11 +27,13 @@ import synod.security.SaslConfigurationException;
  * with an {@link ExitCode}.
  */
 public final class Main {
-    private static final String ALONE = """
+    /** The configuration of a server without arguments. */
+    static final String ALONE = """
             tickTime=2000
             dataDir=synod-data
             clientPort=2181
             """;
+
     private static final int SERVING_POLL_MILLIS = 20;
     private static final int NAME_POLL_MILLIS = 1_000;
 

@@ -16,6 +16,7 @@ final class RouteDescriptions {
     private static final String ROUTES = """
             /api/v1/openapi.json | viewer | Returns this description
             /changes path=/app from=now format=jsonl values=true | login | Streams the changes of a subtree
+            /doctor | viewer | Lists mistakes in the set-up of this server
             /health/live | none | Checks that the process works
             /health/quorum | none | Checks that the ensemble has a leader
             /health/ready | none | Checks that the server serves all clients

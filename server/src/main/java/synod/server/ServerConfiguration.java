@@ -53,6 +53,7 @@ import synod.wire.quorum.ServerProtocol;
  * @param initLimit maximum duration of a synchronization, in ticks; only for ZAB
  * @param syncLimit time without a message after which a connection between servers ends, in ticks; only for ZAB
  * @param protocol the protocol between the servers
+ * @param givenKeys the known keys that the operator has set
  * @param warnings one line for each setting without effect or with a likely mistake
  * @param effective every setting as {@code key=value}, without secrets
  * @param changed the settings of {@code effective} that differ from their defaults
@@ -90,10 +91,12 @@ record ServerConfiguration(
         int initLimit,
         int syncLimit,
         ServerProtocol protocol,
+        List<String> givenKeys,
         List<String> warnings,
         List<String> effective,
         List<String> changed) {
     ServerConfiguration {
+        givenKeys = List.copyOf(givenKeys);
         warnings = List.copyOf(warnings);
         effective = List.copyOf(effective);
         changed = List.copyOf(changed);

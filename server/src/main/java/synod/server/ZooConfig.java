@@ -218,6 +218,7 @@ final class ZooConfig {
                 initLimit,
                 syncLimit,
                 protocol,
+                values.givenKeys(),
                 values.warnings(),
                 values.effective(),
                 values.changed());

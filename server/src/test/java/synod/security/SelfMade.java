@@ -38,6 +38,16 @@ public record SelfMade(PrivateKey key, X509Certificate certificate) {
 
     /** Creates a key and a certificate for a subject such as {@code CN=server}. */
     public static SelfMade of(String name) {
+        return of(name, Duration.ofDays(1));
+    }
+
+    /** Creates a certificate that ends after {@code validity}, and also has these host names. */
+    public static SelfMade of(String name, Duration validity, String... hosts) {
+        GeneralName[] names = new GeneralName[hosts.length + 1];
+        names[0] = new GeneralName(GeneralName.iPAddress, "127.0.0.1");
+        for (int i = 0; i < hosts.length; i++) {
+            names[i + 1] = new GeneralName(GeneralName.dNSName, hosts[i]);
+        }
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(256);
@@ -48,13 +58,10 @@ public record SelfMade(PrivateKey key, X509Certificate certificate) {
                     subject,
                     BigInteger.valueOf(SERIAL.getAndIncrement()),
                     Date.from(now.minus(Duration.ofHours(1))),
-                    Date.from(now.plus(Duration.ofDays(1))),
+                    Date.from(now.plus(validity)),
                     subject,
                     pair.getPublic());
-            builder.addExtension(
-                    Extension.subjectAlternativeName,
-                    false,
-                    new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")));
+            builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
             return new SelfMade(
                     pair.getPrivate(),
                     new JcaX509CertificateConverter()

@@ -28,6 +28,9 @@ final class AdminClient {
     /** The server writes a new snapshot before it answers. */
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(30);
 
+    /** The checks of {@code /doctor} wait for silent peers. */
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
+
     private static final int PIECE_BYTES = 1 << 20;
 
     private final HttpClient http =
@@ -72,6 +75,11 @@ final class AdminClient {
         HttpResponse<String> response = get(uri(query.toString()), timeout);
         body = response.body();
         return fields(response, command);
+    }
+
+    /** Returns the fields of a JSON page outside the commands. Fails as {@link #run(String)} does. */
+    Map<String, @Nullable Object> page(String path) throws InterruptedException {
+        return fields(get(uri("").resolve(path), PAGE_TIMEOUT), path);
     }
 
     /** Returns the page {@code /metrics}. Fails as {@link #run(String)} does. */

@@ -1,0 +1,110 @@
+package synod.server;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import synod.admin.AdminAnswer;
+import synod.admin.AdminCommand;
+import synod.admin.AdminRequest;
+import synod.gateway.GatewayReport;
+import synod.runtime.Background;
+import synod.server.doctor.Doctor;
+import synod.server.doctor.LocalMachine;
+import synod.server.doctor.Machine;
+import synod.server.doctor.ProcessState;
+
+/**
+ * Answers {@code GET /doctor} with the findings of this server. Callers share one run of the checks, so that they cannot
+ * keep the server busy. For the event loop only.
+ */
+final class DoctorRoute implements AutoCloseable {
+    private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_WAITING = 64;
+    private static final int UNAVAILABLE = 503;
+
+    private final ServerConfiguration configuration;
+    private final GatewayReport gateway;
+    private final Executor loop;
+    private final Machine machine = new LocalMachine();
+
+    /** The checks wait for silent peers. They must not delay the name lookups of the background thread. */
+    private final Background thread = new Background("synod-doctor");
+
+    private final List<Consumer<AdminAnswer>> waiting = new ArrayList<>();
+    private Doctor.@Nullable Examination latest;
+    private long latestNanos;
+
+    DoctorRoute(ServerConfiguration configuration, GatewayReport gateway, Executor loop) {
+        this.configuration = configuration;
+        this.gateway = gateway;
+        this.loop = loop;
+    }
+
+    AdminCommand command(AdminCallers callers) {
+        return new AdminCommand(List.of("/doctor"), true, callers.reading(this::handle));
+    }
+
+    private void handle(AdminRequest request, Consumer<AdminAnswer> then) {
+        if (latest != null && System.nanoTime() - latestNanos < REUSE_NANOS) {
+            then.accept(answer());
+        } else if (waiting.size() >= MAX_WAITING) {
+            then.accept(new AdminAnswer(UNAVAILABLE, Map.of(), "the checks are running: ask again in a few seconds"));
+        } else {
+            waiting.add(then);
+            if (waiting.size() == 1) {
+                ProcessState process = process();
+                thread.execute(() -> examine(process));
+            }
+        }
+    }
+
+    private ProcessState process() {
+        Map<String, Object> figures = gateway.quickMetrics();
+        return new ProcessState(
+                ProcessHandle.current().pid(),
+                Runtime.getRuntime().maxMemory(),
+                new ProcessState.ServerLoad(
+                        figures.get("num_alive_connections") instanceof Number count ? count.longValue() : 0,
+                        figures.get("approximate_data_size") instanceof Number bytes ? bytes.longValue() : 0,
+                        gateway.refusedWords()));
+    }
+
+    /** Runs on the thread of the checks. */
+    private void examine(ProcessState process) {
+        Doctor.Examination result = null;
+        try {
+            result = Doctor.examine(DoctorCommand.setup(configuration), process, machine, false);
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger("admin").error("the checks of /doctor have failed. Report it with this log", e);
+        }
+        Doctor.Examination done = result;
+        loop.execute(() -> {
+            latest = done;
+            latestNanos = System.nanoTime();
+            waiting.forEach(caller -> caller.accept(answer()));
+            waiting.clear();
+        });
+    }
+
+    private AdminAnswer answer() {
+        if (latest == null) {
+            return AdminAnswer.failed("the checks have failed: see the log of the server");
+        }
+        Map<String, Object> facts = new LinkedHashMap<>(latest.facts());
+        facts.put("wall_millis", System.currentTimeMillis());
+        Map<String, Object> fields = new LinkedHashMap<>(latest.report().fields());
+        fields.put("facts", facts);
+        return AdminAnswer.of(fields);
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}
