@@ -185,7 +185,7 @@ final class ElectionLinks {
                     .option(ChannelOption.TCP_NODELAY, true)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                     .handler(initializer(to, address));
-            bootstrap.connect(Sockets.resolve(address)).addListener(done -> connecting.remove(to));
+            AllAddresses.connect(bootstrap, AllAddresses.of(address), failure -> connecting.remove(to));
         });
     }
 

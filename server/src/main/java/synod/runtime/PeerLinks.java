@@ -8,7 +8,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.resolver.NoopAddressResolverGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -328,24 +327,23 @@ public final class PeerLinks implements ServerLinks {
         }
         // A name lookup can take seconds and must not block the event loop.
         background.execute(() -> {
-            InetSocketAddress address = Sockets.resolve(named);
-            sockets.loop().execute(() -> dial(peer, link, named, address));
+            List<InetSocketAddress> addresses = AllAddresses.of(named);
+            sockets.loop().execute(() -> dial(peer, link, named, addresses));
         });
     }
 
-    private void dial(NodeId peer, Link link, HostPort named, InetSocketAddress address) {
+    private void dial(NodeId peer, Link link, HostPort named, List<InetSocketAddress> addresses) {
         if (isStopped || link.connection != null) {
             return;
         }
-        if (address.isUnresolved()) {
+        if (addresses.isEmpty()) {
             warn("name of " + peer, "cannot resolve the host name of server {}: {}. Trying again", peer.value(), named);
             dialLater(peer, link);
             return;
         }
-        new Bootstrap()
+        Bootstrap bootstrap = new Bootstrap()
                 .group(sockets.loop())
                 .channel(sockets.stream())
-                .resolver(NoopAddressResolverGroup.INSTANCE)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
@@ -357,14 +355,13 @@ public final class PeerLinks implements ServerLinks {
                         }
                         channel.pipeline().addLast(new PeerConnection(PeerLinks.this, channel, peer));
                     }
-                })
-                .connect(address)
-                .addListener(done -> {
-                    if (!done.isSuccess()) {
-                        log.debug("cannot connect to server {} at {} yet", peer.value(), address, done.cause());
-                        dialLater(peer, link);
-                    }
                 });
+        AllAddresses.connect(bootstrap, addresses, failure -> {
+            if (failure != null) {
+                log.debug("cannot connect to server {} at {} yet", peer.value(), addresses, failure);
+                dialLater(peer, link);
+            }
+        });
     }
 
     private void dialLater(NodeId peer, Link link) {

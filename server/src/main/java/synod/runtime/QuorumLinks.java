@@ -71,6 +71,12 @@ final class QuorumLinks {
             this.number = number;
         }
 
+        /** Each address of a name is tried with a new channel. At most one of them becomes active. */
+        @Override
+        public boolean isSharable() {
+            return true;
+        }
+
         private void write(Bytes bytes) {
             if (pending.isEmpty() || pending.getLast().readableBytes() >= PIECE_BYTES) {
                 pending.add(Unpooled.buffer());
@@ -193,8 +199,7 @@ final class QuorumLinks {
             sockets.loop().execute(() -> onEnd(connection));
             return;
         }
-        // Looking up a name can block.
-        names.execute(() -> new Bootstrap()
+        Bootstrap bootstrap = new Bootstrap()
                 .group(sockets.loop())
                 .channel(sockets.stream())
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -205,13 +210,13 @@ final class QuorumLinks {
                         settings.secureDialled(channel, addresses.peerAddress());
                         channel.pipeline().addLast(connection);
                     }
-                })
-                .connect(Sockets.resolve(addresses.peerAddress()))
-                .addListener(done -> {
-                    if (!done.isSuccess()) {
-                        onEnd(connection);
-                    }
-                }));
+                });
+        // Looking up a name can block.
+        names.execute(() -> AllAddresses.connect(bootstrap, AllAddresses.of(addresses.peerAddress()), failure -> {
+            if (failure != null) {
+                onEnd(connection);
+            }
+        }));
     }
 
     private void onEnd(Connection connection) {

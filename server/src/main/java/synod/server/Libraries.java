@@ -6,21 +6,25 @@ import java.security.Security;
 final class Libraries {
     private static final String FLIGHT_EVENTS = "io.netty.jfr.enabled";
     private static final String MISSING_NAMES_SECONDS = "networkaddress.cache.negative.ttl";
+    private static final String KNOWN_NAMES_SECONDS = "networkaddress.cache.ttl";
     private static final String JAVAS_DEFAULT = "10";
 
     private Libraries() {}
 
     /**
      * Sets the properties that the operator has not set. It disables Netty's events for the flight recorder, because
-     * they delay the first client after a start by 150 to 200 ms. It limits the caching of unknown host names to one
-     * second, because the names of new servers can appear at any time.
+     * they delay the first client after a start by 150 to 200 ms. It caches addresses for five seconds and unknown names
+     * not at all, because servers can appear and move at any time.
      */
     static void settle() {
         if (System.getProperty(FLIGHT_EVENTS) == null) {
             System.setProperty(FLIGHT_EVENTS, "false");
         }
         if (JAVAS_DEFAULT.equals(Security.getProperty(MISSING_NAMES_SECONDS))) {
-            Security.setProperty(MISSING_NAMES_SECONDS, "1");
+            Security.setProperty(MISSING_NAMES_SECONDS, "0");
+        }
+        if (Security.getProperty(KNOWN_NAMES_SECONDS) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
+            Security.setProperty(KNOWN_NAMES_SECONDS, "5");
         }
     }
 }

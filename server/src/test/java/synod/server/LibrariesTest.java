@@ -2,6 +2,7 @@ package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.security.Security;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,13 @@ final class LibrariesTest {
         } else {
             System.setProperty(FLIGHT_EVENTS, before);
         }
+    }
+
+    @Test
+    void namesAreCachedOnlyShortly() {
+        Libraries.settle();
+        assertThat(Security.getProperty("networkaddress.cache.ttl")).isEqualTo("5");
+        assertThat(Security.getProperty("networkaddress.cache.negative.ttl")).isEqualTo("0");
     }
 
     @Test

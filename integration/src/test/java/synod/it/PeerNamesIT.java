@@ -1,0 +1,77 @@
+package synod.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import synod.it.cluster.Cluster;
+import synod.it.cluster.ClusterLogs;
+import synod.it.cluster.Product;
+import synod.it.cluster.ServerProcess;
+
+/** Items 105 and 106: names of servers appear late, have dead addresses, and change. Each server has its own hosts file. */
+@Tag("full")
+@ExtendWith(ClusterLogs.class)
+final class PeerNamesIT {
+    /** Nothing listens there. It comes first for each name. */
+    private static final String DEAD = "127.0.0.99";
+
+    @ParameterizedTest
+    @EnumSource(names = {"SYNOD", "ZAB"})
+    void serversFindEachOther(Product product) throws IOException {
+        try (Cluster cluster = Cluster.prepareMixed(List.of(product, product, product), List.of(), List.of(), false)) {
+            List<ServerProcess> servers = cluster.servers();
+            for (ServerProcess server : servers) {
+                Path file = server.folder().resolve("zoo.cfg");
+                Files.writeString(
+                        file, Files.readString(file).replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=db$1"));
+                server.javaOptions(
+                        "-Xmx256m", "-Djdk.net.hosts.file=" + server.folder().resolve("hosts"));
+                publish(server, "127.0.0.1", false);
+                server.start();
+            }
+            for (ServerProcess server : servers) {
+                Awaitility.await()
+                        .atMost(Cluster.MAX_WAIT)
+                        .until(() -> server.ask("ruok").isPresent());
+                assertThat(server.mode()).isNotIn("leader", "follower");
+            }
+            // With Paxos, either side can connect. So hide the others from server 1: they must find it.
+            for (ServerProcess server : servers) {
+                publish(server, "127.0.0.1", product == Product.ZAB || server.id() != 1);
+            }
+            cluster.awaitServing();
+
+            ServerProcess moved = servers.get(0);
+            moved.kill();
+            for (ServerProcess server : servers) {
+                publish(server, "127.0.0.2", product == Product.ZAB || server.id() != 1);
+            }
+            moved.start();
+            cluster.awaitServing();
+        }
+    }
+
+    /** @param first the address of server 1 */
+    private static void publish(ServerProcess server, String first, boolean hasOthers) throws IOException {
+        StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
+        for (int id = 1; id <= 3; id++) {
+            String live = (id == 1 ? first : "127.0.0.1") + " db" + id + "\n";
+            if (id == server.id()) {
+                hosts.append(live);
+            } else if (hasOthers) {
+                hosts.append(DEAD + " db" + id + "\n").append(live);
+            }
+        }
+        Path next = Files.writeString(server.folder().resolve("hosts.new"), hosts);
+        Files.move(next, server.folder().resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
+    }
+}
