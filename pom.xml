@@ -51,6 +51,7 @@
     <grpc.generator.version>1.83.1</grpc.generator.version>
     <guava.version>33.6.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <helm-java.version>0.0.15</helm-java.version>
     <jackson.version>3.2.4</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jctools.version>4.0.7</jctools.version>
@@ -66,6 +67,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.3</snakeyaml.version>
     <zookeeper.version>3.9.5</zookeeper.version>
     <!-- Short tests end before the optimizing compiler pays off. Modules with long computations set 4. -->
     <test.compilerLevel>1</test.compilerLevel>

@@ -51,6 +51,19 @@
       <version>2.15.2</version>
       <scope>test</scope>
     </dependency>
+    <!-- Renders the Helm chart without a Helm binary, and reads the result. -->
+    <dependency>
+      <groupId>com.marcnuri.helm-java</groupId>
+      <artifactId>helm-java</artifactId>
+      <version>${helm-java.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- A key distribution center for logins with Kerberos. Its shell, and what that draws in, is of no use here. -->
     <dependency>
       <groupId>org.apache.kerby</groupId>

@@ -91,21 +91,33 @@ public final class AdminTokens {
      * @throws IllegalArgumentException if the name has other characters than letters, digits and {@code . _ @ -}
      */
     public Created with(String name, AdminRole role) {
+        return with(name, role, randomText(BYTES));
+    }
+
+    /**
+     * Adds a token that the operator has chosen, in place of an older one with this name.
+     *
+     * @throws IllegalArgumentException if the name is not valid, or if the token is too short to be a good random one
+     */
+    public Created with(String name, AdminRole role, String token) {
+        if (!token.matches("[A-Za-z0-9+/=_-]{32,512}")) {
+            throw new IllegalArgumentException(
+                    "a token needs 32 to 512 random letters or digits, as from \"openssl rand -hex 32\"");
+        }
         if (!name.matches(NAME)) {
             throw new IllegalArgumentException(
                     "a name has 1 to 64 letters, digits or the characters . _ @ -, unlike \"" + name + "\"");
         }
-        SecureRandom random = new SecureRandom();
-        byte[] secret = new byte[BYTES];
-        random.nextBytes(secret);
-        byte[] salt = new byte[BYTES / 2];
-        random.nextBytes(salt);
-        Base64.Encoder encoder = Base64.getUrlEncoder().withoutPadding();
-        String token = encoder.encodeToString(secret);
-        String salted = encoder.encodeToString(salt);
+        String salted = randomText(BYTES / 2);
         List<Entry> more = new ArrayList<>(without(name).entries);
         more.add(new Entry(name, role, salted, hash(salted, token)));
         return new Created(token, new AdminTokens(more, List.of()));
+    }
+
+    private static String randomText(int length) {
+        byte[] bytes = new byte[length];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
     /** Returns the tokens without the one of this owner. */

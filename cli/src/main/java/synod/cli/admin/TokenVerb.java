@@ -71,10 +71,28 @@ public final class TokenVerb {
                             paramLabel = "ROLE",
                             description = "viewer, mirror, operator or admin (${DEFAULT-VALUE}).")
                     String role,
+            @Option(
+                            names = "--from",
+                            paramLabel = "FILE",
+                            description =
+                                    "Takes the token from this file, and prints nothing. It must have at least 32 random letters or digits.")
+                    @Nullable
+                    Path source,
             @picocli.CommandLine.Mixin Location location) {
         AdminRole given = AdminRole.of(role);
         if (given == null) {
             return usage("--role must be one of " + Arrays.toString(AdminRole.values()) + ", not " + role);
+        }
+        if (source != null) {
+            try {
+                String token = Files.readString(source).strip();
+                return change(
+                        location,
+                        file -> file.write(
+                                file.tokens().with(name, given, token).all()));
+            } catch (IOException e) {
+                return usage("cannot read " + source + ": " + e);
+            }
         }
         return change(location, file -> {
             AdminTokens.Created created = file.tokens().with(name, given);

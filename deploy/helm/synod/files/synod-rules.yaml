@@ -1,0 +1,1 @@
+../../../prometheus/synod-rules.yaml

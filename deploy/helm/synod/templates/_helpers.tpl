@@ -1,0 +1,121 @@
+{{/* The name of all objects. The alerts expect "synod" in it. Kubernetes allows 52 characters for a StatefulSet. */}}
+{{- define "synod.name" -}}
+{{- $name := ternary .Release.Name (printf "%s-synod" .Release.Name) (contains "synod" .Release.Name) -}}
+{{- if gt (len $name) 52 -}}
+{{- fail "the name of the release is too long: use at most 46 characters" -}}
+{{- end -}}
+{{- $name -}}
+{{- end -}}
+
+{{- define "synod.domain" -}}
+{{ include "synod.name" . }}-servers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "synod.labels" -}}
+app.kubernetes.io/name: synod
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{/* Selects the servers, but not the pod of the hook. */}}
+{{- define "synod.servers" -}}
+{{ include "synod.labels" . }}
+app.kubernetes.io/component: server
+{{- end -}}
+
+{{- define "synod.adminSecret" -}}
+{{ .Values.adminSecret | default (printf "%s-admin" (include "synod.name" .)) }}
+{{- end -}}
+
+{{/* The parts of a pod that the servers and the hook share. */}}
+{{- define "synod.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . }}
+  {{- end }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ . }}
+{{- end }}
+volumes:
+  - {name: chart, configMap: {name: {{ include "synod.name" . }}}}
+  - {name: admin, secret: {secretName: {{ include "synod.adminSecret" . }}}}
+  - {name: tmp, emptyDir: {}}
+{{- end -}}
+
+{{/* The parts of a container that the servers and the hook share. It ends with the list env. */}}
+{{- define "synod.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+env:
+  - {name: SYNOD_NAME, value: {{ include "synod.name" . }}}
+  - {name: SYNOD_DOMAIN, value: {{ include "synod.domain" . }}}
+  - {name: SYNOD_ADMIN_PORT, value: "{{ .Values.ports.admin }}"}
+{{- end -}}
+
+{{- define "synod.mounts" -}}
+- {name: chart, mountPath: /etc/synod-chart, readOnly: true}
+- {name: admin, mountPath: /etc/synod-admin, readOnly: true}
+- {name: tmp, mountPath: /tmp}
+{{- end -}}
+
+{{- define "synod.stores" -}}
+{{ .prefix }}.keyStore.location={{ ternary "/tmp/keys.pem" "/etc/synod-tls/tls-combined.pem" (empty .tls.issuer.name) }}
+{{ .prefix }}.trustStore.location=/etc/synod-tls/ca.crt
+{{ .prefix }}.trustStore.type=PEM
+{{- end -}}
+
+{{/* zoo.cfg without the server lines. It must not depend on replicas: the pods restart when it changes. */}}
+{{- define "synod.config" -}}
+{{- $tls := .Values.tls -}}
+{{- if and (or $tls.servers $tls.clients) (eq (empty $tls.secret) (empty $tls.issuer.name)) -}}
+{{- fail "TLS needs one certificate: set either tls.secret or tls.issuer.name" -}}
+{{- end -}}
+{{- if not (or $tls.clients $tls.plainClients) -}}
+{{- fail "no client could connect: set tls.clients or tls.plainClients to true" -}}
+{{- end -}}
+{{- if ne (len (uniq (values .Values.ports | toStrings))) 4 -}}
+{{- fail "the four values of ports must differ" -}}
+{{- end -}}
+dataDir=/data
+standaloneEnabled=false
+synod.membership=commands
+quorumListenOnAllIPs=true
+admin.serverPort={{ .Values.ports.admin }}
+{{- if $tls.plainClients }}
+clientPort={{ .Values.ports.client }}
+{{- end }}
+{{- if $tls.clients }}
+secureClientPort={{ .Values.ports.secureClient }}
+client.certReload=true
+{{ include "synod.stores" (dict "prefix" "ssl" "tls" $tls) }}
+{{- end }}
+{{- if $tls.servers }}
+sslQuorum=true
+sslQuorumReloadCertFiles=true
+{{ include "synod.stores" (dict "prefix" "ssl.quorum" "tls" $tls) }}
+{{- end }}
+{{- range $key, $value := .Values.config }}
+{{- if regexMatch "^(server\\..*|data(Log)?Dir|(secureC|c)lientPort(Address)?|standaloneEnabled|dynamicConfigFile|synod\\.(membership|protocol|admin\\.tokens)|admin\\.(enableServer|serverPort|serverAddress|commandURL|forceHttps))$" $key }}
+{{- fail (printf "config must not have %s: the chart depends on its own value. See replicas, ports and storage" $key) }}
+{{- end }}
+{{- /* YAML numbers are floats, and would print as 1e+06. */}}
+{{ $key }}={{ ternary (toJson $value) $value (kindIs "float64" $value) }}
+{{- end }}
+{{- end -}}

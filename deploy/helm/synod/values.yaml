@@ -1,0 +1,84 @@
+# docs/install/kubernetes.md explains the chart. values.schema.json checks these values.
+
+# Number of voters: 1, 3, 5, 7 or 9. Change it with "helm upgrade", never with "kubectl scale".
+replicas: 3
+
+image:
+  # The name under which you have pushed the image.
+  repository: synod
+  # Empty: the version of the chart's release.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# More keys of zoo.cfg, for example {tickTime: 2000, synod.reads: lease}.
+config: {}
+# A Secret whose entry zoo.cfg has more lines, for passwords.
+configSecret: ""
+# A Secret whose entry token has at least 32 random letters or digits. It allows changes of the members.
+# Empty: the installation creates one. Tools that only render the chart, such as Argo CD, need your own.
+adminSecret: ""
+
+# Keep the heap below 75 % of the memory limit. A processor limit makes servers pause, so there is none.
+javaOptions: -Xmx1g
+resources:
+  requests:
+    cpu: 500m
+    memory: 1536Mi
+  limits:
+    memory: 1536Mi
+
+storage:
+  size: 10Gi
+  # Empty: the default class. Use block storage, not NFS.
+  className: ""
+
+ports:
+  client: 2181
+  secureClient: 2281
+  peer: 2888
+  admin: 8080
+
+clusterDomain: cluster.local
+
+# required: one server for each node. preferred: also works with fewer nodes than servers, for tests.
+nodeSpread: required
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1001
+  fsGroup: 1001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+tls:
+  # TLS between the servers.
+  servers: false
+  # TLS for clients on ports.secureClient. They need a certificate of the same issuer.
+  clients: false
+  # Clients without TLS on ports.client.
+  plainClients: true
+  # Either a Secret with tls.key, tls.crt and ca.crt,
+  secret: ""
+  # or an issuer of cert-manager.
+  issuer:
+    name: ""
+    kind: Issuer
+
+networkPolicy:
+  enabled: false
+  # Entries of "from" for the client ports, and for the HTTP port with the metrics.
+  clients:
+    - podSelector: {}
+  monitoring: []
+
+# These need the Prometheus operator, and the dashboard sidecar of Grafana.
+serviceMonitor: false
+prometheusRule: false
+dashboard: false
+# Labels by which your Prometheus selects the first two.
+monitoringLabels: {}

@@ -1,0 +1,297 @@
+# Three servers in the namespace synod: see docs/install/kubernetes.md.
+# This is the output of deploy/helm/synod. ChartTest keeps both equal.
+---
+# The default policy for unready pods stays: an unready voter may be the vote that the others need.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: synod
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: synod
+      app.kubernetes.io/instance: "synod"
+      app.kubernetes.io/component: server
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: synod
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+data:
+  replicas: "3"
+  zoo.cfg: |
+    dataDir=/data
+    standaloneEnabled=false
+    synod.membership=commands
+    quorumListenOnAllIPs=true
+    admin.serverPort=8080
+    clientPort=2181
+  common.sh: |
+    # Shared by the scripts of the chart. Pod N runs server N + 1.
+    set -euo pipefail
+
+    # Prints the host name of a server.
+    host_of() {
+      echo "$SYNOD_NAME-$(($1 - 1)).$SYNOD_DOMAIN"
+    }
+
+    # Runs "synod member" at a server, with a small heap: it shares the container's memory.
+    member() {
+      SYNOD_OPTS=-Xmx128m synod member "${@:2}" --admin "$(host_of "$1"):$SYNOD_ADMIN_PORT" --auth-file /tmp/auth
+    }
+
+    (umask 077 && echo "bearer:$(</etc/synod-admin/token)" >/tmp/auth)
+  start.sh: |
+    # Writes the configuration of this pod and runs its server.
+    . /etc/synod-chart/common.sh
+
+    id=$((${POD_NAME##*-} + 1))
+    replicas=$(</etc/synod-chart/replicas)
+
+    # The ensemble uses these lines only when it is formed. Later they only lead to the other servers.
+    line_of() {
+      echo "$1=$(host_of "$1"):$SYNOD_PEER_PORT:3888"
+    }
+
+    configure() {
+      echo "$(</etc/synod-chart/zoo.cfg)"
+      for ((n = 1; n <= replicas || n <= id; n++)); do
+        echo "server.$(line_of "$n")"
+      done
+      if [ -f /etc/synod-config/zoo.cfg ]; then
+        echo "$(</etc/synod-config/zoo.cfg)"
+      fi
+    }
+
+    is_ready() {
+      local status
+      { echo -ne 'GET /health/ready HTTP/1.0\r\n\r\n' >&3 && read -r -t 5 _ status _ <&3; } \
+        2>/dev/null 3<>"/dev/tcp/$POD_IP/$SYNOD_ADMIN_PORT" && [ "$status" = 200 ]
+    }
+
+    # Adds this server to the ensemble if it is new, or was removed earlier. A member gets ready without help.
+    join() {
+      local round members other=0
+      for ((round = 1; ; round++)); do
+        read -r -t 1 <> <(:) || true # Waits a second without another program.
+        if is_ready || ! kill -0 $$ 2>/dev/null; then
+          return
+        fi
+        replicas=$(</etc/synod-chart/replicas)
+        if ((id > replicas)); then
+          ((round % 60 != 5)) || echo "chart: server $id does not join, because the chart has replicas=$replicas"
+        elif ((replicas > 1 && round % (round < 30 ? 3 : 15) == 0)); then
+          # Ask the other servers in turn.
+          other=$((other % replicas + 1))
+          ((other != id)) || other=$((other % replicas + 1))
+          if members=$(member "$other" list 2>/dev/null) &&
+            [[ $members == *leads* && ! $members =~ $'\n'$id\ +voter ]]; then
+            member "$other" add "$(line_of "$id")" --yes --timeout 600 || true
+          fi
+        fi
+      done
+    }
+
+    echo "$id" >/data/myid
+    (umask 077 && configure >/tmp/zoo.cfg)
+    if [ -f /etc/synod-tls/tls.key ]; then
+      (umask 077 && printf '%s\n' "$(</etc/synod-tls/tls.key)" "$(</etc/synod-tls/tls.crt)" >/tmp/keys.pem)
+    fi
+    SYNOD_OPTS=-Xmx128m synod token create chart --role admin --data-dir /data --from /etc/synod-admin/token
+
+    join &
+    exec synod server /tmp/zoo.cfg
+  shrink.sh: |
+    # Removes the members with numbers above the first argument. Ends when their pods may go. It can be repeated at any point.
+    . /etc/synod-chart/common.sh
+
+    remove() {
+      for id in "$@"; do
+        member "$asked" remove "$id" --yes || return
+      done
+    }
+
+    wanted=$1
+    failures=0
+    while ((failures < 3 * wanted)); do
+      # Ask only servers that stay. One with a leader and without an open change knows the members.
+      asked=$((failures % wanted + 1))
+      if member "$asked" wait --complete --timeout 20 && members=$(member "$asked" list); then
+        leaving=()
+        while read -r id role _; do
+          if [[ $role == voter || $role == observer ]] && ((id > wanted)); then
+            leaving=("$id" "${leaving[@]}")
+          fi
+        done <<<"$members"
+        if ((${#leaving[@]} == 0)); then
+          echo "chart: the ensemble has no member above server $wanted"
+          exit 0
+        fi
+        # Afterwards, look again: a pod that has restarted meanwhile may have joined.
+        remove "${leaving[@]}" && continue
+      fi
+      failures=$((failures + 1))
+    done
+    echo "chart: cannot check or reduce the members, so no pod was changed. Repair the ensemble and try again." >&2
+    echo "chart: if this upgrade is the repair, keep the value of replicas and add --no-hooks." >&2
+    exit 1
+---
+# Gives each server its name. A server is not ready without a quorum, so the names must not depend on readiness.
+apiVersion: v1
+kind: Service
+metadata:
+  name: synod-servers
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+    app.kubernetes.io/component: server
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+    app.kubernetes.io/component: server
+  ports:
+    - {name: peer, port: 2888}
+    - {name: admin, port: 8080}
+---
+# Leads clients to the servers that are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: synod
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+spec:
+  selector:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+    app.kubernetes.io/component: server
+  ports:
+    - {name: client, port: 2181}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: synod
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: "synod"
+    app.kubernetes.io/component: server
+spec:
+  replicas: 3
+  serviceName: synod-servers
+  # A new ensemble needs all its servers at the same time.
+  podManagementPolicy: Parallel
+  updateStrategy: {type: RollingUpdate}
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: synod
+      app.kubernetes.io/instance: "synod"
+      app.kubernetes.io/component: server
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: synod
+        app.kubernetes.io/instance: "synod"
+        app.kubernetes.io/component: server
+      annotations:
+        checksum/config: "d3d5a07b39a3e041"
+    spec:
+      # A stopping server waits until the others do not need it.
+      terminationGracePeriodSeconds: 60
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: synod
+                  app.kubernetes.io/instance: "synod"
+                  app.kubernetes.io/component: server
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: synod
+              app.kubernetes.io/instance: "synod"
+              app.kubernetes.io/component: server
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 1001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsNonRoot: true
+        runAsUser: 1001
+        seccompProfile:
+          type: RuntimeDefault
+      volumes:
+        - {name: chart, configMap: {name: synod}}
+        - {name: admin, secret: {secretName: synod-admin}}
+        - {name: tmp, emptyDir: {}}
+      containers:
+        - name: synod
+          command: [bash, /etc/synod-chart/start.sh]
+          image: "synod:0.1.0"
+          imagePullPolicy: IfNotPresent
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          env:
+            - {name: SYNOD_NAME, value: synod}
+            - {name: SYNOD_DOMAIN, value: synod-servers.synod.svc.cluster.local}
+            - {name: SYNOD_ADMIN_PORT, value: "8080"}
+            - {name: SYNOD_PEER_PORT, value: "2888"}
+            - {name: SYNOD_OPTS, value: "-Xmx1g"}
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+          ports:
+            - {name: client, containerPort: 2181}
+            - {name: peer, containerPort: 2888}
+            - {name: admin, containerPort: 8080}
+          # A server may need an hour to load its data.
+          startupProbe:
+            httpGet: {path: /health/started, port: admin}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 1800
+          # This probe does not fail without a quorum: a restart would not help.
+          livenessProbe:
+            httpGet: {path: /health/live, port: admin}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 3
+          readinessProbe:
+            httpGet: {path: /health/ready, port: admin}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          resources:
+            limits:
+              memory: 1536Mi
+            requests:
+              cpu: 500m
+              memory: 1536Mi
+          volumeMounts:
+            - {name: chart, mountPath: /etc/synod-chart, readOnly: true}
+            - {name: admin, mountPath: /etc/synod-admin, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+            - {name: data, mountPath: /data}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: 10Gi}}

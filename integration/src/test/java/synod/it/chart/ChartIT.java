@@ -1,0 +1,150 @@
+package synod.it.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.it.cluster.CertificateAuthority;
+import synod.it.cluster.Clients;
+import synod.it.cluster.Cluster;
+
+/** Item 107: the rendered start script, hook and probes form, grow, shrink and restart an ensemble. */
+@Tag("full")
+// The client of ZooKeeper may throw InterruptedException when it closes.
+@SuppressWarnings("try")
+final class ChartIT {
+    @TempDir
+    Path folder;
+
+    private final List<String> written = new ArrayList<>();
+
+    private static List<Integer> voters(LocalPods pods) throws IOException {
+        List<Integer> voters = new ArrayList<>();
+        for (JsonNode server : new ObjectMapper()
+                .readTree(pods.get(0, pods.adminPort, "/commands/members").body())
+                .at("/servers")) {
+            if (server.at("/role").asText().equals("voter")) {
+                voters.add(server.at("/id").asInt());
+            }
+        }
+        return voters;
+    }
+
+    /** Requires these voters, writes at the first pod, and finds all earlier writes at the last one. */
+    private void check(LocalPods pods, int replicas) throws Exception {
+        Awaitility.await()
+                .atMost(Cluster.MAX_WAIT)
+                .untilAsserted(() -> assertThat(voters(pods))
+                        .as(pods.logs())
+                        .isEqualTo(IntStream.rangeClosed(1, replicas).boxed().toList()));
+        String name = "step" + written.size();
+        try (ZooKeeper first = Clients.connect(pods.address(0) + ":" + pods.clientPort);
+                ZooKeeper last = Clients.connect(pods.address(replicas - 1) + ":" + pods.clientPort)) {
+            first.create("/" + name, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            written.add(name);
+            last.sync("/");
+            assertThat(last.getChildren("/", false)).containsAll(written);
+        }
+    }
+
+    @Test
+    void ensembleIsFormedGrowsShrinksAndRestarts() throws Exception {
+        try (LocalPods pods = new LocalPods(folder, "")) {
+            pods.apply(pods.render(""));
+            check(pods, 3);
+            List<Long> firstThree = pods.processIds();
+
+            pods.upgrade("replicas: 5");
+            check(pods, 5);
+
+            RenderedChart three = pods.render("replicas: 3");
+            Process hook = pods.startHook(three);
+            Awaitility.await()
+                    .atMost(Cluster.MAX_WAIT)
+                    .until(() -> !voters(pods).contains(5));
+            LocalPods.kill(hook.toHandle());
+            assertThat(pods.await(pods.startHook(three))).as(pods.logs()).isZero();
+            assertThat(voters(pods)).as("the voters before a pod goes").containsExactly(1, 2, 3);
+            pods.apply(three);
+            check(pods, 3);
+            assertThat(pods.processIds())
+                    .as("a change of replicas restarts no pod")
+                    .isEqualTo(firstThree);
+
+            pods.upgrade("replicas: 1");
+            check(pods, 1);
+            pods.upgrade("replicas: 3");
+            check(pods, 3);
+
+            List<Long> before = pods.processIds();
+            pods.upgrade("config: {tickTime: 2000}");
+            assertThat(pods.processIds()).doesNotContainAnyElementsOf(before);
+            check(pods, 3);
+            runCommandsOfThePage(pods);
+        }
+    }
+
+    /** Runs the commands that {@code docs/install/kubernetes.md} runs in a pod. The last one shrinks the ensemble. */
+    private static void runCommandsOfThePage(LocalPods pods) throws Exception {
+        Matcher command =
+                Pattern.compile("(?m)^kubectl .*exec synod-0 -- (.*)$").matcher(Files.readString(ChartTest.PAGE));
+        StringBuilder output = new StringBuilder();
+        while (command.find()) {
+            String script = command.group(1)
+                    .replace("member list", "member list --admin " + pods.address(0) + ":" + pods.adminPort)
+                    .replace("synod:2181", pods.address(1) + ":" + pods.clientPort);
+            output.append(pods.exec(0, script));
+        }
+        assertThat(output).contains("A quorum is 2 of 3 voters", "world", "no member above server 1");
+        assertThat(voters(pods)).containsExactly(1);
+    }
+
+    @Test
+    void serversUseSecretsAndTheHookStopsWithoutThem() throws Exception {
+        try (LocalPods pods = new LocalPods(folder, "tls: {servers: true, secret: keys}\nconfigSecret: more");
+                CertificateAuthority authority = new CertificateAuthority("CN=chart")) {
+            pods.secrets.put("keys", keys(authority.issueFor("*.synod-servers.synod.svc.cluster.local", "CN=synod")));
+            pods.secrets.put("more", Map.of("zoo.cfg", "synod.zone=secret-zone"));
+            pods.apply(pods.render(""));
+            check(pods, 3);
+            assertThat(pods.get(0, pods.adminPort, "/doctor").body())
+                    .contains("secret-zone", "\"chain\"")
+                    .doesNotContain("\"severity\" : \"error\"", "certificate-not-trusted");
+
+            pods.secrets.put("synod-admin", Map.of("token", "x".repeat(43)));
+            assertThat(pods.await(pods.startHook(pods.render("replicas: 1")))).isOne();
+            assertThat(pods.log("hook")).contains("no pod was changed");
+            assertThat(voters(pods)).containsExactly(1, 2, 3);
+        }
+    }
+
+    private static Map<String, String> keys(CertificateAuthority.Issued issued) throws GeneralSecurityException {
+        return Map.of(
+                "tls.key", pem("PRIVATE KEY", issued.key().getEncoded()),
+                "tls.crt", pem("CERTIFICATE", issued.certificate().getEncoded()),
+                "ca.crt", pem("CERTIFICATE", issued.chain()[issued.chain().length - 1].getEncoded()));
+    }
+
+    private static String pem(String label, byte[] content) {
+        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END "
+                + label + "-----\n";
+    }
+}
