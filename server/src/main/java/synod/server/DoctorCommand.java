@@ -87,7 +87,8 @@ public final class DoctorCommand {
                             "Run this check as the user of the server, and give the folder to that user.")));
         }
         ProcessState process = process(configuration.dataDirectory(), javaOptions, machine);
-        return Doctor.examine(setup(configuration), process, machine, true).report();
+        return Doctor.examine(setup(configuration, ServerList.EMPTY), process, machine, true)
+                .report();
     }
 
     private static SortedMap<String, String> properties(List<String> javaOptions) {
@@ -107,8 +108,11 @@ public final class DoctorCommand {
                 .strip();
         String command = pid.matches("[0-9]{1,9}") ? machine.systemFile("/proc/" + pid + "/cmdline") : "";
         boolean isRunning = command.matches("(?s).*\0synod\\.[\\w.]+(\0.*)?");
-        long heap = DEFAULT_HEAP_BYTES;
-        for (String option : isRunning ? List.of(command.split("\0", -1)) : javaOptions) {
+        List<String> options = isRunning ? List.of(command.split("\0", -1)) : javaOptions;
+        // This process has the options of the server, so Java has already computed the share.
+        boolean isShare = javaOptions.stream().anyMatch(option -> option.startsWith("-XX:MaxRAMPercentage="));
+        long heap = isShare ? Runtime.getRuntime().maxMemory() : DEFAULT_HEAP_BYTES;
+        for (String option : options) {
             Matcher size = HEAP.matcher(option);
             if (size.matches()) {
                 int unit = List.of("", "k", "m", "g").indexOf(size.group(2).toLowerCase(Locale.ROOT));
@@ -135,8 +139,12 @@ public final class DoctorCommand {
         }
     }
 
-    /** Describes a configuration for the checks. It reads the data folder. */
-    static ServerSetup setup(ServerConfiguration configuration) {
+    /**
+     * Describes a configuration for the checks. It reads the data folder.
+     *
+     * @param members the members of the running ensemble, which can be newer than the file; empty if they are unknown
+     */
+    static ServerSetup setup(ServerConfiguration configuration, ServerList members) {
         SortedMap<String, String> settings = new TreeMap<>();
         for (String line : configuration.effective()) {
             settings.put(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));
@@ -150,7 +158,7 @@ public final class DoctorCommand {
                 settings,
                 configuration.warnings(),
                 configuration.givenKeys(),
-                ensemble == null ? ServerList.EMPTY : ensemble.list(),
+                ensemble == null ? ServerList.EMPTY : members.servers().isEmpty() ? ensemble.list() : members,
                 ensemble == null ? null : ensemble.own(),
                 new ServerSetup.Storage(
                         configuration.dataDirectory(),

@@ -7,12 +7,14 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.admin.AdminAnswer;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRequest;
 import synod.gateway.GatewayReport;
+import synod.members.ServerList;
 import synod.runtime.Background;
 import synod.server.doctor.Doctor;
 import synod.server.doctor.LocalMachine;
@@ -30,6 +32,7 @@ final class DoctorRoute implements AutoCloseable {
 
     private final ServerConfiguration configuration;
     private final GatewayReport gateway;
+    private final Supplier<ServerList> members;
     private final Executor loop;
     private final Machine machine = new LocalMachine();
 
@@ -40,7 +43,8 @@ final class DoctorRoute implements AutoCloseable {
     private Doctor.@Nullable Examination latest;
     private long latestNanos;
 
-    DoctorRoute(ServerConfiguration configuration, GatewayReport gateway, Executor loop) {
+    DoctorRoute(ServerConfiguration configuration, GatewayReport gateway, Supplier<ServerList> members, Executor loop) {
+        this.members = members;
         this.configuration = configuration;
         this.gateway = gateway;
         this.loop = loop;
@@ -59,7 +63,8 @@ final class DoctorRoute implements AutoCloseable {
             waiting.add(then);
             if (waiting.size() == 1) {
                 ProcessState process = process();
-                thread.execute(() -> examine(process));
+                ServerList servers = members.get();
+                thread.execute(() -> examine(process, servers));
             }
         }
     }
@@ -76,10 +81,10 @@ final class DoctorRoute implements AutoCloseable {
     }
 
     /** Runs on the thread of the checks. */
-    private void examine(ProcessState process) {
+    private void examine(ProcessState process, ServerList servers) {
         Doctor.Examination result = null;
         try {
-            result = Doctor.examine(DoctorCommand.setup(configuration), process, machine, false);
+            result = Doctor.examine(DoctorCommand.setup(configuration, servers), process, machine, false);
         } catch (RuntimeException e) {
             LoggerFactory.getLogger("admin").error("the checks of /doctor have failed. Report it with this log", e);
         }

@@ -66,7 +66,7 @@ final class HttpPorts implements AutoCloseable {
         GatewayReport report = gateway.report(data);
         this.state = new StatePublisher(sockets, node, report);
         this.health = new HealthPages(state::latest);
-        this.doctor = new DoctorRoute(configuration, report, sockets.loop());
+        this.doctor = new DoctorRoute(configuration, report, node::servers, sockets.loop());
         Map<String, AdminPage> pages = new HashMap<>(health.all());
         AdminPage figures = metrics(node, gateway, upkeep, audit, true);
         pages.put(METRICS, configuration.access().isOpen() ? figures : withLogin(figures));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import synod.members.ServerList;
 import synod.server.doctor.Doctor;
 import synod.server.doctor.DoctorReport;
 import synod.server.doctor.EnsembleChecks;
@@ -78,7 +79,9 @@ final class DoctorSite {
         List<DoctorAnswer> answers = new ArrayList<>();
         for (SiteServer server : servers) {
             Doctor.Examination result = Doctor.examine(
-                    DoctorCommand.setup(ZooConfig.parse(server.text(), "", new TreeMap<>(), DataFolder::readMyId)),
+                    DoctorCommand.setup(
+                            ZooConfig.parse(server.text(), "", new TreeMap<>(), DataFolder::readMyId),
+                            ServerList.EMPTY),
                     new ProcessState(7, FakeMachine.GIBIBYTE, new ProcessState.ServerLoad(10, 1_000, List.of())),
                     server.machine,
                     false);
@@ -123,7 +126,7 @@ final class DoctorSite {
                     .isZero();
         } else if (command.equals("sudo chown -R synod " + folder)
                 || command.equals("sudo install -d -o synod " + folder)) {
-            machine.folders.remove(server.data);
+            machine.folders.keySet().removeIf(path -> path.startsWith(server.data));
         } else if (command.matches("sudo -u \\w+ synod doctor ZOO.CFG")) {
             machine.user = command.split(" ", -1)[2];
         } else if (command.matches("echo '\\S+ \\S+' \\| sudo tee -a /etc/hosts")) {

@@ -91,6 +91,10 @@ final class DoctorTest {
 
     private void ofFolders() {
         long enough = 50 * GIBIBYTE;
+        local(FindingKind.FOLDER_NOT_WRITABLE, "/synod (dataDir)", site -> {
+            Path inner = site.first.data.resolve("synod");
+            site.first.machine.folders.put(inner, new FolderState(inner, false, "root", "ext4", "sda", enough, enough));
+        });
         local(FindingKind.FOLDER_NOT_WRITABLE, "cannot write to", site -> disk(site, false, "root", "ext4", enough));
         local(
                 FindingKind.FOLDER_NOT_WRITABLE,
@@ -349,6 +353,24 @@ final class DoctorTest {
         assertThat(site.local().findings()).isEmpty();
         assertThat(site.ensemble().findings()).isEmpty();
         assertThat(site.local().fields()).containsEntry("status", "ok");
+    }
+
+    @Test
+    void serverLinesMayDifferIfOnlyCommandsChangeTheMembers() throws Exception {
+        DoctorSite site = new DoctorSite(folder);
+        site.setEverywhere("synod.membership", "commands");
+        site.first.lines.put("server.4", "db4:2888:3888:observer");
+        assertThat(site.ensemble().findings()).isEmpty();
+    }
+
+    @Test
+    void folderOfTheServerIsNeverGivenToAnotherUser() throws Exception {
+        DoctorSite site = new DoctorSite(folder);
+        site.first.machine.user = "alice";
+        disk(site, false, "synod", "ext4", 50 * GIBIBYTE);
+        assertThat(site.local().fields().toString())
+                .contains("sudo -u synod synod doctor")
+                .doesNotContain("chown");
     }
 
     @Test

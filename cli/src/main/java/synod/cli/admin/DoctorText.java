@@ -39,7 +39,7 @@ final class DoctorText {
                 .count();
         String summary = count(errors, "error") + ", " + count(servers.size() - errors, "warning") + ".";
         if (errors > 0 && report.checked().size() == 1 && report.checked().get(0) != CheckArea.KUBERNETES) {
-            summary += " Correct this and run the command again for the other checks.";
+            summary += " Run the command again afterwards for the other checks.";
         }
         return text.out.append(servers.isEmpty() ? "No findings." : summary).toString();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +55,7 @@ final class DoctorVerbTest {
                   The server does not start, because you probably rely on this key.
                     remove from zoo.cfg:  tickTme
                     set in zoo.cfg:       tickTime=2000
-                """).contains("1 error, 0 warnings. Correct this");
+                """).contains("1 error, 0 warnings. Run the command again");
         assertThat(JsonText.parse(doctor(2, file, "--json"))).containsEntry("status", "error");
     }
 
@@ -71,6 +72,23 @@ final class DoctorVerbTest {
                 .contains("kubectl get statefulsets,services -o json");
         assertThat(doctor(2, "--kubernetes", file("{}"))).contains("it has no StatefulSet");
         assertThat(doctor(2, "--kubernetes", "missing.json")).contains("there is no file missing.json");
+    }
+
+    /** An old Java cannot load the checks, so the start script has this one. */
+    @Test
+    void oldJavaIsRefusedByTheScript() throws Exception {
+        Path script = Files.copy(
+                Path.of("../bin/synod"),
+                Files.createDirectory(folder.resolve("bin")).resolve("synod"));
+        Files.createDirectories(folder.resolve("cli/target/lib"));
+        assertThat(Files.createFile(folder.resolve("bin/java")).toFile().setExecutable(true))
+                .isTrue();
+        Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"11.0.2\"\n");
+        ProcessBuilder builder = new ProcessBuilder("sh", script.toString(), "doctor").redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", folder.toString());
+        Process process = builder.start();
+        assertThat(process.getInputStream()).asString(StandardCharsets.UTF_8).contains("needs Java 17 or newer");
+        assertThat(process.waitFor()).isEqualTo(2);
     }
 
     /** Item 127 for Kubernetes. */

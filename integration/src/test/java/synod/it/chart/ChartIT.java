@@ -74,6 +74,9 @@ final class ChartIT {
 
             pods.upgrade("replicas: 5");
             check(pods, 5);
+            assertThat(pods.get(0, pods.adminPort, "/doctor").body())
+                    .as("the file has three")
+                    .contains("\"voters\" : 5");
 
             RenderedChart three = pods.render("replicas: 3");
             Process hook = pods.startHook(three);

@@ -101,7 +101,7 @@ public final class ConfigurationChecks {
         if (!setup.usesZab() && !limits.isEmpty()) {
             findings.add(FindingKind.ZAB_LIMIT.of(
                     String.join(" and ", limits) + (limits.size() == 1 ? " has" : " have") + " no effect.",
-                    "Keep it only as long as you may return to ZooKeeper.",
+                    "Keep these lines only while you may return to ZooKeeper.",
                     limits.stream().map(Fix::remove).toArray(Fix[]::new)));
         }
         return findings;
@@ -119,6 +119,11 @@ public final class ConfigurationChecks {
             List<ServerLine> voters = setup.servers().servers().stream()
                     .filter(line -> !line.isObserver())
                     .toList();
+            if (voters.size() % 2 != 0) {
+                return FindingKind.DOUBTFUL_SETTING.of(
+                        "The file lists other voters than the ensemble has.",
+                        "Copy the lines from \"synod member list\".");
+            }
             ServerLine last = voters.get(voters.size() - 1).withRole(true);
             return FindingKind.EVEN_VOTERS.of(
                     sentence(even.group(1)),

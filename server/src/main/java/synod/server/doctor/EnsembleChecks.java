@@ -101,6 +101,11 @@ public final class EnsembleChecks {
             // Their defaults depend on tickTime.
             keys.removeIf(key -> key.endsWith("SessionTimeout"));
         }
+        if (answers.stream()
+                .allMatch(answer -> value(answer, "synod.membership").equals("commands"))) {
+            // The members do not follow the files, which may be of different age.
+            keys.removeIf(key -> key.startsWith("server."));
+        }
         for (String key : keys) {
             // A server may write 0.0.0.0 in its own line.
             List<DoctorAnswer> compared = answers.stream()

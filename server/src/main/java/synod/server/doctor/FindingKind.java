@@ -9,16 +9,19 @@ public enum FindingKind {
     MISSPELLED_KEY(CheckArea.CONFIGURATION, true, "The server does not start, because you probably rely on this key."),
     NO_MYID(CheckArea.CONFIGURATION, true, "A server must know which server line is its own."),
     NO_OWN_LINE(CheckArea.CONFIGURATION, true, "A server must know which server line is its own."),
-    KEY_WITHOUT_EFFECT(CheckArea.CONFIGURATION, false, "A reader of the file expects an effect."),
+    KEY_WITHOUT_EFFECT(CheckArea.CONFIGURATION, false, "The line misleads the next reader of the file."),
     ZAB_LIMIT(
             CheckArea.CONFIGURATION,
             false,
-            "Only synod.protocol=zab uses it. With Paxos, synod.electionTimeoutMillis detects a failed leader."),
+            "Only synod.protocol=zab has such limits. With Paxos, synod.electionTimeoutMillis detects a failed leader."),
     DOUBTFUL_SETTING(CheckArea.CONFIGURATION, false, "The server starts, but it logs this as a warning."),
     EVEN_VOTERS(CheckArea.CONFIGURATION, false, "The last voter makes the quorum larger and adds no safety."),
     SHARED_HOST(CheckArea.CONFIGURATION, false, "One failure of this machine stops several voters."),
     SHARED_ZONE(CheckArea.CONFIGURATION, false, "The ensemble has no quorum if this zone fails."),
-    DIFFERENT_SETTING(CheckArea.CONFIGURATION, false, "Clients get another behaviour when they change the server."),
+    DIFFERENT_SETTING(
+            CheckArea.CONFIGURATION,
+            false,
+            "The servers behave differently, and clients notice it when they reconnect."),
     FOLDER_NOT_WRITABLE(CheckArea.FOLDERS, true, "The server cannot store its data."),
     FOLDER_OF_OTHER_USER(
             CheckArea.FOLDERS, false, "A server that runs as another user leaves files that the owner cannot change."),

@@ -57,13 +57,14 @@ record FolderChecks(ServerSetup setup, Machine machine, List<Finding> findings) 
         FolderState folder;
         try {
             folder = machine.folder(path);
+            // An earlier start as root leaves a folder that others cannot use.
+            checkRights(key, path, folder, machine.folder(path.resolve("synod")));
         } catch (IOException e) {
             findings.add(FindingKind.FOLDER_NOT_WRITABLE.of(
                     key + " " + path + " cannot be examined: " + e.getMessage() + ".",
                     "Check that its volume is mounted."));
             return null;
         }
-        checkRights(key, path, folder);
         String place = key + " " + path + " is on " + folder.type();
         if (ON_NETWORK.contains(folder.type())) {
             findings.add(FindingKind.NETWORK_FOLDER.of(
@@ -89,22 +90,24 @@ record FolderChecks(ServerSetup setup, Machine machine, List<Finding> findings) 
         return folder;
     }
 
-    private void checkRights(String key, Path path, FolderState folder) {
+    private void checkRights(String key, Path path, FolderState folder, FolderState inner) {
         String user = machine.user();
         boolean exists = folder.existing().equals(path);
-        Fix own = Fix.run("sudo chown -R " + Fix.word(user) + " " + Fix.word(path));
-        String other = "If the server runs as another user, run this check as that user.";
-        if (!folder.isWritable()) {
+        // Volumes of containers belong to root, and a group may write to them.
+        if (exists && !folder.owner().equals(user) && !folder.owner().equals("root")) {
+            // Do not propose chown: the server probably runs as the owner, and would lose its folder.
+            findings.add((folder.isWritable() ? FindingKind.FOLDER_OF_OTHER_USER : FindingKind.FOLDER_NOT_WRITABLE)
+                    .of(
+                            key + " " + path + " belongs to " + folder.owner() + ", and this is the user " + user + ".",
+                            "Start the server and this check as the owner.",
+                            Fix.run("sudo -u " + Fix.word(folder.owner()) + " synod doctor ZOO.CFG")));
+        } else if (!folder.isWritable() || !inner.isWritable()) {
+            Path closed = folder.isWritable() ? inner.existing() : path;
             findings.add(FindingKind.FOLDER_NOT_WRITABLE.of(
-                    "The user " + user + " cannot " + (exists ? "write to " : "create ") + key + " " + path + ".",
-                    other,
-                    exists ? own : Fix.run("sudo install -d -o " + Fix.word(user) + " " + Fix.word(path))));
-        } else if (exists && !folder.owner().equals(user) && !folder.owner().equals("root")) {
-            // Volumes of containers belong to root, and a group may write to them.
-            findings.add(FindingKind.FOLDER_OF_OTHER_USER.of(
-                    key + " " + path + " belongs to " + folder.owner() + ", and this is the user " + user + ".",
-                    "Start the server and this check as the owner.",
-                    Fix.run("sudo -u " + Fix.word(folder.owner()) + " synod doctor ZOO.CFG")));
+                    "The user " + user + " cannot " + (exists ? "write to " : "create ") + closed + " (" + key + ").",
+                    "If the server runs as another user, run this check as that user instead.",
+                    Fix.run((exists ? "sudo chown -R " : "sudo install -d -o ") + Fix.word(user) + " "
+                            + Fix.word(path))));
         }
     }
 

@@ -27,7 +27,8 @@ record NetworkChecks(ServerSetup setup, ProcessState process, Machine machine, L
         for (ServerLine line : setup.servers().servers()) {
             String number = Integer.toString(line.id().value());
             List<InetAddress> addresses = machine.addresses(line.peerAddress().host());
-            if (!line.equals(setup.own())) {
+            ServerLine own = setup.own();
+            if (own == null || !line.id().equals(own.id())) {
                 hasRemotePeer |= addresses.stream().anyMatch(address -> !address.isLoopbackAddress());
                 reached.put(number, checkPeer(line, addresses));
             }
@@ -54,7 +55,7 @@ record NetworkChecks(ServerSetup setup, ProcessState process, Machine machine, L
     static Finding sharedHost(List<String> voters, String host) {
         return FindingKind.SHARED_HOST.of(
                 "The voters " + String.join(", ", voters) + " are on " + host + ".",
-                "This is fine for tests. In production, give each voter its own machine, in the files of all servers.",
+                "This is fine for tests. In production, give each voter its own machine, and change its line on all servers.",
                 voters.stream()
                         .skip(1)
                         .map(voter -> Fix.set("server." + voter, "HOST-" + voter + ":2888:3888"))
@@ -188,14 +189,21 @@ record NetworkChecks(ServerSetup setup, ProcessState process, Machine machine, L
                                 + (owner.pid() == 0
                                         ? " is not available: " + owner.command() + "."
                                         : " is used by process " + owner.pid() + " (" + owner.command() + ")."),
-                        (owner.pid() == 0 ? "\"sudo ss -ltnp\" names its process. " : "")
-                                + "Stop that process, or use another port"
-                                + (isInLine ? " in the files of all servers." : "."),
+                        advice(owner, address) + (isInLine ? " in the files of all servers." : "."),
                         Fix.set(
                                 port.key(),
                                 isInLine
                                         ? line.replaceFirst("(?<=[:;])" + address.getPort() + "\\b", "" + free)
                                         : free)));
+    }
+
+    private static String advice(PortOwner owner, InetSocketAddress address) {
+        if (owner.pid() != 0) {
+            return "Stop that process, or use another port";
+        }
+        return address.getPort() < 1024
+                ? "Ports below 1024 need special rights. Use another port"
+                : "Stop the process that \"sudo ss -ltnp\" names, or use another port";
     }
 
     private int freePort(InetSocketAddress taken) {

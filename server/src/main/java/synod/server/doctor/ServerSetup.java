@@ -16,7 +16,7 @@ import synod.security.TlsSettings;
  * @param settings the value of every key that the server reads, without secrets
  * @param warnings the warnings that the server logs at its start
  * @param givenKeys the keys that the operator has set
- * @param servers the server lines; none for a server alone
+ * @param servers the members, or the server lines of the file if these are unknown; none for a server alone
  * @param own the line of this server; null for a server alone
  * @param ports the addresses on which the server listens
  * @param clientTls the TLS settings for clients; null for none
