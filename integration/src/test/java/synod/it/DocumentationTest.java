@@ -69,6 +69,20 @@ class DocumentationTest {
     }
 
     @Test
+    void figuresOfTheReadmeAreMeasured() throws IOException {
+        String benchmarks = Files.readString(ROOT.resolve("docs/benchmarks.md"));
+        List<MatchResult> rows = Pattern.compile("(?m)^\\|[^|]+\\| ([0-9.,]+) \\| ([0-9.,]+) \\|$")
+                .matcher(Files.readString(ROOT.resolve("README.md")))
+                .results()
+                .toList();
+        assertThat(rows).isNotEmpty();
+        for (MatchResult row : rows) {
+            Pattern measured = Pattern.compile("\\| " + row.group(1) + " \\([^|]+\\| " + row.group(2) + " \\(");
+            assertThat(measured.matcher(benchmarks).find()).as(row.group()).isTrue();
+        }
+    }
+
+    @Test
     void javadocNamesExistingPages() throws IOException {
         try (Stream<Path> modules = Files.list(ROOT)) {
             for (Path sources : modules.map(module -> module.resolve("src"))
