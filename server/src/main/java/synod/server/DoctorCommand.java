@@ -17,11 +17,11 @@ import synod.kernel.HostPort;
 import synod.members.ServerList;
 import synod.security.TlsSettings;
 import synod.server.doctor.CheckArea;
+import synod.server.doctor.CheckedMachine;
 import synod.server.doctor.ConfigurationChecks;
 import synod.server.doctor.Doctor;
 import synod.server.doctor.DoctorReport;
 import synod.server.doctor.FindingKind;
-import synod.server.doctor.Machine;
 import synod.server.doctor.ProcessState;
 import synod.server.doctor.ServerSetup;
 import synod.server.doctor.ServerSetup.OwnPort;
@@ -44,7 +44,7 @@ public final class DoctorCommand {
      * @param file its configuration; null for the built-in one
      * @param javaOptions the options with which the server would start
      */
-    public static DoctorReport check(@Nullable Path file, List<String> javaOptions, Machine machine) {
+    public static DoctorReport check(@Nullable Path file, List<String> javaOptions, CheckedMachine machine) {
         String text;
         try {
             text = file == null ? Main.ALONE : PropertiesText.read(file);
@@ -65,7 +65,7 @@ public final class DoctorCommand {
                         problem, "Name the zoo.cfg of the server. conf/zoo_sample.cfg is an example.")));
     }
 
-    static DoctorReport check(String text, List<String> javaOptions, Machine machine) {
+    static DoctorReport check(String text, List<String> javaOptions, CheckedMachine machine) {
         SortedMap<String, String> lines = new TreeMap<>();
         ServerConfiguration configuration;
         try {
@@ -103,7 +103,7 @@ public final class DoctorCommand {
     }
 
     /** Finds the server by the process id in its lock file. Do not call it in the server: it would lose its lock. */
-    private static ProcessState process(Path dataDirectory, List<String> javaOptions, Machine machine) {
+    private static ProcessState process(Path dataDirectory, List<String> javaOptions, CheckedMachine machine) {
         String pid = machine.systemFile(dataDirectory.resolve("synod/lock").toString())
                 .strip();
         String command = pid.matches("[0-9]{1,9}") ? machine.systemFile("/proc/" + pid + "/cmdline") : "";

@@ -16,9 +16,9 @@ import synod.admin.AdminRequest;
 import synod.gateway.GatewayReport;
 import synod.members.ServerList;
 import synod.runtime.Background;
+import synod.server.doctor.CheckedMachine;
 import synod.server.doctor.Doctor;
 import synod.server.doctor.LocalMachine;
-import synod.server.doctor.Machine;
 import synod.server.doctor.ProcessState;
 
 /**
@@ -34,7 +34,7 @@ final class DoctorRoute implements AutoCloseable {
     private final GatewayReport gateway;
     private final Supplier<ServerList> members;
     private final Executor loop;
-    private final Machine machine = new LocalMachine();
+    private final CheckedMachine machine = new LocalMachine();
 
     /** The checks wait for silent peers. They must not delay the name lookups of the background thread. */
     private final Background thread = new Background("synod-doctor");

@@ -9,8 +9,8 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import synod.gateway.Wire;
+import synod.server.doctor.CheckedMachine;
 import synod.server.doctor.LocalMachine;
-import synod.server.doctor.Machine;
 
 /** Tests of {@code GET /doctor} at running servers, and of the real machine. */
 final class DoctorRouteTest extends ServersTestCase {
@@ -48,19 +48,20 @@ final class DoctorRouteTest extends ServersTestCase {
     /** Item 129. */
     @Test
     void realMachineIsDescribedWithoutLeavingAnything() throws IOException {
-        Machine machine = new LocalMachine();
+        CheckedMachine machine = new LocalMachine();
         assertThat(machine.fsyncNanos(folder)).isNotEmpty();
         assertThat(machine.folder(folder.resolve("not/yet")).existing()).isEqualTo(folder);
         assertThat(machine.folder(folder).owner()).isEqualTo(machine.user());
         assertThat(folder).isEmptyDirectory();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
-        assertThat(machine.probe(address).reach()).isEqualTo(Machine.Reach.REFUSED);
+        assertThat(machine.probe(address).reach()).isEqualTo(CheckedMachine.Reach.REFUSED);
         assertThat(machine.owner(address)).isNull();
         try (ServerSocket listener = new ServerSocket()) {
             listener.bind(address);
-            assertThat(machine.probe(address).reach()).isEqualTo(Machine.Reach.OPEN);
+            assertThat(machine.probe(address).reach()).isEqualTo(CheckedMachine.Reach.OPEN);
             assertThat(machine.owner(address))
-                    .isEqualTo(new Machine.PortOwner(ProcessHandle.current().pid(), "java"));
+                    .isEqualTo(
+                            new CheckedMachine.PortOwner(ProcessHandle.current().pid(), "java"));
         }
         assertThat(machine.isOwn(address.getAddress())).isTrue();
         assertThat(machine.isOwn(InetAddress.getByName("203.0.113.77"))).isFalse();

@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import synod.members.ServerList;
 import synod.server.doctor.Doctor;
+import synod.server.doctor.DoctorFinding;
 import synod.server.doctor.DoctorReport;
 import synod.server.doctor.EnsembleChecks;
 import synod.server.doctor.EnsembleChecks.DoctorAnswer;
-import synod.server.doctor.Finding;
 import synod.server.doctor.Fix;
 import synod.server.doctor.ProcessState;
 
@@ -95,7 +95,7 @@ final class DoctorSite {
     }
 
     /** Carries out the steps of a finding: at its server, or at all servers if the advice says so. */
-    void apply(Finding finding) throws IOException, InterruptedException {
+    void apply(DoctorFinding finding) throws IOException, InterruptedException {
         assertThat(finding.fix()).as("the steps of %s", finding).isNotEmpty();
         String place = finding.server();
         List<SiteServer> targets = finding.advice().contains("all ")

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import synod.client.tls.StoreType;
 import synod.security.SelfMade;
+import synod.server.doctor.CheckedMachine.FolderState;
+import synod.server.doctor.CheckedMachine.PortOwner;
+import synod.server.doctor.CheckedMachine.PortProbe;
+import synod.server.doctor.CheckedMachine.Reach;
+import synod.server.doctor.DoctorFinding;
 import synod.server.doctor.DoctorReport;
-import synod.server.doctor.Finding;
 import synod.server.doctor.FindingKind;
-import synod.server.doctor.Machine.FolderState;
-import synod.server.doctor.Machine.PortOwner;
-import synod.server.doctor.Machine.PortProbe;
-import synod.server.doctor.Machine.Reach;
 
 /** Items 127 and 128: each mistake is found, and the proposed steps end the finding. */
 final class DoctorTest {
@@ -308,7 +308,7 @@ final class DoctorTest {
                     DoctorSite site = new DoctorSite(Files.createTempDirectory(folder, "site"));
                     one.mistake.make(site);
                     DoctorReport report = one.check.apply(site);
-                    List<Finding> found = report.findings().stream()
+                    List<DoctorFinding> found = report.findings().stream()
                             // The server that cannot connect reports a one-way path too.
                             .filter(finding ->
                                     one.kind != FindingKind.ONE_WAY_PATH || finding.kind() != FindingKind.PEER_SILENT)
@@ -378,7 +378,7 @@ final class DoctorTest {
         DoctorSite site = new DoctorSite(folder);
         site.first.machine.files.put("/proc/sys/kernel/random/boot_id", "kernel 3");
         assertThat(site.ensemble().findings())
-                .extracting(Finding::problem)
+                .extracting(DoctorFinding::problem)
                 .containsExactly("The voters 1, 3 are on one machine.");
     }
 
@@ -391,11 +391,11 @@ final class DoctorTest {
         machine.files.put("/proc/77/cmdline", "java\0-Xmx1g\0synod.server.Main\0zoo.cfg\0");
         machine.files.put("/proc/77/status", "VmSwap:\t    8192 kB\n");
         assertThat(site.local().findings())
-                .extracting(Finding::problem)
+                .extracting(DoctorFinding::problem)
                 .containsExactly("The server has 8 MiB in swap.");
         // The server has ended, and another program has its process id.
         machine.files.put("/proc/77/cmdline", "nginx\0");
-        assertThat(site.local().findings()).extracting(Finding::kind).contains(FindingKind.PORT_TAKEN);
+        assertThat(site.local().findings()).extracting(DoctorFinding::kind).contains(FindingKind.PORT_TAKEN);
     }
 
     @Test
@@ -405,7 +405,7 @@ final class DoctorTest {
         site.first.lines.put("skipACL", "yes");
         site.first.lines.put(KEYS, "/missing.pem");
         assertThat(site.local().findings())
-                .extracting(Finding::kind)
+                .extracting(DoctorFinding::kind)
                 .containsExactly(FindingKind.UNUSABLE_STORE, FindingKind.DOUBTFUL_SETTING);
         site.first.lines.put("ssl.keyStore.pasword", SelfMade.SECRET);
         assertThat(site.local().fields().toString())

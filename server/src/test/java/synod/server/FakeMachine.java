@@ -11,10 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.server.doctor.Machine;
+import synod.server.doctor.CheckedMachine;
 
 /** Machine without mistakes, until a test changes it. Machine N has the name {@code dbN} and the address 10.0.0.N. */
-final class FakeMachine implements Machine {
+final class FakeMachine implements CheckedMachine {
     static final long GIBIBYTE = 1L << 30;
 
     final Map<String, String> files = new HashMap<>();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import synod.server.doctor.CheckArea;
+import synod.server.doctor.DoctorFinding;
 import synod.server.doctor.DoctorReport;
-import synod.server.doctor.Finding;
 import synod.server.doctor.Fix;
 
 /** Text of a report for people, in 80 columns. Lines to copy are never broken. */
@@ -22,8 +22,8 @@ final class DoctorText {
     static String of(String subject, DoctorReport report) {
         DoctorText text = new DoctorText();
         // Print a finding once if several servers have it.
-        Map<Finding, List<String>> servers = new LinkedHashMap<>();
-        for (Finding finding : report.findings()) {
+        Map<DoctorFinding, List<String>> servers = new LinkedHashMap<>();
+        for (DoctorFinding finding : report.findings()) {
             List<String> places = servers.computeIfAbsent(finding.at(null), same -> new ArrayList<>());
             if (finding.server() != null) {
                 places.add(finding.server());
@@ -48,7 +48,7 @@ final class DoctorText {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    private void add(Finding finding, List<String> servers) {
+    private void add(DoctorFinding finding, List<String> servers) {
         wrap(
                 "",
                 (finding.kind().isError() ? "ERROR " : "WARNING ")

@@ -18,10 +18,10 @@ import picocli.CommandLine.Spec;
 import synod.admin.AdminSettings;
 import synod.cli.shell.JsonText;
 import synod.server.DoctorCommand;
+import synod.server.doctor.DoctorFinding;
 import synod.server.doctor.DoctorReport;
 import synod.server.doctor.EnsembleChecks;
 import synod.server.doctor.EnsembleChecks.DoctorAnswer;
-import synod.server.doctor.Finding;
 import synod.server.doctor.FindingKind;
 import synod.server.doctor.KubernetesChecks;
 import synod.server.doctor.LocalMachine;
@@ -117,7 +117,7 @@ public final class DoctorVerb implements Callable<Integer> {
     private DoctorReport ensemble() throws InterruptedException {
         String login = AdminClient.authorization(authFile);
         List<DoctorAnswer> answers = new ArrayList<>();
-        List<Finding> failures = new ArrayList<>();
+        List<DoctorFinding> failures = new ArrayList<>();
         for (String server : servers) {
             String address = server.matches(".*:[0-9]+") ? server : server + ":" + AdminSettings.DEFAULT_PORT;
             AdminClient client = new AdminClient(address, login);

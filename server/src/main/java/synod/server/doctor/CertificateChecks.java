@@ -28,7 +28,7 @@ import synod.members.ServerLine;
 import synod.security.TlsSettings;
 
 /** Checks of the key stores and trust stores. */
-record CertificateChecks(ServerSetup setup, Machine machine, List<Finding> findings) {
+record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFinding> findings) {
     private static final Duration NOTICE = Duration.ofDays(30);
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
@@ -120,7 +120,7 @@ record CertificateChecks(ServerSetup setup, Machine machine, List<Finding> findi
         }
     }
 
-    static Finding notTrusted(String owner, List<X509Certificate> chain) {
+    static DoctorFinding notTrusted(String owner, List<X509Certificate> chain) {
         return FindingKind.CERTIFICATE_NOT_TRUSTED.of(
                 "ssl.quorum.trustStore lacks " + chain.get(chain.size() - 1).getIssuerX500Principal()
                         + ", which has issued the certificate of " + owner + ".",

@@ -28,7 +28,8 @@ public final class ConfigurationChecks {
      * @param problems the messages of the reader
      * @param lines the lines of the file by key, without secrets
      */
-    public static DoctorReport ofRefused(List<String> problems, SortedMap<String, String> lines, Machine machine) {
+    public static DoctorReport ofRefused(
+            List<String> problems, SortedMap<String, String> lines, CheckedMachine machine) {
         return new DoctorReport(
                 List.of(CheckArea.CONFIGURATION),
                 problems.stream()
@@ -36,7 +37,7 @@ public final class ConfigurationChecks {
                         .toList());
     }
 
-    private static Finding ofProblem(String problem, SortedMap<String, String> lines, Machine machine) {
+    private static DoctorFinding ofProblem(String problem, SortedMap<String, String> lines, CheckedMachine machine) {
         Matcher misspelled = MISSPELLED.matcher(problem);
         Matcher noMyId = NO_MYID.matcher(problem);
         Matcher noLine = NO_OWN_LINE.matcher(problem);
@@ -72,7 +73,7 @@ public final class ConfigurationChecks {
     }
 
     /** Returns the number of the only server line with an address of this machine, or a placeholder. */
-    private static String ownNumber(SortedMap<String, String> lines, Machine machine) {
+    private static String ownNumber(SortedMap<String, String> lines, CheckedMachine machine) {
         List<String> own = new ArrayList<>();
         for (Map.Entry<String, String> line : lines.subMap("server.", "server/").entrySet()) {
             if (isOwn(line.getValue(), machine)) {
@@ -82,7 +83,7 @@ public final class ConfigurationChecks {
         return own.size() == 1 ? Fix.word(own.get(0)) : "NUMBER";
     }
 
-    private static boolean isOwn(String line, Machine machine) {
+    private static boolean isOwn(String line, CheckedMachine machine) {
         try {
             String host = ServerLine.parse(NodeId.of(1), line).peerAddress().host();
             return machine.addresses(host).stream().anyMatch(machine::isOwn);
@@ -92,8 +93,8 @@ public final class ConfigurationChecks {
         }
     }
 
-    static List<Finding> of(ServerSetup setup) {
-        List<Finding> findings = new ArrayList<>();
+    static List<DoctorFinding> of(ServerSetup setup) {
+        List<DoctorFinding> findings = new ArrayList<>();
         setup.warnings().forEach(warning -> findings.add(ofWarning(warning, setup)));
         List<String> limits = setup.givenKeys().stream()
                 .filter(List.of("initLimit", "syncLimit")::contains)
@@ -107,7 +108,7 @@ public final class ConfigurationChecks {
         return findings;
     }
 
-    private static Finding ofWarning(String warning, ServerSetup setup) {
+    private static DoctorFinding ofWarning(String warning, ServerSetup setup) {
         Matcher noEffect = NO_EFFECT.matcher(warning);
         Matcher even = EVEN.matcher(warning);
         if (noEffect.matches()) {

@@ -21,8 +21,9 @@ public final class Doctor {
      *
      * @param testsDisk true to measure fsync with a temporary file
      */
-    public static Examination examine(ServerSetup setup, ProcessState process, Machine machine, boolean testsDisk) {
-        List<Finding> findings = new ArrayList<>(ConfigurationChecks.of(setup));
+    public static Examination examine(
+            ServerSetup setup, ProcessState process, CheckedMachine machine, boolean testsDisk) {
+        List<DoctorFinding> findings = new ArrayList<>(ConfigurationChecks.of(setup));
         List<CheckArea> areas = new ArrayList<>(List.of(
                 CheckArea.CONFIGURATION,
                 CheckArea.FOLDERS,

@@ -12,7 +12,7 @@ import java.util.Map;
  * @param checked the areas whose checks have run
  * @param findings the mistakes, errors first
  */
-public record DoctorReport(List<CheckArea> checked, List<Finding> findings) {
+public record DoctorReport(List<CheckArea> checked, List<DoctorFinding> findings) {
     /** The report before any check. */
     public static final DoctorReport EMPTY = new DoctorReport(List.of(), List.of());
 
@@ -21,8 +21,8 @@ public record DoctorReport(List<CheckArea> checked, List<Finding> findings) {
         findings = findings.stream()
                 .distinct()
                 .sorted(Comparator.comparing(
-                                (Finding finding) -> !finding.kind().isError())
-                        .thenComparing(Finding::kind))
+                                (DoctorFinding finding) -> !finding.kind().isError())
+                        .thenComparing(DoctorFinding::kind))
                 .toList();
     }
 
@@ -30,7 +30,7 @@ public record DoctorReport(List<CheckArea> checked, List<Finding> findings) {
     public DoctorReport plus(DoctorReport other) {
         List<CheckArea> areas = new ArrayList<>(checked);
         areas.addAll(other.checked);
-        List<Finding> all = new ArrayList<>(findings);
+        List<DoctorFinding> all = new ArrayList<>(findings);
         all.addAll(other.findings);
         return new DoctorReport(areas, all);
     }
@@ -48,7 +48,7 @@ public record DoctorReport(List<CheckArea> checked, List<Finding> findings) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("status", List.of("ok", "warning", "error").get(exitCode()));
         fields.put("checked", checked.stream().map(CheckArea::id).toList());
-        fields.put("findings", findings.stream().map(Finding::fields).toList());
+        fields.put("findings", findings.stream().map(DoctorFinding::fields).toList());
         return fields;
     }
 }

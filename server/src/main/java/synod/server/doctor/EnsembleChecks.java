@@ -44,8 +44,8 @@ public final class EnsembleChecks {
      */
     public record DoctorAnswer(
             String address, Map<String, ? extends @Nullable Object> fields, long sentMillis, long receivedMillis) {
-        private JsonNode fact(String name) {
-            return new JsonNode(fields).at("facts", name);
+        private JsonPart fact(String name) {
+            return new JsonPart(fields).at("facts", name);
         }
 
         private String id() {
@@ -58,7 +58,7 @@ public final class EnsembleChecks {
     }
 
     private final List<DoctorAnswer> answers;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<DoctorFinding> findings = new ArrayList<>();
 
     private EnsembleChecks(List<DoctorAnswer> answers) {
         this.answers = answers;
@@ -69,8 +69,8 @@ public final class EnsembleChecks {
         EnsembleChecks checks = new EnsembleChecks(answers);
         List<CheckArea> areas = new ArrayList<>();
         for (DoctorAnswer answer : answers) {
-            JsonNode json = new JsonNode(answer.fields());
-            json.at("findings").list().forEach(finding -> checks.add(answer, Finding.of(finding)));
+            JsonPart json = new JsonPart(answer.fields());
+            json.at("findings").list().forEach(finding -> checks.add(answer, DoctorFinding.of(finding)));
             for (CheckArea area : CheckArea.values()) {
                 if (json.at("checked").texts().contains(area.id())) {
                     areas.add(area);
@@ -90,7 +90,7 @@ public final class EnsembleChecks {
         return common;
     }
 
-    private void add(DoctorAnswer at, Finding finding) {
+    private void add(DoctorAnswer at, DoctorFinding finding) {
         findings.add(finding.at(at.address()));
     }
 

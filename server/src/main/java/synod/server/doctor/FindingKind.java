@@ -134,7 +134,7 @@ public enum FindingKind {
     }
 
     /** Returns a finding of this kind. */
-    public Finding of(String problem, String advice, Fix... fix) {
-        return new Finding(this, null, problem, advice, List.of(fix));
+    public DoctorFinding of(String problem, String advice, Fix... fix) {
+        return new DoctorFinding(this, null, problem, advice, List.of(fix));
     }
 }

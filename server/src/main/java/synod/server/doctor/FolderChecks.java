@@ -6,10 +6,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import synod.server.doctor.Machine.FolderState;
+import synod.server.doctor.CheckedMachine.FolderState;
 
 /** Checks of the data folders and of their disks. */
-record FolderChecks(ServerSetup setup, Machine machine, List<Finding> findings) {
+record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFinding> findings) {
     private static final long SLOW_NANOS = 20_000_000;
     private static final long DOUBTFUL_NANOS = 30_000;
     private static final List<String> IN_MEMORY = List.of("tmpfs", "ramfs");

@@ -21,17 +21,17 @@ public final class KubernetesChecks {
      * @throws IllegalArgumentException if there is no StatefulSet
      */
     public static DoctorReport of(Map<String, ? extends @Nullable Object> json, long patienceMillis) {
-        JsonNode root = new JsonNode(json);
-        List<JsonNode> items = root.at("items").value() == null
+        JsonPart root = new JsonPart(json);
+        List<JsonPart> items = root.at("items").value() == null
                 ? List.of(root)
                 : root.at("items").list();
-        List<JsonNode> sets = ofKind(items, "StatefulSet");
+        List<JsonPart> sets = ofKind(items, "StatefulSet");
         if (sets.isEmpty()) {
             throw new IllegalArgumentException("it has no StatefulSet");
         }
-        List<Finding> findings = new ArrayList<>();
-        for (JsonNode set : sets) {
-            for (JsonNode service : ofKind(items, "Service")) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        for (JsonPart set : sets) {
+            for (JsonPart service : ofKind(items, "Service")) {
                 if (name(service).equals(set.at("spec", "serviceName").text())
                         && !service.at("spec", "publishNotReadyAddresses")
                                 .text()
@@ -47,8 +47,8 @@ public final class KubernetesChecks {
         return new DoctorReport(List.of(CheckArea.KUBERNETES), findings);
     }
 
-    private static void checkPods(JsonNode set, long patienceMillis, List<Finding> findings) {
-        JsonNode pod = set.at("spec", "template", "spec");
+    private static void checkPods(JsonPart set, long patienceMillis, List<DoctorFinding> findings) {
+        JsonPart pod = set.at("spec", "template", "spec");
         long grace = pod.at("terminationGracePeriodSeconds").number(DEFAULT_GRACE_SECONDS);
         long needed = patienceMillis / 1_000 + ENDING_SECONDS;
         if (grace < needed) {
@@ -58,7 +58,7 @@ public final class KubernetesChecks {
                     "",
                     patch(set, "/spec/template/spec/terminationGracePeriodSeconds", "" + Math.max(60, needed))));
         }
-        List<JsonNode> containers = pod.at("containers").list();
+        List<JsonPart> containers = pod.at("containers").list();
         for (int i = 0; i < containers.size(); i++) {
             String command =
                     containers.get(i).at("readinessProbe", "exec", "command").text();
@@ -75,17 +75,17 @@ public final class KubernetesChecks {
         }
     }
 
-    private static List<JsonNode> ofKind(List<JsonNode> items, String kind) {
+    private static List<JsonPart> ofKind(List<JsonPart> items, String kind) {
         return items.stream()
                 .filter(item -> item.at("kind").text().equals(kind))
                 .toList();
     }
 
-    private static String name(JsonNode item) {
+    private static String name(JsonPart item) {
         return item.at("metadata", "name").text();
     }
 
-    private static Fix patch(JsonNode item, String path, String value) {
+    private static Fix patch(JsonPart item, String path, String value) {
         String namespace = item.at("metadata", "namespace").text();
         return Fix.run("kubectl patch " + (namespace.isEmpty() ? "" : "-n " + Fix.word(namespace) + " ")
                 + Fix.word(item.at("kind").text() + "/" + name(item)) + " --type=json -p '[{\"op\":\"add\",\"path\":\""

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The machine of this process. For one thread. */
-public final class LocalMachine implements Machine {
+public final class LocalMachine implements CheckedMachine {
     private static final int FSYNCS = 200;
     private static final int BLOCK_BYTES = 4096;
     private static final int CONNECT_MILLIS = 1_000;

@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import synod.kernel.HostPort;
 import synod.members.ServerLine;
-import synod.server.doctor.Machine.PortOwner;
-import synod.server.doctor.Machine.PortProbe;
-import synod.server.doctor.Machine.Reach;
+import synod.server.doctor.CheckedMachine.PortOwner;
+import synod.server.doctor.CheckedMachine.PortProbe;
+import synod.server.doctor.CheckedMachine.Reach;
 import synod.server.doctor.ServerSetup.OwnPort;
 
 /** Checks of names, of this server's ports, and of the paths to the other servers. */
-record NetworkChecks(ServerSetup setup, ProcessState process, Machine machine, List<Finding> findings) {
+record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine machine, List<DoctorFinding> findings) {
     private static final int PORTS_TO_TRY = 100;
 
     /** Returns for the number of each other server whether this one can connect to it. */
@@ -52,7 +52,7 @@ record NetworkChecks(ServerSetup setup, ProcessState process, Machine machine, L
         return reached;
     }
 
-    static Finding sharedHost(List<String> voters, String host) {
+    static DoctorFinding sharedHost(List<String> voters, String host) {
         return FindingKind.SHARED_HOST.of(
                 "The voters " + String.join(", ", voters) + " are on " + host + ".",
                 "This is fine for tests. In production, give each voter its own machine, and change its line on all servers.",
@@ -123,7 +123,7 @@ record NetworkChecks(ServerSetup setup, ProcessState process, Machine machine, L
         }
     }
 
-    private static Finding unknown(FindingKind kind, String host, String subject) {
+    private static DoctorFinding unknown(FindingKind kind, String host, String subject) {
         return kind.of(
                 subject + " is unknown.",
                 "Correct the name, or add it to the DNS or to /etc/hosts.",

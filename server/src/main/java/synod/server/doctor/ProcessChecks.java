@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks of the clock, of the memory, of the limits of the process, and of the tools that use the server. */
-record ProcessChecks(ServerSetup setup, ProcessState process, Machine machine, List<Finding> findings) {
+record ProcessChecks(ServerSetup setup, ProcessState process, CheckedMachine machine, List<DoctorFinding> findings) {
     private static final long SPARE_FILES = 1_000;
     private static final long USUAL_CONNECTIONS = 1_000;
     private static final long MEBIBYTE = 1 << 20;

@@ -7,13 +7,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Part of parsed JSON. A missing part, or one of another type, is empty. */
-record JsonNode(@Nullable Object value) {
-    JsonNode at(String... names) {
+record JsonPart(@Nullable Object value) {
+    JsonPart at(String... names) {
         Object part = value;
         for (String name : names) {
             part = part instanceof Map<?, ?> map ? map.get(name) : null;
         }
-        return new JsonNode(part);
+        return new JsonPart(part);
     }
 
     String text() {
@@ -24,12 +24,12 @@ record JsonNode(@Nullable Object value) {
         return value instanceof Number number ? number.longValue() : fallback;
     }
 
-    List<JsonNode> list() {
-        return value instanceof List<?> list ? list.stream().map(JsonNode::new).toList() : List.of();
+    List<JsonPart> list() {
+        return value instanceof List<?> list ? list.stream().map(JsonPart::new).toList() : List.of();
     }
 
     List<String> texts() {
-        return list().stream().map(JsonNode::text).toList();
+        return list().stream().map(JsonPart::text).toList();
     }
 
     SortedMap<String, String> map() {

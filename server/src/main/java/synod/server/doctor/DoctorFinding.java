@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param problem the observation, as a sentence
  * @param advice the next step, as a sentence; empty if {@code fix} says everything
  */
-public record Finding(FindingKind kind, @Nullable String server, String problem, String advice, List<Fix> fix) {
-    public Finding {
+public record DoctorFinding(FindingKind kind, @Nullable String server, String problem, String advice, List<Fix> fix) {
+    public DoctorFinding {
         fix = List.copyOf(fix);
     }
 
     /** Returns the same finding at another server. */
-    public Finding at(@Nullable String address) {
-        return new Finding(kind, address, problem, advice, fix);
+    public DoctorFinding at(@Nullable String address) {
+        return new DoctorFinding(kind, address, problem, advice, fix);
     }
 
     /** Returns the fields for JSON. */
@@ -34,7 +34,7 @@ public record Finding(FindingKind kind, @Nullable String server, String problem,
         fields.put("problem", problem);
         fields.put("reason", kind.reason());
         fields.put("advice", advice);
-        fields.put("fix", fix.stream().map(Finding::fields).toList());
+        fields.put("fix", fix.stream().map(DoctorFinding::fields).toList());
         return fields;
     }
 
@@ -43,19 +43,19 @@ public record Finding(FindingKind kind, @Nullable String server, String problem,
     }
 
     /** Reads the result of {@link #fields()}. A kind of a newer release becomes a general one with its severity. */
-    static Finding of(JsonNode json) {
+    static DoctorFinding of(JsonPart json) {
         FindingKind kind = json.at("severity").text().equals("error")
                 ? FindingKind.INVALID_CONFIGURATION
                 : FindingKind.DOUBTFUL_SETTING;
         for (FindingKind known : FindingKind.values()) {
             kind = known.id().equals(json.at("id").text()) ? known : kind;
         }
-        List<Fix> fix = json.at("fix").list().stream().map(Finding::fix).toList();
-        return new Finding(
+        List<Fix> fix = json.at("fix").list().stream().map(DoctorFinding::fix).toList();
+        return new DoctorFinding(
                 kind, null, json.at("problem").text(), json.at("advice").text(), fix);
     }
 
-    private static Fix fix(JsonNode json) {
+    private static Fix fix(JsonPart json) {
         Fix.Action action = switch (json.at("action").text()) {
             case "set" -> Fix.Action.SET;
             case "remove" -> Fix.Action.REMOVE;

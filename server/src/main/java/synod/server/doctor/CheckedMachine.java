@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The machine as the checks see it. The methods may block for some seconds, and leave nothing behind. */
-public interface Machine {
+public interface CheckedMachine {
     /**
      * State of a folder.
      *
