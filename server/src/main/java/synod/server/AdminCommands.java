@@ -269,7 +269,7 @@ final class AdminCommands {
         NodeId leader = status.leader();
         ServerLine line = leader == null ? null : node.servers().find(leader);
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("is_leader", status.role() == Status.Role.LEADER);
+        fields.put("is_leader", ServerFourLetterData.role(configuration, status) == Status.Role.LEADER);
         fields.put("leader_id", leader == null ? -1 : leader.value());
         fields.put("leader_ip", line == null ? "" : line.peerAddress().host());
         return AdminAnswer.of(fields);
@@ -315,7 +315,7 @@ final class AdminCommands {
             HostPort client = self.clientAddress();
             HostPort plain = configuration.gateway().address();
             fields.put("myid", ensemble.self().value());
-            fields.put("is_leader", status.role() == Status.Role.LEADER);
+            fields.put("is_leader", ServerFourLetterData.role(configuration, status) == Status.Role.LEADER);
             fields.put("quorum_address", self.peerAddress().toString());
             fields.put("election_address", self.electionAddress().toString());
             fields.put("client_address", client != null ? client.toString() : plain == null ? "" : plain.toString());

@@ -91,7 +91,7 @@ final class ServerFourLetterData implements FourLetterData {
             String peerState = configuration.ensemble() == null ? "" : NOT_SERVING;
             return new Node(NOT_SERVING, peerState, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -1, -1, -1, false);
         }
-        boolean isLeader = status.role() == Status.Role.LEADER;
+        boolean isLeader = role(configuration, status) == Status.Role.LEADER;
         synod.replica.Node replica = isLeader ? node.replica() : null;
         ReplicaStats figures = replica == null ? null : replica.figures();
         return new Node(
@@ -114,16 +114,22 @@ final class ServerFourLetterData implements FourLetterData {
                 status.role() == Status.Role.FOLLOWER && !status.voting());
     }
 
-    private static String mode(Status status) {
+    /** Returns the role that ZooKeeper would report. The only voter of an ensemble is its leader, and not standalone. */
+    static Status.Role role(ServerConfiguration configuration, Status status) {
+        boolean isOnlyVoter = status.role() == Status.Role.STANDALONE && configuration.ensemble() != null;
+        return isOnlyVoter ? Status.Role.LEADER : status.role();
+    }
+
+    private String mode(Status status) {
         if (status.readOnly()) {
             return "read-only";
         }
-        return status.serving() ? status.role().name().toLowerCase(Locale.ROOT) : NOT_SERVING;
+        return status.serving() ? role(configuration, status).name().toLowerCase(Locale.ROOT) : NOT_SERVING;
     }
 
-    private static String peerState(Status status) {
+    private String peerState(Status status) {
         String phase = status.serving() ? " - broadcast" : " - synchronization";
-        return switch (status.role()) {
+        return switch (role(configuration, status)) {
             case STANDALONE -> "";
             case LEADER -> "leading" + phase;
             case FOLLOWER -> "following" + phase;
