@@ -63,23 +63,28 @@ public final class Main {
             Logs.install();
         }
         Logger log = LoggerFactory.getLogger("synod");
+        SystemdReports systemd = new SystemdReports(System.getenv());
         try {
             ServerConfiguration configuration = read(arguments);
             logStart(log, configuration);
+            systemd.status("looking up the names of this server");
             OwnNames.await(
                     OwnNames.of(configuration),
                     address -> !Sockets.resolve(address).isUnresolved(),
                     () -> pause(NAME_POLL_MILLIS));
+            systemd.status("loading the data");
             Server server = Server.start(configuration, new ProcessEnd(), environment);
             server.readServerLinesFrom(() -> serverLines(log, arguments));
             if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
                 server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))));
             }
             StopSignal.onStop(() -> {
+                systemd.onStopping();
                 server.stopPolitely();
                 log.info("stopped");
                 Logs.flush();
             });
+            systemd.follow(server::status);
             logServing(log, configuration, server);
             StopSignal.waitForever();
             return ExitCode.CLEAN.code();
@@ -87,13 +92,13 @@ public final class Main {
                 | OtherVotersException
                 | TlsConfigurationException
                 | SaslConfigurationException e) {
-            return failed(log, ExitCode.CONFIGURATION, e);
+            return failed(log, systemd, ExitCode.CONFIGURATION, e);
         } catch (DataFolderException | UnusableFormatException | UnusableStateException e) {
-            return failed(log, ExitCode.DATA_FOLDER, e);
+            return failed(log, systemd, ExitCode.DATA_FOLDER, e);
         } catch (DiskFailureException e) {
-            return failed(log, ExitCode.DISK, e);
+            return failed(log, systemd, ExitCode.DISK, e);
         } catch (IOException e) {
-            return failed(log, ExitCode.ADDRESS, e);
+            return failed(log, systemd, ExitCode.ADDRESS, e);
         } catch (RuntimeException e) {
             log.error("cannot start the server: unexpected error. Report it with this log", e);
             Logs.flush();
@@ -112,7 +117,8 @@ public final class Main {
         }
     }
 
-    private static int failed(Logger log, ExitCode code, Exception problem) {
+    private static int failed(Logger log, SystemdReports systemd, ExitCode code, Exception problem) {
+        systemd.status("not started: " + problem.getMessage());
         log.error("not started: {}", problem.getMessage());
         Logs.flush();
         return code.code();

@@ -249,10 +249,15 @@ public final class Server implements AutoCloseable {
         return node.isServing();
     }
 
+    /** Asks the event loop for the status and waits for it. Returns null while the data is loaded. */
+    @Nullable
+    Status status() {
+        return sockets.loop().submit(node::status).syncUninterruptibly().getNow();
+    }
+
     /** Returns true if this server leads an ensemble. */
     boolean isLeading() {
-        Status status =
-                sockets.loop().submit(node::status).syncUninterruptibly().getNow();
+        Status status = status();
         return status != null && status.role() == Status.Role.LEADER;
     }
 
