@@ -202,6 +202,21 @@ public final class Call<T> {
         return write(new Request.Multi(writes), "", ReplyDecoder::readMulti);
     }
 
+    /**
+     * Changes the members of an ensemble with {@code reconfigEnabled=true}. Returns the new data of {@code /zookeeper/config}.
+     *
+     * @param joining lines of new or changed servers with commas between them, or null
+     * @param leaving numbers of servers with commas between them, or null
+     */
+    public static Call<Data> reconfig(@Nullable String joining, @Nullable String leaving) {
+        return new Call<>(
+                new ClientRequest.Reconfig(
+                        joining == null ? null : bytes(joining), leaving == null ? null : bytes(leaving), null, -1),
+                "/zookeeper/config",
+                in -> new Data(array(in.readBuffer()), in.readStat()),
+                null);
+    }
+
     static Call<Object> close() {
         return new Call<>(new ClientRequest.CloseSession(), "", in -> NOTHING, null);
     }
@@ -275,7 +290,7 @@ public final class Call<T> {
 
     /** Returns true if the request can change data. */
     boolean isWrite() {
-        return request instanceof ClientRequest.Write;
+        return request instanceof ClientRequest.Write || request instanceof ClientRequest.Reconfig;
     }
 
     /** Returns the request as one frame, with its length. */
