@@ -44,6 +44,7 @@
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <commons-compress.version>1.27.1</commons-compress.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
@@ -85,6 +86,9 @@
   <profiles>
     <profile>
       <id>full</id>
+      <modules>
+        <module>distribution</module>
+      </modules>
       <properties>
         <test.excluded></test.excluded>
         <errorprone.checks></errorprone.checks>
@@ -94,6 +98,16 @@
         <!-- Tests with real processes wait for timeouts much of the time. -->
         <synod.it.processes>2</synod.it.processes>
         <synod.it.conformance>apache,synod</synod.it.conformance>
+      </properties>
+    </profile>
+    <!-- mvn -Prelease package: see docs/install/README.md. -->
+    <profile>
+      <id>release</id>
+      <modules>
+        <module>distribution</module>
+      </modules>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
   </profiles>
@@ -265,6 +279,11 @@
         <groupId>org.apache.curator</groupId>
         <artifactId>curator-x-discovery</artifactId>
         <version>${curator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>
