@@ -18,6 +18,8 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
+      <!-- Not managed by the parent, which would change the libraries of the applications in third-party. -->
+      <version>${commons-compress.version}</version>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

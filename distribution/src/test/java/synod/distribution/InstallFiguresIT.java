@@ -21,7 +21,7 @@ final class InstallFiguresIT extends PodTestCase {
     private enum Way {
         IMAGE("true", "/docker-entrypoint.sh zkServer.sh start-foreground"),
         PACKAGE("dpkg -i synod_*.deb", "run-unit.sh"),
-        TARBALL("tar -xf synod-*.tar.gz -C /usr --strip-components=1", "env -C /shared synod server");
+        TARBALL("tar -xf synod-*.tar.gz -C /opt; ln -s /opt/synod-*/bin/synod /usr/bin", "env -C /shared synod server");
 
         final String install;
         final String start;
@@ -33,7 +33,7 @@ final class InstallFiguresIT extends PodTestCase {
     }
 
     private Pod install(Way way, int run) throws Exception {
-        String host = way.ordinal() + "-" + run;
+        String host = way + "-" + run;
         Pod pod = way == Way.IMAGE ? pod(host).volumes("/data") : machine(host);
         if (way == Way.IMAGE) {
             pod.start("sleep", "infinity");

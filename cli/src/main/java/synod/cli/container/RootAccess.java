@@ -37,23 +37,38 @@ final class RootAccess {
             throws InterruptedException {
         try (Client client = ScriptSession.open(server, TIMEOUT_MILLIS, List.of())) {
             for (String path : List.of("/zookeeper/quota", "/zookeeper", "/")) {
-                // Only lists that were never changed: a server with a replaced disk must not undo the changes of an
-                // operator.
-                client.call(Call.sync(path));
-                if (client.call(Call.exists(path, false)).aversion() <= 0) {
-                    client.call(Call.setAcl(path, rules, -1));
-                    files.notes().accept("only the users of ZOO_SERVER_USERS have access to " + path + " now");
-                }
+                String note = setIfUnchanged(client, path, rules)
+                        ? "only the users of ZOO_SERVER_USERS have access to " + path + " now"
+                        : "the access list of " + path + " stays, because it was changed before";
+                files.notes().accept(note);
             }
             return true;
         } catch (NotConnectedException e) {
             return false;
         } catch (ServerErrorException e) {
-            if (e.code() != ServerError.NO_AUTH && e.code() != ServerError.SESSION_CLOSED_REQUIRE_AUTH) {
+            if (e.code() != ServerError.SESSION_CLOSED_REQUIRE_AUTH) {
                 throw e;
             }
-            files.notes().accept("the access list of / stays as it is: clients need a login already");
+            files.notes().accept("the access lists stay as they are, because all clients need a login");
             return true;
+        }
+    }
+
+    /** Sets an access list that was never changed. A server with a replaced disk must not undo the change of an operator. */
+    private static boolean setIfUnchanged(Client client, String path, List<AccessRule> rules)
+            throws InterruptedException {
+        try {
+            client.call(Call.sync(path));
+            if (client.call(Call.exists(path, false)).aversion() > 0) {
+                return false;
+            }
+            client.call(Call.setAcl(path, rules, -1));
+            return true;
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.NO_AUTH) {
+                throw e;
+            }
+            return false;
         }
     }
 }
