@@ -3,10 +3,13 @@ package synod.client;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.registry.RegistryReply;
+import synod.registry.RegistryRequest;
 import synod.tree.Acl;
 import synod.tree.Request;
 import synod.tree.Stat;
@@ -217,6 +220,15 @@ public final class Call<T> {
                 null);
     }
 
+    /** Sends a command to the outcome registry of a Synod ensemble. */
+    public static Call<RegistryReply> registry(RegistryRequest request) {
+        return new Call<>(
+                new ClientRequest.ServiceCall(RegistryRequest.SERVICE, request.encode()),
+                RegistryRequest.path(request.realm()),
+                in -> RegistryReply.decode(Objects.requireNonNullElse(in.readBuffer(), Bytes.EMPTY)),
+                null);
+    }
+
     static Call<Object> close() {
         return new Call<>(new ClientRequest.CloseSession(), "", in -> NOTHING, null);
     }
@@ -290,7 +302,9 @@ public final class Call<T> {
 
     /** Returns true if the request can change data. */
     boolean isWrite() {
-        return request instanceof ClientRequest.Write || request instanceof ClientRequest.Reconfig;
+        return request instanceof ClientRequest.Write
+                || request instanceof ClientRequest.Reconfig
+                || request instanceof ClientRequest.ServiceCall;
     }
 
     /** Returns the request as one frame, with its length. */

@@ -29,6 +29,11 @@ public interface StateMachine {
     /** Returns 64 bits that depend on everything applied so far. */
     long digest();
 
+    /** Returns true if no client has used the service yet. It then adds nothing to digests and snapshots. */
+    default boolean isUnused() {
+        return false;
+    }
+
     /** Freezes the present state for a snapshot. Commands may follow while the snapshot is written. */
     SnapshotSection snapshot();
 }

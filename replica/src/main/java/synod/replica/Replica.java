@@ -120,7 +120,7 @@ public final class Replica extends ZooKeeperNode {
         LogSwitcher.Host host = new LogSwitcher.Host(
                 zookeeper,
                 commandLog(Service.ZOOKEEPER),
-                services::lockItems,
+                services::losses,
                 () -> serving.isServing() && !members.isBusy());
         this.switcher = new LogSwitcher(self, diskId, wayBack, ports, log, applier, host);
         log.start(new LogListener());

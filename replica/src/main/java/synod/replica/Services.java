@@ -5,16 +5,21 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import synod.lock.LockTable;
+import synod.registry.OutcomeRegistry;
 import synod.replica.lock.LockService;
 import synod.replica.log.ClientPort;
+import synod.replica.log.ClientSide;
 import synod.replica.log.ClientSides;
 import synod.replica.log.CommandLog;
 import synod.replica.log.HostedService;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
+import synod.replica.migration.LogSwitcher;
 import synod.replica.mirror.MirrorPort;
 import synod.replica.mirror.MirrorTasks;
+import synod.replica.registry.RegistryClients;
+import synod.replica.registry.RegistryService;
 import synod.replica.zookeeper.ZooKeeperClients;
 import synod.replica.zookeeper.ZooKeeperCommands;
 import synod.replica.zookeeper.ZooKeeperService;
@@ -33,7 +38,9 @@ public final class Services {
     /** Returns all services of a server, with empty states. */
     public static Services all(ZooKeeperSettings settings) {
         Services services = new Services(settings);
-        return services.with(new LockService(new ZnodeFences(services.zookeeper::state)));
+        return services.with(new LockService(new ZnodeFences(services.zookeeper::state)))
+                .with(new RegistryService(
+                        session -> services.zookeeper().sessions().contains(session)));
     }
 
     /** Creates the ZooKeeper service with an empty state. */
@@ -73,7 +80,11 @@ public final class Services {
             Ports ports,
             ServerStart start) {
         for (HostedService<?> other : all.subList(1, all.size())) {
-            sides.add(other.id(), other.clientSide(logs.apply(other.id()), ports.clientsOf(other.id()), start));
+            ClientSide side = other.clientSide(logs.apply(other.id()), ports.clientsOf(other.id()), start);
+            sides.add(other.id(), side);
+            if (side instanceof RegistryClients registry) {
+                registry.serve(clients.serviceCalls(), zookeeper().tree(), log::ensembleId);
+            }
         }
         MirrorPort mirrors = ports.mirrors();
         if (mirrors != null) {
@@ -88,8 +99,15 @@ public final class Services {
         return Collections.unmodifiableList(all);
     }
 
-    /** Returns the number of nodes and sessions that clients have in the lock service. */
-    long lockItems() {
+    /** Returns the data that a switch to ZAB would lose. */
+    LogSwitcher.Losses losses() {
+        long transactions = all.stream()
+                .mapToLong(hosted -> hosted.state() instanceof OutcomeRegistry registry ? registry.inUse() : 0)
+                .sum();
+        return new LogSwitcher.Losses(lockItems(), transactions);
+    }
+
+    private long lockItems() {
         return all.stream()
                 .mapToLong(hosted -> hosted.state() instanceof LockTable locks ? locks.itemsOfClients() : 0)
                 .sum();

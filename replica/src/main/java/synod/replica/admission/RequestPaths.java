@@ -76,7 +76,7 @@ final class RequestPaths {
         if (names > MANY_CHILDREN) {
             return Lane.BULK;
         }
-        if (OpCode.isWrite(type) || type == OpCode.SYNC || type == OpCode.RECONFIG) {
+        if (OpCode.isWrite(type) || type == OpCode.SYNC || type == OpCode.RECONFIG || type == OpCode.SERVICE_CALL) {
             return Lane.WRITE;
         }
         return switch (type) {

@@ -73,15 +73,24 @@ public final class StateMachines implements StateMachine {
     public long digest() {
         long digest = 0;
         for (HostedService<?> service : services) {
-            digest = 31 * digest + service.state().digest();
+            if (!service.state().isUnused()) {
+                digest = 31 * digest + service.state().digest();
+            }
         }
         return digest;
     }
 
     @Override
     public SnapshotSection snapshot() {
-        return new Sections(
-                services.stream().map(service -> service.state().snapshot()).toList());
+        // The position identifies a section, so only the last ones can be left out.
+        int used = services.size();
+        while (services.get(used - 1).state().isUnused()) {
+            used--;
+        }
+        return new Sections(services.stream()
+                .limit(used)
+                .map(service -> service.state().snapshot())
+                .toList());
     }
 
     private static final class Sections implements SnapshotSection {

@@ -3,7 +3,7 @@ package synod.replica.migration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
@@ -58,10 +58,18 @@ public final class LogSwitcher implements Switcher {
      * The other parts of the replica.
      *
      * @param commands the log for commands of the ZooKeeper service
-     * @param lockItems supplies the number of nodes and sessions that clients have in the lock service
+     * @param losses supplies the data that a switch would lose
      * @param isSteady tells that this server serves clients, and has no open request to change the members
      */
-    public record Host(ZooKeeperState state, CommandLog commands, LongSupplier lockItems, BooleanSupplier isSteady) {}
+    public record Host(ZooKeeperState state, CommandLog commands, Supplier<Losses> losses, BooleanSupplier isSteady) {}
+
+    /**
+     * The data that ZAB cannot hold.
+     *
+     * @param lockItems the number of nodes and sessions that clients have in the lock service
+     * @param transactions the number of outcomes and running managers in the outcome registry
+     */
+    public record Losses(long lockItems, long transactions) {}
 
     /** @param way null if this server cannot use ZAB */
     public LogSwitcher(
@@ -106,7 +114,11 @@ public final class LogSwitcher implements Switcher {
                         + " lists other members: correct it, and restart the server";
             }
         }
-        long lost = dropsLocks ? 0 : host.lockItems.getAsLong();
+        Losses losses = host.losses.get();
+        if (losses.transactions > 0) {
+            return "ZAB cannot hold the outcome registry: let synod tx list become empty, and stop the transaction managers";
+        }
+        long lost = dropsLocks ? 0 : losses.lockItems;
         return lost == 0
                 ? null
                 : "ZAB cannot hold the " + lost

@@ -56,6 +56,7 @@ final class Reads {
                     REMOVE_WATCHES,
                     WHO_AM_I,
                     RECONFIG,
+                    SERVICE_CALL,
                     UNKNOWN -> false;
         };
     }
@@ -107,7 +108,7 @@ final class Reads {
                 }
                 ReplyEncoder.data(out, xid, zxid, znode);
             }
-            case WRITE, CLOSE_SESSION, AUTH, SASL, UNKNOWN ->
+            case WRITE, CLOSE_SESSION, AUTH, SASL, SERVICE_CALL, UNKNOWN ->
                 throw new InvariantViolationException("no answer to " + request);
         }
     }

@@ -63,6 +63,7 @@ final class RequestReader {
         return OpCode.isWrite(type)
                 || type == OpCode.SYNC
                 || type == OpCode.RECONFIG
+                || type == OpCode.SERVICE_CALL
                 || type == OpCode.CHECK
                 || type == OpCode.DELETE_CONTAINER
                 || (type == OpCode.CLOSE_SESSION && !isLocal);

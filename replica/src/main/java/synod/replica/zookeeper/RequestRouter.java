@@ -56,6 +56,7 @@ final class RequestRouter {
     /** Null if the leader resolves a change of the members like any other write. */
     private @Nullable ReconfigReceiver reconfigure;
 
+    private final ServiceCalls calls;
     private final RequestReader reader;
     private final BiConsumer<ClientState, Bytes> upgrade;
     private final ClientPort port;
@@ -93,6 +94,11 @@ final class RequestRouter {
         this.reader = new RequestReader(new RequestDecoder(settings.rules().extendedTypes()), port);
         this.upgrade = upgrade;
         this.port = port;
+        this.calls = new ServiceCalls(state, clients, replies, this);
+    }
+
+    ServiceCalls calls() {
+        return calls;
     }
 
     /** Refuses writes that can make the data grow from now on, or none. */
@@ -158,6 +164,7 @@ final class RequestRouter {
                     REMOVE_WATCHES,
                     WHO_AM_I -> defer(connection, header.xid(), request);
             case SYNC -> sync(connection, header.xid(), (ClientRequest.Sync) request);
+            case SERVICE_CALL -> call(connection, header.xid(), (ClientRequest.ServiceCall) request);
             case RECONFIG -> {
                 if (reconfigure == null) {
                     submitOperation(connection, header, body);
@@ -198,6 +205,16 @@ final class RequestRouter {
                 defer(connection, xid, request);
                 pausedFrames.take(connection, early);
             });
+        }
+    }
+
+    private void call(ClientState connection, int xid, ClientRequest.ServiceCall call) {
+        ErrorCode refusal = limit == WriteLimit.ALL ? ErrorCode.SYSTEM_ERROR : calls.submit(connection, xid, call);
+        if (refusal == ErrorCode.OK) {
+            connection.submitted++;
+            backpressure.add(1);
+        } else {
+            defer(connection, xid, new ClientRequest.Refused(Reply.Failed.of(refusal)));
         }
     }
 

@@ -135,6 +135,11 @@ public final class ZooKeeperClients implements ClientSide {
         router.syncWith(sources, this::takePaused);
     }
 
+    /** Returns the way from the client port to the other services. */
+    public ServiceCalls serviceCalls() {
+        return router.calls();
+    }
+
     /** Returns the answers that wait for a semi-synchronous mirror. */
     public HeldReplies heldReplies() {
         return server.held;

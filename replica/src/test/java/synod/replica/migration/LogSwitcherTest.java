@@ -44,6 +44,10 @@ class LogSwitcherTest {
     }
 
     private static LogSwitcher leader(Membership inFile, long lockItems) {
+        return leader(inFile, new LogSwitcher.Losses(lockItems, 0));
+    }
+
+    private static LogSwitcher leader(Membership inFile, LogSwitcher.Losses losses) {
         ZooKeeperState state =
                 new ZooKeeperState(new Tree(), new Sessions(Sessions.ZOOKEEPER_SECRET), 0, 0).copyForSwitch(1);
         ProtocolSwitch since =
@@ -57,7 +61,7 @@ class LogSwitcherTest {
                         OrderedLog.class,
                         Map.of("isLeading", true, "isVoting", true, "membership", MEMBERS, "durableUpTo", 0L)),
                 new LogApplier(new ZooKeeperCommands(state), new AppliedBatches(), 1, 0, 1, FeatureLevel.SUPPORTED),
-                new LogSwitcher.Host(state, stub(CommandLog.class, Map.of()), () -> lockItems, () -> true));
+                new LogSwitcher.Host(state, stub(CommandLog.class, Map.of()), () -> losses, () -> true));
         switcher.endOfBatch(0, true);
         switcher.onReport(OTHER, READY);
         return switcher;
@@ -89,6 +93,11 @@ class LogSwitcherTest {
 
         assertThat(switcher.obstacle(false)).contains("3 nodes and sessions", "--drop locks");
         assertThat(switcher.obstacle(true)).isNull();
+    }
+
+    @Test
+    void outcomesOfTransactionsAreNeverDropped() {
+        assertThat(leader(MEMBERS, new LogSwitcher.Losses(0, 1)).obstacle(true)).contains("outcome registry");
     }
 
     @Test

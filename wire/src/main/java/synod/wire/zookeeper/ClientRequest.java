@@ -40,6 +40,7 @@ public sealed interface ClientRequest {
         REMOVE_WATCHES,
         WHO_AM_I,
         RECONFIG,
+        SERVICE_CALL,
         UNKNOWN
     }
 
@@ -229,6 +230,14 @@ public sealed interface ClientRequest {
         @Override
         public Kind kind() {
             return Kind.RECONFIG;
+        }
+    }
+
+    /** A request for another service of the log. Only that service understands the body. */
+    record ServiceCall(int service, Bytes body) implements ClientRequest {
+        @Override
+        public Kind kind() {
+            return Kind.SERVICE_CALL;
         }
     }
 

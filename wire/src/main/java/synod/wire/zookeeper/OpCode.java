@@ -92,6 +92,9 @@ public final class OpCode {
     /** Reads the identities of the connection. */
     public static final int WHO_AM_I = 107;
 
+    /** Calls another service of the log, such as the outcome registry. Only Synod has this operation. */
+    public static final int SERVICE_CALL = 0x5359;
+
     /** Ends the session. */
     public static final int CLOSE_SESSION = -11;
 

@@ -257,6 +257,13 @@ public final class ReplyEncoder {
         end(out, start);
     }
 
+    /** Appends the result of a call of another service. */
+    public static void called(ByteWriter out, int xid, long zxid, Bytes result) {
+        int start = begin(out, xid, zxid);
+        out.writeSized(result);
+        end(out, start);
+    }
+
     private static int begin(ByteWriter out, int xid, long zxid) {
         int start = out.reserveInt();
         out.writeInt(xid);

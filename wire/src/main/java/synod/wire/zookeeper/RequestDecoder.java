@@ -65,6 +65,7 @@ public final class RequestDecoder {
             case OpCode.REMOVE_WATCHES -> new ClientRequest.RemoveWatches(in.readTextOrEmpty("path"), watchKind(in));
             case OpCode.WHO_AM_I -> ClientRequest.WhoAmI.INSTANCE;
             case OpCode.RECONFIG -> reconfig(in);
+            case OpCode.SERVICE_CALL -> new ClientRequest.ServiceCall(in.readInt("service"), in.readText("body"));
             default -> new ClientRequest.Unknown(type);
         };
     }

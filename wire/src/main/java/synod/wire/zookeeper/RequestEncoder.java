@@ -134,6 +134,11 @@ public final class RequestEncoder {
                 pathAndNumber(out, remove.path(), remove.watchKind().code());
             }
             case RECONFIG -> reconfig(out, (ClientRequest.Reconfig) request);
+            case SERVICE_CALL -> {
+                out.writeInt(OpCode.SERVICE_CALL);
+                out.writeInt(((ClientRequest.ServiceCall) request).service());
+                out.writeSized(((ClientRequest.ServiceCall) request).body());
+            }
             case REFUSED, UNKNOWN -> throw neverSent(request);
         }
     }

@@ -1,0 +1,126 @@
+package synod.registry;
+
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.SectionLoader;
+import synod.kernel.SnapshotSection;
+import synod.kernel.StateMachine;
+import synod.kernel.Turn;
+
+/**
+ * The state machine of the outcome registry.
+ *
+ * <pre>
+ * command = xid:4  session:8  ensemble:8  length:4  request:length, see {@link RegistryRequest}
+ * </pre>
+ */
+public final class OutcomeRegistry implements StateMachine {
+    /** Receives the result of each command of the log. */
+    public interface Results {
+        /** Takes a result, with the xid of the client's request. */
+        void onResult(int xid, RegistryReply reply);
+    }
+
+    private final TreeMap<String, RealmState> realms = new TreeMap<>();
+    private final RegistryLimits limits;
+    private final LongPredicate isSessionOpen;
+    private Results results = (xid, reply) -> {};
+    private long digest;
+    private int items;
+
+    /** @param isSessionOpen reads the replicated table of sessions */
+    public OutcomeRegistry(RegistryLimits limits, LongPredicate isSessionOpen) {
+        this.limits = limits;
+        this.isSessionOpen = isSessionOpen;
+    }
+
+    /** Registers the receiver of results. */
+    public void setResults(Results receiver) {
+        results = receiver;
+    }
+
+    /** Writes the command for a request that {@link RegistryRequest#decode} has accepted. */
+    public static void write(ByteWriter out, int xid, long session, long ensemble, Bytes request) {
+        out.writeInt(xid);
+        out.writeLong(session);
+        out.writeLong(ensemble);
+        out.writeSized(request);
+    }
+
+    @Override
+    public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
+        int xid = command.readInt();
+        long session = command.readLong();
+        long ensemble = command.readLong();
+        results.onResult(
+                xid, execute(RegistryRequest.decode(command.readSized()), session, ensemble, turn.timeMillis()));
+    }
+
+    /**
+     * Executes a request.
+     *
+     * @param session the session of the sender
+     * @param ensemble the random id of the ensemble
+     */
+    public RegistryReply execute(RegistryRequest request, long session, long ensemble, long timeMillis) {
+        RealmState realm = realms.get(request.realm());
+        if (realm == null
+                && request.command() instanceof RegistryCommand.Open open
+                && realms.size() < limits.realms()) {
+            realm = new RealmState(request.realm(), open.nonce());
+            add(realm);
+        }
+        if (realm == null) {
+            // A realm without room answers like an empty one, and keeps nothing.
+            return new RealmCommands(new RealmState(request.realm(), 0), limits, 0, ensemble, timeMillis)
+                    .execute(request.command(), session, isSessionOpen);
+        }
+        digest -= realm.digest();
+        items -= realm.items();
+        RegistryReply reply = new RealmCommands(realm, limits, limits.items() - items, ensemble, timeMillis)
+                .execute(request.command(), session, isSessionOpen);
+        digest += realm.digest();
+        items += realm.items();
+        return reply;
+    }
+
+    void add(RealmState realm) {
+        realms.put(realm.name, realm);
+        digest += realm.digest();
+        items += realm.items();
+    }
+
+    /** Returns the number of entries and of running managers. The ensemble must keep its registry while there are any. */
+    public long inUse() {
+        return realms.values().stream()
+                .mapToLong(realm -> realm.entries().size()
+                        + realm.epochs().stream()
+                                .filter(epoch -> isSessionOpen.test(epoch.session()))
+                                .count())
+                .sum();
+    }
+
+    @Override
+    public boolean isUnused() {
+        return realms.isEmpty();
+    }
+
+    @Override
+    public long digest() {
+        return digest;
+    }
+
+    @Override
+    public SnapshotSection snapshot() {
+        return new RegistrySection(realms.values(), digest);
+    }
+
+    /** Returns a loader that fills this registry, which must be empty. */
+    public SectionLoader<OutcomeRegistry> loader() {
+        return new RegistrySection.Loader(this);
+    }
+}

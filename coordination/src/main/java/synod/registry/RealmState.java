@@ -1,0 +1,134 @@
+package synod.registry;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.MalformedBytesException;
+import synod.tree.Hash64;
+
+/** The epochs and entries of one realm. All changes pass through this class, which keeps the digest and asserts the rules. */
+final class RealmState {
+    final String name;
+    final long nonce;
+    long lastEpoch;
+    long lastOrder;
+    private final TreeMap<EpochId, OpenEpoch> epochs = new TreeMap<>();
+    private final TreeMap<GlobalId, OutcomeEntry> entries = new TreeMap<>();
+    private final TreeMap<EpochId, Integer> entryCounts = new TreeMap<>();
+    private final ByteWriter scratch = new ByteWriter(256);
+    private long sum;
+    private int items;
+
+    RealmState(String name, long nonce) {
+        this.name = name;
+        this.nonce = nonce;
+    }
+
+    List<OpenEpoch> epochs() {
+        return List.copyOf(epochs.values());
+    }
+
+    boolean hasEpoch(EpochId id) {
+        return epochs.containsKey(id);
+    }
+
+    void add(OpenEpoch epoch) {
+        RegistryRule.NO_CLOCK.check(epochs.put(epoch.id(), epoch) == null, epoch);
+        sum += hash(epoch::write);
+        items++;
+    }
+
+    void removeEpoch(EpochId id) {
+        OpenEpoch epoch = epochs.remove(id);
+        if (epoch != null) {
+            sum -= hash(epoch::write);
+            items--;
+        }
+    }
+
+    @Nullable
+    OutcomeEntry entry(GlobalId id) {
+        return entries.get(id);
+    }
+
+    Collection<OutcomeEntry> entries() {
+        return entries.values();
+    }
+
+    Collection<OutcomeEntry> entriesAfter(GlobalId id) {
+        return entries.tailMap(id, false).values();
+    }
+
+    List<OutcomeEntry> entriesOf(EpochId epoch) {
+        return List.copyOf(
+                entries.subMap(new GlobalId(epoch, Long.MIN_VALUE), true, new GlobalId(epoch, Long.MAX_VALUE), true)
+                        .values());
+    }
+
+    int entryCount(EpochId epoch) {
+        return entryCounts.getOrDefault(epoch, 0);
+    }
+
+    void put(OutcomeEntry entry) {
+        OutcomeEntry before = entries.put(entry.id(), entry);
+        if (before != null) {
+            RegistryRule.WRITE_ONCE.check(before.isCommitted() == entry.isCommitted(), entry);
+            count(before, -1);
+        }
+        RegistryRule.BOUNDED.check(entry.branches().size() <= RegistryLimits.BRANCHES, entry);
+        count(entry, 1);
+    }
+
+    /** Removes an entry whose latest state is the argument. */
+    void remove(OutcomeEntry last) {
+        RegistryRule.KEEP_UNFINISHED.check(last.isFinished(), last);
+        OutcomeEntry stored = entries.remove(last.id());
+        if (stored != null) {
+            count(stored, -1);
+        }
+    }
+
+    private void count(OutcomeEntry entry, int sign) {
+        sum += sign * hash(entry::write);
+        items += sign * entry.items();
+        int left = entryCount(entry.id().epoch()) + sign;
+        if (left == 0) {
+            entryCounts.remove(entry.id().epoch());
+        } else {
+            entryCounts.put(entry.id().epoch(), left);
+        }
+    }
+
+    /** Returns the number of epochs, entries and branches. */
+    int items() {
+        return items;
+    }
+
+    long digest() {
+        return Hash64.fold(hash(this::writeHead), sum);
+    }
+
+    void writeHead(ByteWriter out) {
+        out.writeText(name);
+        out.writeLong(nonce);
+        out.writeLong(lastEpoch);
+        out.writeLong(lastOrder);
+    }
+
+    static RealmState readHead(ByteReader in) throws MalformedBytesException {
+        RealmState realm = new RealmState(RegistryLimits.readName(in), in.readLong());
+        realm.lastEpoch = in.readLong();
+        realm.lastOrder = in.readLong();
+        return realm;
+    }
+
+    private long hash(Consumer<ByteWriter> item) {
+        scratch.reset();
+        item.accept(scratch);
+        return Hash64.fold(Hash64.SEED, scratch.array(), 0, scratch.length());
+    }
+}
