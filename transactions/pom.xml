@@ -12,6 +12,10 @@
   <dependencies>
     <dependency>
       <groupId>synod</groupId>
+      <artifactId>coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
       <artifactId>consensus</artifactId>
     </dependency>
     <dependency>

@@ -70,7 +70,7 @@ public class ArchitectureTest {
                 .that(DETERMINISTIC)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("synod..", "java..", "org.jspecify.annotations")
+                .resideInAnyPackage("synod..", "java..", "javax.transaction.xa", "org.jspecify.annotations")
                 .allowEmptyShould(true)
                 .check(MODULE);
     }
@@ -94,6 +94,9 @@ public class ArchitectureTest {
                 .areDeclaredInClassesThat(DETERMINISTIC)
                 .and(DescribedPredicate.<JavaMember>describe(
                         "are written by hand", method -> !method.getModifiers().contains(JavaModifier.SYNTHETIC)))
+                .and(DescribedPredicate.<JavaMember>describe(
+                        "have names that the XA standard does not fix",
+                        method -> !method.getOwner().isAssignableTo("javax.transaction.xa.Xid")))
                 .should()
                 .haveNameNotMatching("get[A-Z].*")
                 .allowEmptyShould(true)

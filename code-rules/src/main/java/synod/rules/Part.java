@@ -22,7 +22,8 @@ public enum Part {
     /** Complete deterministic server. */
     REPLICA(List.of("synod.replica"), Set.of("KERNEL", "CONSENSUS", "COORDINATION", "STORAGE", "WIRE")),
     /** Commit protocols and transactional stores. */
-    TRANSACTIONS(List.of("synod.commit", "synod.transactions"), Set.of("KERNEL", "CONSENSUS", "STORAGE")),
+    TRANSACTIONS(
+            List.of("synod.commit", "synod.transactions"), Set.of("KERNEL", "CONSENSUS", "COORDINATION", "STORAGE")),
     /** Simulated clusters and their checkers. */
     SIMULATOR(
             List.of("synod.sim", "synod.check", "synod.lab"),
@@ -37,6 +38,8 @@ public enum Part {
     CLIENT(
             List.of("synod.client"),
             Set.of("KERNEL", "COORDINATION", "WIRE", "RESILIENCE", "LOCK_PROTOCOL", "LOCK_VERIFIER")),
+    /** The transaction manager for Jakarta Transactions. */
+    JTA(List.of("synod.jta"), Set.of("KERNEL", "COORDINATION", "TRANSACTIONS", "CLIENT")),
     /** Threads, sockets, disks and clocks. */
     SERVER(
             List.of(

@@ -1,0 +1,112 @@
+package synod.jta;
+
+import io.agroal.api.transaction.TransactionAware;
+import io.agroal.api.transaction.TransactionIntegration;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.SystemException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the connections of one Agroal pool take part in transactions. The pool must use an {@code XADataSource}. The application
+ * provides the library of Agroal.
+ */
+public final class AgroalTransactions implements TransactionIntegration {
+    private final SynodTransactions transactions;
+    private final RecoverableResource resource;
+
+    /** @param resource the database of the pool, as {@link SynodTransactions#register} has returned it */
+    public AgroalTransactions(SynodTransactions transactions, RecoverableResource resource) {
+        this.transactions = transactions;
+        this.resource = resource;
+    }
+
+    /** Returns the transaction of this thread. One that has ended must not let statements commit one by one. */
+    private @Nullable SynodTransaction working() throws SQLException {
+        SynodTransaction transaction = transactions.transaction();
+        if (transaction != null && !transaction.isWorking()) {
+            throw new SQLException(
+                    "transaction " + transaction + " has ended or passed its timeout", LentConnection.INVALID_STATE);
+        }
+        return transaction;
+    }
+
+    @Override
+    public @Nullable TransactionAware getTransactionAware() throws SQLException {
+        SynodTransaction transaction = working();
+        return transaction == null
+                ? null
+                : (TransactionAware) transaction.values().get(this);
+    }
+
+    @Override
+    public void associate(TransactionAware connection, @Nullable XAResource xa) throws SQLException {
+        SynodTransaction transaction = working();
+        connection.transactionCheckCallback(() -> working() != null);
+        if (transaction == null) {
+            return;
+        }
+        if (xa == null) {
+            throw new SQLException(
+                    "the pool of " + resource.name() + " has no XA. Give it the XADataSource class of the driver");
+        }
+        if (!connection.equals(transaction.values().get(this))) {
+            try {
+                transaction.enlistResource(new NamedXaResource(resource, xa, new Pooled(connection, transaction)));
+            } catch (RollbackException | SystemException | IllegalStateException e) {
+                connection.setFlushOnly();
+                throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
+            }
+            transaction.values().put(this, connection);
+        }
+        connection.transactionStart();
+    }
+
+    /** The pool calls this only for connections that no transaction holds. */
+    @Override
+    public boolean disassociate(TransactionAware connection) {
+        return true;
+    }
+
+    /** Recovery uses the data source of the registered resource. */
+    @Override
+    public void addResourceRecoveryFactory(ResourceRecoveryFactory factory) {}
+
+    @Override
+    public void removeResourceRecoveryFactory(ResourceRecoveryFactory factory) {}
+
+    private final class Pooled implements BranchConnection {
+        private final TransactionAware connection;
+        private final SynodTransaction transaction;
+
+        Pooled(TransactionAware connection, SynodTransaction transaction) {
+            this.connection = connection;
+            this.transaction = transaction;
+        }
+
+        @Override
+        public String mark() throws SQLException {
+            return resource.kind().mark((Connection) connection.getConnection());
+        }
+
+        @Override
+        public void revoke() {
+            if (transaction.isReaped()) {
+                // The application may be in a call, and Agroal cannot wait for its end.
+                connection.setFlushOnly();
+                RecoverableResource.close(() -> ((Connection) connection.getConnection()).abort(Runnable::run));
+            }
+            connection.transactionBeforeCompletion(false);
+        }
+
+        @Override
+        public void release(boolean isClean) {
+            if (!isClean) {
+                connection.setFlushOnly();
+            }
+            RecoverableResource.close(connection::transactionEnd);
+        }
+    }
+}

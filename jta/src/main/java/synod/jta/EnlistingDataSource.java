@@ -1,0 +1,146 @@
+package synod.jta;
+
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.SystemException;
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import javax.sql.DataSource;
+import javax.sql.XAConnection;
+import javax.sql.XADataSource;
+import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives each transaction one connection to a database, and keeps idle connections for later transactions. The limit of running
+ * transactions also limits the connections in transactions.
+ */
+final class EnlistingDataSource implements DataSource {
+    private static final int IDLE_CONNECTIONS = 64;
+    private static final long TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int CHECK_SECONDS = 5;
+
+    /** A connection of the driver. Drivers differ in the effects of a second {@code getConnection}, so there is only one. */
+    record Physical(XAConnection pooled, XAResource xa, Connection sql) {}
+
+    private record Idle(Physical connection, long sinceNanos) {}
+
+    private final SynodTransactions transactions;
+    private final RecoverableResource resource;
+    private final XADataSource source;
+    private final LinkedBlockingDeque<Idle> idle = new LinkedBlockingDeque<>(IDLE_CONNECTIONS);
+    private volatile boolean isClosed;
+
+    EnlistingDataSource(SynodTransactions transactions, RecoverableResource resource, XADataSource source) {
+        this.transactions = transactions;
+        this.resource = resource;
+        this.source = source;
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        SynodTransaction transaction = transactions.transaction();
+        if (transaction == null) {
+            return new LentConnection(this, resource.kind(), take(), false).handle();
+        }
+        synchronized (transaction) {
+            if (transaction.isWorking() && transaction.values().get(this) instanceof LentConnection known) {
+                return known.handle();
+            }
+            LentConnection lent = null;
+            try {
+                transaction.checkActive();
+                Physical physical = take();
+                lent = new LentConnection(this, resource.kind(), physical, true);
+                transaction.enlistResource(new NamedXaResource(resource, physical.xa(), lent));
+            } catch (RollbackException | SystemException | IllegalStateException e) {
+                if (lent != null) {
+                    lent.release(false);
+                }
+                throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
+            }
+            transaction.values().put(this, lent);
+            return lent.handle();
+        }
+    }
+
+    private Physical take() throws SQLException {
+        for (Idle next = idle.pollFirst(); next != null; next = idle.pollFirst()) {
+            if (System.nanoTime() - next.sinceNanos() < TRUSTED_NANOS
+                    || next.connection().sql().isValid(CHECK_SECONDS)) {
+                return next.connection();
+            }
+            RecoverableResource.close(next.connection().pooled()::close);
+        }
+        XAConnection pooled = source.getXAConnection();
+        try {
+            return new Physical(pooled, pooled.getXAResource(), pooled.getConnection());
+        } catch (SQLException | RuntimeException e) {
+            RecoverableResource.close(pooled::close);
+            throw e;
+        }
+    }
+
+    void giveBack(Physical connection, boolean isClean) {
+        if (!isClean || !idle.offerFirst(new Idle(connection, System.nanoTime()))) {
+            RecoverableResource.close(connection.pooled()::close);
+        }
+        if (isClosed) {
+            close();
+        }
+    }
+
+    void close() {
+        isClosed = true;
+        for (Idle next = idle.pollFirst(); next != null; next = idle.pollFirst()) {
+            RecoverableResource.close(next.connection().pooled()::close);
+        }
+    }
+
+    @Override
+    public Connection getConnection(String user, String password) throws SQLException {
+        throw new SQLFeatureNotSupportedException("set the user in the XADataSource, because recovery needs it too");
+    }
+
+    @Override
+    public @Nullable PrintWriter getLogWriter() throws SQLException {
+        return source.getLogWriter();
+    }
+
+    @Override
+    public void setLogWriter(PrintWriter out) throws SQLException {
+        source.setLogWriter(out);
+    }
+
+    @Override
+    public void setLoginTimeout(int seconds) throws SQLException {
+        source.setLoginTimeout(seconds);
+    }
+
+    @Override
+    public int getLoginTimeout() throws SQLException {
+        return source.getLoginTimeout();
+    }
+
+    @Override
+    public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+        return source.getParentLogger();
+    }
+
+    @Override
+    public <T> T unwrap(Class<T> type) throws SQLException {
+        if (!isWrapperFor(type)) {
+            throw new SQLException("this data source wraps no " + type.getName());
+        }
+        return type.cast(type.isInstance(this) ? this : source);
+    }
+
+    @Override
+    public boolean isWrapperFor(Class<?> type) {
+        return type.isInstance(this) || type.isInstance(source);
+    }
+}

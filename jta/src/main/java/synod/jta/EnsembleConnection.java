@@ -1,0 +1,159 @@
+package synod.jta;
+
+import jakarta.transaction.SystemException;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.client.Client;
+import synod.client.CreateOptions;
+import synod.client.Event;
+import synod.client.LoginFailedException;
+import synod.client.NotConnectedException;
+import synod.client.ServerError;
+import synod.client.ServerErrorException;
+import synod.registry.RegistryCommand;
+import synod.registry.RegistryReply;
+import synod.registry.RegistryRequest;
+
+/** A session with the ensemble. An ephemeral znode below the znode of the realm tells other managers when to look. */
+final class EnsembleConnection implements RegistryConnection, Client.Listener {
+    private static final CreateOptions EPHEMERAL = new CreateOptions(true, false, false, 0);
+    private static final AccessRule CREATOR = AccessRule.parse("auth::cdrwa");
+    private static final AccessRule NEW_REALMS = AccessRule.parse("world:anyone:cr");
+
+    private final TransactionSettings settings;
+    private final Client client;
+    private volatile Runnable onChange = () -> {};
+    private volatile @Nullable ServerError lastRefusal;
+
+    /** Connects, and creates the znode of the realm if it is missing. */
+    EnsembleConnection(TransactionSettings settings) throws InterruptedException, SystemException {
+        this.settings = settings;
+        try {
+            client = Client.connect(
+                    settings.servers(),
+                    settings.transport(),
+                    (int) settings.sessionTimeout().toMillis(),
+                    settings.auths(),
+                    this);
+        } catch (NotConnectedException | ServerErrorException | LoginFailedException e) {
+            throw SynodTransaction.failure("cannot connect to Synod: " + e.getMessage(), e);
+        }
+        try {
+            announce();
+            client.call(Call.registry(new RegistryRequest(settings.realm(), new RegistryCommand.Sweep())));
+        } catch (NotConnectedException | ServerErrorException e) {
+            client.close();
+            throw SynodTransaction.failure("cannot join the realm " + settings.realm() + ": " + explain(e), e);
+        }
+    }
+
+    private String explain(RuntimeException failure) {
+        ServerError code = failure instanceof ServerErrorException refused ? refused.code() : ServerError.OTHER;
+        return failure.getMessage()
+                + switch (code) {
+                    case NO_AUTH ->
+                        ". A manager needs the permissions r, w and c on " + RegistryRequest.path(settings.realm());
+                    case UNIMPLEMENTED -> ". The outcome registry needs Synod servers with synod.protocol=paxos";
+                    case EPHEMERAL_ON_LOCAL_SESSION -> ". Set localSessionsUpgradingEnabled=true on the servers";
+                    case NOT_READ_ONLY -> ". The ensemble is a read-only mirror";
+                    default -> "";
+                };
+    }
+
+    private void announce() throws InterruptedException {
+        String realm = RegistryRequest.path(settings.realm());
+        boolean isKnown = client.call(Call.whoAmI()).stream()
+                .anyMatch(identity -> !identity.scheme().equals("ip"));
+        createIfMissing(
+                RegistryRequest.REALMS,
+                isKnown ? List.of(CREATOR, NEW_REALMS) : AccessRule.OPEN,
+                CreateOptions.PERSISTENT);
+        List<AccessRule> acl = isKnown ? List.of(CREATOR) : AccessRule.OPEN;
+        createIfMissing(realm, acl, CreateOptions.PERSISTENT);
+        createIfMissing(realm + "/" + Long.toHexString(client.sessionId()), acl, EPHEMERAL);
+        client.call(Call.children(realm, false));
+        client.call(Call.watch(realm, false));
+    }
+
+    private void createIfMissing(String path, List<AccessRule> acl, CreateOptions mode) throws InterruptedException {
+        try {
+            client.call(Call.create(path, null, acl, mode));
+        } catch (ServerErrorException e) {
+            // An operator may have created the znode. If not, the next request fails with the reason.
+            boolean mayExist = e.code() == ServerError.NO_AUTH && !mode.isEphemeral();
+            if (e.code() != ServerError.NODE_EXISTS && !mayExist) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public boolean join(Runnable action) {
+        onChange = action;
+        return ask(() -> {
+                    announce();
+                    return true;
+                })
+                != null;
+    }
+
+    @Override
+    public boolean isConnected() {
+        return client.state() == Client.State.CONNECTED;
+    }
+
+    @Override
+    public @Nullable RegistryReply call(RegistryCommand command) {
+        // Client.call would repeat a refused request, and the caller counts the copies.
+        return ask(() -> Client.await(
+                client.send(Call.registry(new RegistryRequest(settings.realm(), command))),
+                Math.min(
+                        settings.sessionTimeout().toMillis(),
+                        settings.decisionWait().toMillis())));
+    }
+
+    private interface Question<T> {
+        T ask() throws InterruptedException;
+    }
+
+    private <T> @Nullable T ask(Question<T> question) {
+        try {
+            return isConnected() ? question.ask() : null;
+        } catch (NotConnectedException e) {
+            TransactionRuntime.LOG.log(Level.DEBUG, "no answer from Synod", e);
+        } catch (ServerErrorException e) {
+            TransactionRuntime.LOG.log(
+                    e.code() == lastRefusal ? Level.DEBUG : Level.WARNING, "Synod refuses a request: " + explain(e));
+            lastRefusal = e.code();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return null;
+    }
+
+    @Override
+    public long session() {
+        return client.sessionId();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    @Override
+    public void onEvent(Event event) {
+        onChange.run();
+    }
+
+    @Override
+    public void onState(Client.State state, String detail) {
+        TransactionRuntime.LOG.log(state == Client.State.CONNECTED ? Level.DEBUG : Level.WARNING, "Synod: " + detail);
+        if (state == Client.State.CONNECTED) {
+            onChange.run();
+        }
+    }
+}

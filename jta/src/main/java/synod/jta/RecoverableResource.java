@@ -1,0 +1,122 @@
+package synod.jta;
+
+import jakarta.transaction.Transaction;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.XAConnection;
+import javax.sql.XADataSource;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
+import synod.registry.RegistryLimits;
+import synod.transactions.xa.XaLink;
+import synod.transactions.xa.XaSource;
+
+/** A resource with a name, which recovery can connect to. Only such resources can take part in transactions. */
+public final class RecoverableResource implements XaSource {
+    private interface Opener {
+        XaLink open() throws Exception;
+    }
+
+    private final String name;
+    private final ResourceKind kind;
+    private final Opener opener;
+
+    private RecoverableResource(String name, ResourceKind kind, Opener opener) {
+        this.name = RegistryLimits.checkName("a resource", name);
+        this.kind = kind;
+        this.opener = opener;
+    }
+
+    static RecoverableResource of(String name, ResourceKind kind, RecoveryConnector connector) {
+        return new RecoverableResource(name, kind, () -> {
+            RecoveryConnector.Opened opened = connector.connect();
+            return new Link(kind, opened.xa(), opened.closer(), null);
+        });
+    }
+
+    static RecoverableResource of(String name, ResourceKind kind, XADataSource source) {
+        return new RecoverableResource(name, kind, () -> {
+            XAConnection connection = source.getXAConnection();
+            try {
+                return new Link(kind, connection.getXAResource(), connection::close, connection);
+            } catch (SQLException | RuntimeException e) {
+                close(connection::close);
+                throw e;
+            }
+        });
+    }
+
+    /** Returns the XA interface of a connection to this resource in the form that {@link Transaction#enlistResource} takes. */
+    public XAResource wrap(XAResource connection) {
+        return new NamedXaResource(this, connection, BranchConnection.FOREIGN);
+    }
+
+    ResourceKind kind() {
+        return kind;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public boolean mayVoteReadOnly() {
+        return kind.mayVoteReadOnly();
+    }
+
+    @Override
+    public boolean dropsEmptyBranches() {
+        return kind == ResourceKind.MARIADB;
+    }
+
+    @Override
+    public XaLink open() throws XAException {
+        try {
+            return opener.open();
+        } catch (Exception e) {
+            throw unavailable(e);
+        }
+    }
+
+    private static XAException unavailable(Exception cause) {
+        XAException failure = new XAException(cause.toString());
+        failure.errorCode = XAException.XAER_RMFAIL;
+        failure.initCause(cause);
+        return failure;
+    }
+
+    /** Closes a connection that is often broken already. */
+    static void close(AutoCloseable connection) {
+        try {
+            connection.close();
+        } catch (Exception e) {
+            TransactionRuntime.LOG.log(Level.DEBUG, "cannot close a connection", e);
+        }
+    }
+
+    private record Link(
+            ResourceKind kind,
+            XAResource xa,
+            AutoCloseable closer,
+            @Nullable XAConnection jdbc) implements XaLink {
+        @Override
+        public Fate probe(String mark) throws XAException {
+            if (jdbc == null) {
+                return Fate.NOT_KNOWN;
+            }
+            try (Connection connection = jdbc.getConnection()) {
+                return kind.probe(connection, mark);
+            } catch (SQLException e) {
+                throw unavailable(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            RecoverableResource.close(closer);
+        }
+    }
+}

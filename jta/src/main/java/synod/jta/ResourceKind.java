@@ -1,0 +1,82 @@
+package synod.jta;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.stream.Stream;
+import javax.sql.XADataSource;
+import synod.transactions.xa.XaLink;
+
+/** The known behaviour of a driver. The answers of drivers about themselves are not reliable enough. */
+public enum ResourceKind {
+    /** Remembers the results of old transactions, so recovery can check a missing branch. */
+    POSTGRESQL("org.postgresql."),
+    /** Lets other connections finish a branch only after the preparing one is closed. */
+    MARIADB("org.mariadb."),
+    /** Joins, suspends and votes read-only. */
+    DERBY("org.apache.derby."),
+    /** Loses a prepared branch when its connection is closed. */
+    H2("org.h2."),
+    /** Any other resource. The manager uses only the calls that every driver has. */
+    OTHER("");
+
+    private final String prefix;
+
+    ResourceKind(String prefix) {
+        this.prefix = prefix;
+    }
+
+    /** Returns the kind of a data source by the package of its class. */
+    public static ResourceKind of(XADataSource source) {
+        return Stream.of(values())
+                .filter(kind -> source.getClass().getName().startsWith(kind.prefix))
+                .findFirst()
+                .orElse(OTHER);
+    }
+
+    boolean joinsAndSuspends() {
+        return this == DERBY;
+    }
+
+    boolean mayVoteReadOnly() {
+        return this == DERBY || this == OTHER;
+    }
+
+    boolean losesBranchOnClose() {
+        return this == H2;
+    }
+
+    /** Returns the database's own id of the running transaction, or an empty text. */
+    String mark(Connection connection) throws SQLException {
+        if (this != POSTGRESQL) {
+            return "";
+        }
+        try (PreparedStatement query = connection.prepareStatement("SELECT txid_current_if_assigned()");
+                ResultSet row = query.executeQuery()) {
+            return row.next() ? Objects.requireNonNullElse(row.getString(1), "") : "";
+        }
+    }
+
+    /** Looks up the result of {@link #mark}. */
+    XaLink.Fate probe(Connection connection, String mark) throws SQLException {
+        if (this != POSTGRESQL) {
+            return XaLink.Fate.NOT_KNOWN;
+        }
+        try (PreparedStatement query = connection.prepareStatement("SELECT txid_status(?)")) {
+            query.setLong(1, Long.parseLong(mark));
+            try (ResultSet row = query.executeQuery()) {
+                String status = row.next() ? Objects.requireNonNullElse(row.getString(1), "") : "";
+                return switch (status) {
+                    case "committed" -> XaLink.Fate.COMMITTED;
+                    case "aborted" -> XaLink.Fate.ROLLED_BACK;
+                    case "" -> XaLink.Fate.NOT_KNOWN;
+                    default ->
+                        throw new SQLException("transaction " + mark + " is " + status
+                                + ", but not listed. Do all managers use this name for the same database?");
+                };
+            }
+        }
+    }
+}

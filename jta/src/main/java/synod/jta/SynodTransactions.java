@@ -1,0 +1,277 @@
+package synod.jta;
+
+import jakarta.transaction.HeuristicMixedException;
+import jakarta.transaction.HeuristicRollbackException;
+import jakarta.transaction.InvalidTransactionException;
+import jakarta.transaction.NotSupportedException;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
+import jakarta.transaction.TransactionManager;
+import jakarta.transaction.TransactionSynchronizationRegistry;
+import jakarta.transaction.UserTransaction;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import javax.sql.XADataSource;
+import org.jspecify.annotations.Nullable;
+import synod.registry.GlobalId;
+import synod.transactions.xa.XaRecovery;
+
+/**
+ * A transaction manager whose decisions are in a Synod ensemble. An application needs one. Thread-safe.
+ *
+ * <pre>{@code
+ * SynodTransactions transactions = SynodTransactions.start(TransactionSettings.builder("a:2181,b:2181,c:2181", "bank").build());
+ * DataSource accounts = transactions.dataSource("accounts", postgres);
+ * DataSource ledger = transactions.dataSource("ledger", mariadb);
+ * transactions.begin();
+ * // Use connections of both data sources.
+ * transactions.commit();
+ * }</pre>
+ *
+ * <p>Register all resources at the start: recovery scans only registered ones, and does not wait for their first use.
+ */
+public final class SynodTransactions
+        implements TransactionManager, UserTransaction, TransactionSynchronizationRegistry, AutoCloseable {
+    // Each manager has its own transactions, and an application has one manager.
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<SynodTransaction> current = new ThreadLocal<>();
+
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<Duration> timeouts = new ThreadLocal<>();
+
+    private final TransactionRuntime runtime;
+    private final RecoveryLoop recovery;
+    private final List<EnlistingDataSource> dataSources = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    /** Opens an epoch. Recovery runs only on request until {@link RecoveryLoop#start}. */
+    SynodTransactions(TransactionSettings settings, RegistryConnection registry) throws SystemException {
+        runtime = new TransactionRuntime(settings, registry);
+        recovery = new RecoveryLoop(runtime);
+        if (!runtime.start(recovery::wake)) {
+            runtime.close();
+            throw new SystemException("cannot open an epoch in the realm " + settings.realm()
+                    + ": the ensemble has not answered, or the registry is full. See: synod tx list "
+                    + settings.realm());
+        }
+    }
+
+    /**
+     * Connects to the ensemble, and starts recovery.
+     *
+     * @throws SystemException if the ensemble is not available, or refuses this manager
+     */
+    public static SynodTransactions start(TransactionSettings settings) throws SystemException, InterruptedException {
+        SynodTransactions transactions = new SynodTransactions(settings, new EnsembleConnection(settings));
+        transactions.recovery.start();
+        return transactions;
+    }
+
+    /**
+     * Registers a database, and returns a data source whose connections take part in the transaction of their thread. Outside
+     * a transaction they commit each statement.
+     *
+     * @param name the same for all managers of the realm, and never used for another database
+     */
+    public DataSource dataSource(String name, XADataSource source) {
+        return dataSource(name, ResourceKind.of(source), source);
+    }
+
+    /** Does the same as {@link #dataSource(String, XADataSource)} for a wrapper that hides the class of the driver. */
+    public DataSource dataSource(String name, ResourceKind kind, XADataSource source) {
+        EnlistingDataSource enlisting = new EnlistingDataSource(this, register(name, kind, source), source);
+        dataSources.add(enlisting);
+        return enlisting;
+    }
+
+    /** Registers a database for recovery. A pool such as Agroal provides the connections of the application. */
+    public RecoverableResource register(String name, ResourceKind kind, XADataSource source) {
+        return recovery.add(RecoverableResource.of(name, kind, source));
+    }
+
+    /** Registers any other resource for recovery, such as a message broker. */
+    public RecoverableResource register(String name, ResourceKind kind, RecoveryConnector connector) {
+        return recovery.add(RecoverableResource.of(name, kind, connector));
+    }
+
+    /** Runs a recovery pass now. Returns true if it has reached everything, and has left nothing in doubt that it may finish. */
+    public boolean recover() {
+        XaRecovery.Summary summary = recovery.pass();
+        return summary.isComplete() && summary.unfinished() == 0 && summary.damaged() == 0;
+    }
+
+    /** Returns the present figures. */
+    public TransactionMetrics metrics() {
+        XaRecovery.Summary last = recovery.last();
+        long ageMillis = last.oldestMillis() == 0 ? 0 : Math.max(0, System.currentTimeMillis() - last.oldestMillis());
+        return new TransactionMetrics(
+                runtime.counts(), runtime.active(), last.unfinished(), last.damaged(), Duration.ofMillis(ageMillis));
+    }
+
+    @Override
+    public void begin() throws NotSupportedException, SystemException {
+        if (transaction() != null) {
+            throw new NotSupportedException(
+                    "this thread has transaction " + transaction() + " already. End or suspend it first");
+        }
+        if (isClosed.get()) {
+            throw new SystemException("the transaction manager is closed");
+        }
+        GlobalId id = runtime.begin();
+        if (id == null) {
+            throw new SystemException(
+                    runtime.settings.maxActive() + " transactions are running. Try again later, or raise maxActive");
+        }
+        SynodTransaction begun = new SynodTransaction(
+                this, runtime, recovery, id, Objects.requireNonNullElse(timeouts.get(), runtime.settings.timeout()));
+        begun.startTimer();
+        current.set(begun);
+    }
+
+    @Nullable
+    SynodTransaction transaction() {
+        SynodTransaction own = current.get();
+        if (own != null && own.isOver()) {
+            // Another thread has ended it.
+            current.remove();
+            return null;
+        }
+        return own;
+    }
+
+    private SynodTransaction required() {
+        SynodTransaction own = transaction();
+        if (own == null) {
+            throw new IllegalStateException("this thread has no transaction. Call begin or resume first");
+        }
+        return own;
+    }
+
+    void leave(SynodTransaction ended) {
+        if (ended.equals(current.get())) {
+            current.remove();
+        }
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @throws OutcomeUnknownException if the ensemble, or the only resource, has not answered
+     */
+    @Override
+    public void commit()
+            throws RollbackException, HeuristicMixedException, HeuristicRollbackException, SystemException {
+        required().commit();
+    }
+
+    @Override
+    public void rollback() throws SystemException {
+        required().rollback();
+    }
+
+    @Override
+    public void setRollbackOnly() {
+        required().setRollbackOnly();
+    }
+
+    @Override
+    public int getStatus() {
+        SynodTransaction own = transaction();
+        return own == null ? Status.STATUS_NO_TRANSACTION : own.getStatus();
+    }
+
+    @Override
+    public @Nullable Transaction getTransaction() {
+        return transaction();
+    }
+
+    @Override
+    public void setTransactionTimeout(int seconds) throws SystemException {
+        if (seconds < 0) {
+            throw new SystemException("a timeout must be positive, or 0 for the default, but is " + seconds);
+        }
+        if (seconds == 0) {
+            timeouts.remove();
+        } else {
+            timeouts.set(Duration.ofSeconds(seconds));
+        }
+    }
+
+    /** Separates the transaction from this thread. It keeps its connections, so no driver has to suspend a branch. */
+    @Override
+    public @Nullable Transaction suspend() {
+        SynodTransaction own = transaction();
+        current.remove();
+        return own;
+    }
+
+    @Override
+    public void resume(@Nullable Transaction suspended) throws InvalidTransactionException {
+        if (transaction() != null) {
+            throw new IllegalStateException("this thread has transaction " + transaction() + " already");
+        }
+        if (suspended instanceof SynodTransaction own && own.owner.equals(this) && !own.isOver()) {
+            current.set(own);
+        } else if (suspended != null) {
+            throw new InvalidTransactionException(
+                    "transaction " + suspended + " has ended, or belongs to another manager");
+        }
+    }
+
+    @Override
+    public @Nullable Object getTransactionKey() {
+        SynodTransaction own = transaction();
+        return own == null ? null : own.id();
+    }
+
+    @Override
+    public void putResource(Object key, @Nullable Object value) {
+        Map<Object, Object> values = required().values();
+        if (value == null) {
+            values.remove(Objects.requireNonNull(key));
+        } else {
+            values.put(Objects.requireNonNull(key), value);
+        }
+    }
+
+    @Override
+    public @Nullable Object getResource(Object key) {
+        return required().values().get(Objects.requireNonNull(key));
+    }
+
+    @Override
+    public void registerInterposedSynchronization(Synchronization synchronization) {
+        required().interpose(synchronization);
+    }
+
+    @Override
+    public int getTransactionStatus() {
+        return getStatus();
+    }
+
+    @Override
+    public boolean getRollbackOnly() {
+        int status = required().getStatus();
+        return status == Status.STATUS_MARKED_ROLLBACK
+                || status == Status.STATUS_ROLLING_BACK
+                || status == Status.STATUS_ROLLEDBACK;
+    }
+
+    /** Stops recovery and ends the session. A running transaction with several branches can then only roll back. */
+    @Override
+    public void close() {
+        if (isClosed.compareAndSet(false, true)) {
+            recovery.close();
+            runtime.close();
+            dataSources.forEach(EnlistingDataSource::close);
+        }
+    }
+}

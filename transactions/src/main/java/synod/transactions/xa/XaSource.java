@@ -1,0 +1,20 @@
+package synod.transactions.xa;
+
+import javax.transaction.xa.XAException;
+
+/** A database or a message broker that recovery can connect to. */
+public interface XaSource {
+    /** Returns the name. It must mean the same resource for all managers of a realm. */
+    String name();
+
+    /** Opens a new connection. */
+    XaLink open() throws XAException;
+
+    /** Returns false if the resource never votes read-only, so that its vote is not worth a separate round. */
+    boolean mayVoteReadOnly();
+
+    /** Returns true if {@code XA_RBROLLBACK} after a yes vote only means that the branch had no changes. */
+    default boolean dropsEmptyBranches() {
+        return false;
+    }
+}
