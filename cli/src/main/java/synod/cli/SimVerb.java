@@ -28,6 +28,7 @@ import synod.sim.run.SimMain.Subject;
             "  switch       complete servers that switch between ZAB and Multi-Paxos",
             "  locks        holders of locks that pause, fenced resources and caches",
             "  mirror       ensembles that ship their logs to each other, with promotions",
+            "  xa           transaction managers, faulty databases and the outcome registry",
             "  commit       two-phase commit, three-phase commit and Paxos Commit, with 60",
             "               small runs per seed and protocol",
             "",
@@ -42,7 +43,7 @@ import synod.sim.run.SimMain.Subject;
 final class SimVerb implements Callable<Integer> {
     @Parameters(
             paramLabel = "SUBJECT",
-            description = "paxos, log, members, replica, multipaxos, zab, switch, locks, mirror or commit.")
+            description = "paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa or commit.")
     private String subject = "";
 
     @Option(
@@ -91,6 +92,6 @@ final class SimVerb implements Callable<Integer> {
         }
         throw new UserErrorException(
                 "\"" + word
-                        + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch, locks, mirror or commit");
+                        + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa or commit");
     }
 }

@@ -105,7 +105,8 @@ public final class ConnectionOptions {
         return millis(REPLY_TIMEOUT_MILLIS);
     }
 
-    Client connect(Client.Listener listener) throws IOException, InterruptedException {
+    /** Opens a session with any server of the ensemble. */
+    public Client connect(Client.Listener listener) throws IOException, InterruptedException {
         return connect(servers(), listener);
     }
 

@@ -9,8 +9,14 @@ import picocli.CommandLine.Spec;
         name = "tx",
         description = "Transactions over several processes.",
         mixinStandardHelpOptions = true,
-        subcommands = DemoVerb.class,
-        footer = {"", "Example:", "  synod tx demo --help"})
+        subcommands = {
+            OutcomeVerbs.ListOutcomes.class,
+            OutcomeVerbs.ShowOutcome.class,
+            OutcomeVerbs.ResolveOutcome.class,
+            OutcomeVerbs.ForgetOutcome.class,
+            DemoVerb.class
+        },
+        footer = {"", "Examples:", "  synod tx list bank", "  synod tx demo --help"})
 public final class TxVerb implements Runnable {
     // Picocli sets it before run().
     @Spec

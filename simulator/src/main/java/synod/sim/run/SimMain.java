@@ -18,6 +18,7 @@ import synod.sim.world.MirrorWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
+import synod.sim.xa.XaWorld;
 import synod.sim.zab.ZabSimulation;
 import synod.sim.zab.ZabWorld;
 
@@ -44,6 +45,8 @@ public final class SimMain {
         LOCKS,
         /** Ensembles that mirror each other over a faulty line. */
         MIRROR,
+        /** Transaction managers, faulty XA resources and the outcome registry. */
+        XA,
         /** The commit protocols. */
         COMMIT;
 
@@ -69,7 +72,7 @@ public final class SimMain {
                 throw new IllegalArgumentException(
                         "expected at least 1 seed and 0 to 7 nodes, found " + seeds + " and " + nodes);
             }
-            if ((subject == Subject.COMMIT || subject == Subject.SWITCH) && nodes > 0) {
+            if ((subject == Subject.COMMIT || subject == Subject.SWITCH || subject == Subject.XA) && nodes > 0) {
                 throw new IllegalArgumentException(
                         "--nodes does not apply to " + subject.word() + ": each run decides the number of processes");
             }
@@ -146,6 +149,7 @@ public final class SimMain {
             switch (options.subject) {
                 case LOG, MEMBERS, ZAB -> runCores(options.subject, seed);
                 case SWITCH -> runSwitches(seed);
+                case XA -> runManagers(seed);
                 case REPLICA -> runReplica(seed);
                 case LOCKS ->
                     report(Subject.LOCKS, LockWorld.run(seed, options.nodes, options.trace ? out::println : null));
@@ -188,6 +192,13 @@ public final class SimMain {
         return options.trace
                 ? (nanos, who, what) -> out.printf(Locale.ROOT, "%12.6f %-5s %s%n", nanos / 1e9, who, what)
                 : TraceSink.NONE;
+    }
+
+    private void runManagers(long seed) {
+        XaWorld.Result run = XaWorld.run(seed, options.trace ? out::println : line -> {});
+        run.counts().forEach((kind, count) -> faults.merge(kind, count, Long::sum));
+        String work = run.counts().getOrDefault("decided", 0L) + " decisions";
+        report(Subject.XA, seed, work, run.events(), 0, run.fingerprint(), run.failure());
     }
 
     private void runSwitches(long seed) {

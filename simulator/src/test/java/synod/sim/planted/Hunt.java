@@ -23,6 +23,7 @@ import synod.sim.world.MixedLevelWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
+import synod.sim.xa.XaWorld;
 import synod.sim.zab.ZabSimulation;
 import synod.sim.zab.ZabWorld;
 
@@ -31,6 +32,11 @@ public final class Hunt {
     private static final long SECOND = 1_000_000_000L;
 
     private Hunt() {}
+
+    /** Runs transaction managers with the outcome registry. */
+    public static @Nullable String xa(long seed) {
+        return XaWorld.run(seed, line -> {}).failure();
+    }
 
     /** Simulates an ensemble of whole replicas. Returns the first error, or null. */
     public static @Nullable String world(long seed) {

@@ -44,6 +44,7 @@ final class PlantedBugTest {
                 new BugList(
                         "paxosCommit", CommitPlantedBugTest.bugsOfPaxosCommit().toList()),
                 new BugList("pruning", CommitPlantedBugTest.bugsOfPruning().toList()),
+                new BugList("xa", XaPlantedBugTest.bugs().toList()),
                 new BugList("bank", TransactionsPlantedBugTest.bugs().toList()));
     }
 

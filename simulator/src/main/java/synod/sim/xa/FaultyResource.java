@@ -1,0 +1,250 @@
+package synod.sim.xa;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import synod.transactions.xa.BranchXid;
+import synod.transactions.xa.XaAnswer;
+import synod.transactions.xa.XaLink;
+import synod.transactions.xa.XaSource;
+
+/** An XA resource with the faults that real drivers show. */
+final class FaultyResource {
+    /** The peculiarities of a resource. */
+    enum Habit {
+        /** Remembers results, answers XAER_RMERR for a finished branch, and has an administrator who rolls branches back. */
+        POSTGRES,
+        /** Answers XAER_NOTA for a branch whose preparing connection is open. */
+        MARIADB,
+        /** Votes read-only, decides heuristically, and returns scans in pages. */
+        STANDARD,
+        /** Gives the code 0 for all errors. */
+        H2
+    }
+
+    private final XaWorld world;
+    private final Habit habit;
+    private final Map<BranchXid, XaChecker.Work> open = new LinkedHashMap<>();
+    private final Map<BranchXid, Link> owners = new LinkedHashMap<>();
+    private final List<XaChecker.Work> all = new ArrayList<>();
+
+    FaultyResource(XaWorld world, Habit habit) {
+        this.world = world;
+        this.habit = habit;
+    }
+
+    String name() {
+        return habit.name();
+    }
+
+    XaSource source(SimulatedJta user) {
+        return new XaSource() {
+            @Override
+            public String name() {
+                return FaultyResource.this.name();
+            }
+
+            @Override
+            public XaLink open() throws XAException {
+                user.pause();
+                if (world.isFault()) {
+                    throw error(XAException.XAER_RMFAIL);
+                }
+                return new Link(user);
+            }
+
+            @Override
+            public boolean mayVoteReadOnly() {
+                return habit == Habit.STANDARD;
+            }
+        };
+    }
+
+    /** Ends a prepared branch without a manager. */
+    void misbehave() {
+        XaChecker.Work work = open.values().stream()
+                .filter(each -> each.isPrepared)
+                .findFirst()
+                .orElse(null);
+        if (work != null && (habit == Habit.STANDARD || habit == Habit.POSTGRES)) {
+            world.note("resource decides alone", work.xid);
+            work.isPrepared = false;
+            work.isHeuristic = true;
+            work.isCommitted = habit == Habit.STANDARD && world.choose(2) == 0;
+            work.isListed = habit == Habit.STANDARD;
+            if (!work.isListed) {
+                open.remove(work.xid);
+            }
+        }
+    }
+
+    private XAException error(int code) {
+        world.note("XA error " + (habit == Habit.H2 ? 0 : code), name());
+        return new XAException(habit == Habit.H2 ? 0 : code);
+    }
+
+    /** One connection. */
+    final class Link implements XAResource, XaLink {
+        private final SimulatedJta user;
+        private final ArrayDeque<Xid> scan = new ArrayDeque<>();
+        private boolean isClosed;
+
+        Link(SimulatedJta user) {
+            this.user = user;
+        }
+
+        /** Starts a branch, and returns its mark. */
+        String begin(BranchXid xid) {
+            XaChecker.Work work = world.checker.begin(xid);
+            open.put(xid, work);
+            owners.put(xid, this);
+            all.add(work);
+            return habit == Habit.POSTGRES ? Integer.toString(all.size() - 1) : "";
+        }
+
+        /** Runs a call. A fault loses the request or the answer. */
+        private void call(XaAnswer.Order effect) throws XAException {
+            user.pause();
+            boolean isFault = world.isFault();
+            if (!isFault || world.choose(2) == 0) {
+                effect.send();
+            }
+            user.pause();
+            if (isFault) {
+                int[] codes = {
+                    XAException.XAER_RMFAIL, XAException.XAER_RMERR, XAException.XA_RETRY, XAException.XAER_PROTO
+                };
+                throw error(codes[world.choose(codes.length)]);
+            }
+        }
+
+        private XaChecker.Work find(Xid xid) throws XAException {
+            XaChecker.Work work = open.get((BranchXid) xid);
+            Link owner = owners.get((BranchXid) xid);
+            boolean isOwn = this.equals(owner);
+            if (work == null) {
+                throw error(habit == Habit.POSTGRES && isOwn ? XAException.XAER_RMERR : XAException.XAER_NOTA);
+            }
+            if (habit == Habit.MARIADB && !isOwn && owner != null && !owner.isClosed && !owner.user.isCrashed()) {
+                throw error(XAException.XAER_NOTA);
+            }
+            return work;
+        }
+
+        private void finish(Xid xid, boolean isCommit, boolean isOnePhase) throws XAException {
+            XaChecker.Work work = find(xid);
+            if (work.isHeuristic) {
+                throw error(work.isCommitted ? XAException.XA_HEURCOM : XAException.XA_HEURRB);
+            }
+            world.note(isCommit ? "branch commits" : "branch rolls back", xid);
+            world.checker.onFinish(work, isCommit, isOnePhase);
+            open.remove(work.xid);
+        }
+
+        @Override
+        public int prepare(Xid xid) throws XAException {
+            boolean isReadOnly = habit == Habit.STANDARD && world.choose(3) == 0;
+            call(() -> {
+                XaChecker.Work work = find(xid);
+                if (isReadOnly || world.choose(25) == 0) {
+                    work.isReadOnly = isReadOnly;
+                    open.remove(work.xid);
+                    if (!isReadOnly) {
+                        throw error(XAException.XA_RBINTEGRITY);
+                    }
+                } else {
+                    world.note("branch prepares", xid);
+                    work.isPrepared = true;
+                    work.isListed = true;
+                    work.hasVotedYes = true;
+                }
+            });
+            return isReadOnly ? XA_RDONLY : XA_OK;
+        }
+
+        @Override
+        public void commit(Xid xid, boolean isOnePhase) throws XAException {
+            call(() -> finish(xid, true, isOnePhase));
+        }
+
+        @Override
+        public void rollback(Xid xid) throws XAException {
+            call(() -> finish(xid, false, false));
+        }
+
+        @Override
+        public void forget(Xid xid) throws XAException {
+            call(() -> {
+                XaChecker.Work work = find(xid);
+                if (!work.isHeuristic) {
+                    throw error(XAException.XAER_PROTO);
+                }
+                world.checker.onForget(work);
+                open.remove(work.xid);
+            });
+        }
+
+        @Override
+        public Xid[] recover(int flags) throws XAException {
+            List<Xid> page = new ArrayList<>();
+            XaAnswer.Order read = () -> {
+                if (flags == TMSTARTRSCAN) {
+                    scan.clear();
+                    open.values().stream().filter(work -> work.isListed).forEach(work -> scan.add(work.xid));
+                }
+                while (!scan.isEmpty() && (habit != Habit.STANDARD || page.size() < 2)) {
+                    page.add(scan.removeFirst());
+                }
+            };
+            if (flags == TMSTARTRSCAN || habit == Habit.STANDARD) {
+                call(read);
+            }
+            return page.toArray(new Xid[0]);
+        }
+
+        @Override
+        public Fate probe(String mark) throws XAException {
+            XaChecker.Work work = all.get(Integer.parseInt(mark));
+            if (work.isPrepared || world.isFault()) {
+                throw error(XAException.XAER_RMFAIL);
+            }
+            return work.isCommitted ? Fate.COMMITTED : Fate.ROLLED_BACK;
+        }
+
+        @Override
+        public XAResource xa() {
+            return this;
+        }
+
+        @Override
+        public void close() {
+            isClosed = true;
+        }
+
+        @Override
+        public void start(Xid xid, int flags) {}
+
+        @Override
+        public void end(Xid xid, int flags) {}
+
+        @Override
+        public boolean isSameRM(XAResource other) {
+            return false;
+        }
+
+        @Override
+        public int getTransactionTimeout() {
+            return 0;
+        }
+
+        @Override
+        public boolean setTransactionTimeout(int seconds) {
+            return false;
+        }
+    }
+}

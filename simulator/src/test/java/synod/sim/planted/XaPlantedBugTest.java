@@ -1,0 +1,154 @@
+package synod.sim.planted;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Removes rules of the outcome registry and of the transaction manager in turn, together with their assertions. */
+@Tag("full")
+final class XaPlantedBugTest {
+    private static final String REGISTRY = "coordination/src/main/java/synod/registry/";
+    private static final String REALM = REGISTRY + "RealmCommands.java";
+    private static final String XA = "transactions/src/main/java/synod/transactions/xa/";
+    private static final String COMMIT = XA + "XaCommit.java";
+    private static final String RECOVERY = XA + "XaRecovery.java";
+    private static final String PHASE_TWO = XA + "PhaseTwo.java";
+
+    static Stream<PlantedBug> bugs() {
+        return Stream.of(ofRegistry(), ofCoordinator(), ofRecovery()).flatMap(bugs -> bugs);
+    }
+
+    /** Also removes the assertions, so that the checker of the simulation has to find the bug. */
+    private static PlantedBug bug(String name, String file, String right, String wrong) {
+        return PlantedBug.of(name, file, right, wrong)
+                .and(REGISTRY + "RegistryRule.java", "if (!isKept) {", "if (subject == this) {");
+    }
+
+    private static Stream<PlantedBug> ofRegistry() {
+        String decide = "if (known != Ruling.IN_PROGRESS) {";
+        return Stream.of(
+                bug(
+                        "R1: a closed epoch decides",
+                        REALM,
+                        decide,
+                        "if (known != Ruling.IN_PROGRESS && known != Ruling.FENCED) {"),
+                bug(
+                        "R1: a commit replaces an abort",
+                        REALM,
+                        decide,
+                        "if (known != Ruling.IN_PROGRESS && known != Ruling.ABORTED) {"),
+                bug(
+                        "R1: an abort of an open epoch is not kept",
+                        REALM,
+                        "(entry.isCommitted() || !isOpen(entry.id().epoch()))",
+                        "true"),
+                bug(
+                        "R5: an epoch number is given twice",
+                        REALM,
+                        "new EpochId(origin, ++realm.lastEpoch)",
+                        "new EpochId(origin, 1 + ++realm.lastEpoch % 3)"),
+                bug("R6: a closed epoch keeps its aborts", REALM, "realm.entriesOf(epoch).forEach(this::store);", ""),
+                bug(
+                        "R7: one finished branch removes the entry",
+                        REGISTRY + "OutcomeEntry.java",
+                        "branches.stream().allMatch(",
+                        "branches.isEmpty() || branches.stream().anyMatch("),
+                bug(
+                        "R9: the registry has no limit",
+                        REALM,
+                        "if (!hasRoom(decide.id(), 1 + decide.branches().size())) {",
+                        "if (decide.branches().isEmpty()) {"));
+    }
+
+    private static Stream<PlantedBug> ofCoordinator() {
+        return Stream.of(
+                bug(
+                        "R2: a commit does not wait for the answer",
+                        COMMIT,
+                        "if (reply == null) {",
+                        "if (reply == null) { finish(prepared, true);"),
+                bug(
+                        "R3: a timeout rolls back after the decision was sent",
+                        COMMIT,
+                        "if (reply == null) {",
+                        "if (reply == null) { finish(prepared, false);"),
+                bug(
+                        "R4: a repeated decision believes FENCED",
+                        COMMIT,
+                        "boolean isOnlyCopy = decisionsSent == 1;",
+                        "boolean isOnlyCopy = decisionsSent == 1 || ruling == Ruling.FENCED;"),
+                bug(
+                        "a failed prepare counts as a read-only vote",
+                        XA + "XaBranch.java",
+                        "vote.code() == XAResource.XA_RDONLY",
+                        "!vote.isOk()"),
+                bug(
+                        "a failed commit in one phase counts as a rollback",
+                        COMMIT,
+                        "new XaResult(XaResult.Kind.UNKNOWN, unclear",
+                        "new XaResult(XaResult.Kind.ROLLED_BACK, unclear"),
+                bug(
+                        "J1: the error code 0 counts as success",
+                        XA + "XaAnswer.java",
+                        "isSuccess ? FAILED : e.errorCode",
+                        "e.errorCode"),
+                bug(
+                        "J1: XAER_NOTA is believed",
+                        PHASE_TWO,
+                        "case XAResource.XA_OK ->",
+                        "case XAResource.XA_OK, XAException.XAER_NOTA ->"),
+                bug(
+                        "J1: XAER_RMERR is believed",
+                        PHASE_TWO,
+                        "state = afterResourceError(host, source, xid, pending.detail());",
+                        "state = BranchState.HEURISTIC_ROLLBACK;"));
+    }
+
+    private static Stream<PlantedBug> ofRecovery() {
+        return Stream.of(
+                bug(
+                        "R3: recovery presumes an abort without writing it",
+                        REALM,
+                        "store(new OutcomeEntry(id, false, ++realm.lastOrder, timeMillis, note, List.of()));",
+                        ""),
+                bug(
+                        "J1: a failed scan counts as empty",
+                        RECOVERY,
+                        "PhaseTwo.noteFailedScan(host, source, e);",
+                        "listed.put(source.name(), new java.util.LinkedHashSet<>());"),
+                bug(
+                        "J1: a scan stops after its first page",
+                        PHASE_TWO,
+                        "if (!collect(host, source, listed, seen, own)) {",
+                        "if (collect(host, source, listed, seen, own) || calls == 0) {"),
+                bug(
+                        "R7: an entry that is newer than the scan is finished",
+                        RECOVERY,
+                        "entry.order() <= orderBeforeScans && ",
+                        ""),
+                bug(
+                        "J3: recovery does not look up a missing branch",
+                        RECOVERY,
+                        "branch.state() == BranchState.PENDING ? branch.detail() : \"\"",
+                        "\"\""),
+                bug(
+                        "damage is forgotten without an operator",
+                        PHASE_TWO,
+                        "isCommit ? BranchState.CLEARED : BranchState.HEURISTIC_COMMIT",
+                        "BranchState.CLEARED"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isFound(PlantedBug bug) throws Exception {
+        BugSearch.assertFound("xa", bug);
+    }
+
+    /** The sources pass without their assertions. */
+    @Test
+    void findsNothingWithoutBug() throws Exception {
+        BugSearch.assertNothingFound("xa", bug("nothing", REALM, "private void close(", "private void  close("), 5);
+    }
+}

@@ -1,0 +1,39 @@
+package synod.sim.xa;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs transaction managers with faults. */
+final class XaSimTest {
+    @Test
+    @Tag("larger")
+    void everyTransactionHasOneOutcome() {
+        Set<String> seen = new TreeSet<>();
+        for (long seed = 1; seed <= Integer.getInteger("synod.seeds", 100) / 2; seed++) {
+            XaWorld.Result result = XaWorld.run(seed, line -> {});
+            assertThat(result.failure()).as("bin/synod sim xa --seed %d", seed).isNull();
+            seen.addAll(result.counts().keySet());
+        }
+        assertThat(seen)
+                .contains(
+                        "fenced",
+                        "outcome unknown",
+                        "recovered commit",
+                        "recovered rollback",
+                        "finished by absence",
+                        "heuristic",
+                        "resource missing",
+                        "transaction interrupted",
+                        "recovery interrupted",
+                        "application told HEURISTIC_MIXED");
+    }
+
+    @Test
+    void seedDeterminesTheRun() {
+        assertThat(XaWorld.run(1, line -> {})).isEqualTo(XaWorld.run(1, line -> {}));
+    }
+}
