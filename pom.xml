@@ -28,10 +28,12 @@
     <module>replica</module>
     <module>simulator</module>
     <module>lock-client</module>
+    <module>jta</module>
     <module>server</module>
     <module>lock-gateway</module>
     <module>benchmarks</module>
     <module>cli</module>
+    <module>jta-tests</module>
     <module>third-party</module>
     <module>integration</module>
   </modules>
@@ -70,6 +72,18 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.3</snakeyaml.version>
     <zookeeper.version>3.9.5</zookeeper.version>
+
+    <!-- The transaction manager, and the resources and frameworks of its tests. -->
+    <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
+    <agroal.version>2.8</agroal.version>
+    <artemis.version>2.56.0</artemis.version>
+    <derby.version>10.16.1.1</derby.version>
+    <h2.version>2.5.252</h2.version>
+    <jboss.logging.version>3.6.1.Final</jboss.logging.version>
+    <mariadb.version>3.5.11</mariadb.version>
+    <narayana.version>7.3.4.Final</narayana.version>
+    <postgresql.version>42.7.14</postgresql.version>
+    <spring.version>6.2.12</spring.version>
     <!-- Short tests end before the optimizing compiler pays off. Modules with long computations set 4. -->
     <test.compilerLevel>1</test.compilerLevel>
     <!-- The two test levels: see CONTRIBUTING.md. The profile "full" changes these values. -->

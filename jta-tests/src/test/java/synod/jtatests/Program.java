@@ -1,0 +1,100 @@
+package synod.jtatests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+
+/** A process that a test has started, with its output in a file. */
+final class Program implements AutoCloseable {
+    static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    private final Process process;
+    private final Path output;
+
+    Program(Path output, Map<String, String> environment, List<String> command) throws IOException {
+        this.output = output;
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(output.resolveSibling(".").toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        builder.environment().putAll(environment);
+        this.process = builder.start();
+    }
+
+    static Program java(Path output, String classPath, List<String> arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(JAVA, "-Xmx256m", "-XX:+UseSerialGC", "-cp", classPath));
+        if (!NarayanaComparisonIT.IS_MEASURING) {
+            command.add("-XX:TieredStopAtLevel=1");
+        }
+        command.addAll(arguments);
+        return new Program(output, Map.of(), command);
+    }
+
+    /** Waits for a condition, and fails after two minutes. */
+    static void await(String subject, Callable<Boolean> condition) {
+        Awaitility.await(subject)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(100))
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptionsMatching(e -> e instanceof SQLException || e instanceof IOException)
+                .until(condition);
+    }
+
+    String output() throws IOException {
+        return new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+    }
+
+    void awaitOutput(String text) {
+        await(text + " in " + output, () -> {
+            boolean wasAlive = process.isAlive();
+            boolean isThere = output().contains(text);
+            assertThat(isThere || wasAlive).as(output()).isTrue();
+            return isThere;
+        });
+    }
+
+    /** Waits for a successful end, and returns the output. */
+    String finish() throws IOException, InterruptedException {
+        boolean hasEnded = process.waitFor(3, TimeUnit.MINUTES);
+        close();
+        assertThat(hasEnded && process.exitValue() == 0).as(output()).isTrue();
+        return output();
+    }
+
+    void tell(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
+    }
+
+    void signal(String name) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Kills the process and its children, as {@code kill -9} does. */
+    @Override
+    public void close() {
+        List<ProcessHandle> children = process.descendants().toList();
+        children.forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().onExit().join();
+    }
+}

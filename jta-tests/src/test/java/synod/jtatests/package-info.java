@@ -1,0 +1,5 @@
+/** Tests of the transaction manager with real databases, a real broker and real Synod servers. */
+@NullMarked
+package synod.jtatests;
+
+import org.jspecify.annotations.NullMarked;
