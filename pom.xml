@@ -44,6 +44,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <axe.version>4.6.3</axe.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <awaitility.version>4.3.0</awaitility.version>
     <commons-compress.version>1.27.1</commons-compress.version>
@@ -67,10 +68,12 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
+    <preact.version>10.28.0</preact.version>
     <protobuf.version>4.36.2</protobuf.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.3</snakeyaml.version>
+    <uplot.version>1.6.30</uplot.version>
     <zookeeper.version>3.9.5</zookeeper.version>
 
     <!-- The transaction manager, and the resources and frameworks of its tests. -->

@@ -25,6 +25,7 @@ final class CommandList implements IHelpSectionRenderer {
                     List.of(
                             "server",
                             "ensemble",
+                            "login",
                             "status",
                             "doctor",
                             "seed",

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,6 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import synod.admin.AdminRole;
+import synod.admin.LoginLinks;
+import synod.admin.TokenFile;
+import synod.cli.admin.LoginVerb;
 
 /** Implements {@code synod ensemble}, which runs several servers on this machine, each in its own process. */
 @Command(
@@ -31,8 +36,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Server N uses port P+N-1 for clients, P+100+N-1 for locks, and P+1000+N-1 for",
-            "the other servers.",
+            "Server N uses port P+N-1 for clients, P+100+N-1 for locks, P+200+N-1 for the",
+            "web console and other HTTP requests, and P+1000+N-1 for the other servers.",
             "If you start the command again with the same folder, it keeps the data.",
             "To start a killed server again: synod server DIR/N/zoo.cfg",
             "",
@@ -43,7 +48,13 @@ import picocli.CommandLine.Spec;
         })
 final class EnsembleVerb implements Callable<Integer> {
     private static final String WHITELIST = "4lw.commands.whitelist";
+
+    /** Lines of {@code -D} with which the printed link would not work. */
+    private static final String OWN_ADMIN_PORT =
+            "(admin\\.(enableServer=false|serverPort|forceHttps)|synod\\.admin\\.(tokens|console=false)).*";
+
     private static final int LOCK_DISTANCE = 100;
+    private static final int ADMIN_DISTANCE = 200;
     private static final int PEER_DISTANCE = 1000;
     private static final int ELECTION_DISTANCE = 2000;
     private static final int STOP_SECONDS = 10;
@@ -129,6 +140,7 @@ final class EnsembleVerb implements Callable<Integer> {
             List<Integer> ports = List.of(
                     basePort + number - 1,
                     basePort + LOCK_DISTANCE + number - 1,
+                    basePort + ADMIN_DISTANCE + number - 1,
                     basePort + PEER_DISTANCE + number - 1);
             for (int port : ports) {
                 try (ServerSocket probe = new ServerSocket()) {
@@ -141,25 +153,38 @@ final class EnsembleVerb implements Callable<Integer> {
         }
     }
 
-    private void printSummary(PrintWriter out) {
+    private void printSummary(PrintWriter out) throws IOException {
         Path home = folder.toAbsolutePath().normalize();
         Path last = home.resolve(Integer.toString(servers));
-        List<String> lines = List.of(
+        List<String> summary = new ArrayList<>(List.of(
                 "",
                 "The ensemble is ready.",
                 "  connect string   " + connectString(),
-                "  use it           export SYNOD_SERVER=" + connectString(),
+                "  use it           export SYNOD_SERVER=" + connectString()));
+        if (lines.stream().noneMatch(line -> line.matches(OWN_ADMIN_PORT))) {
+            String admin = "127.0.0.1:" + (basePort + ADMIN_DISTANCE);
+            String link = new LoginLinks(tokenFile())
+                    .create("http://" + admin, "ensemble" + LoginVerb.SUFFIX, AdminRole.ADMIN, Instant.now());
+            summary.add("  web console      " + link);
+            summary.add("  log in again     bin/synod login --data-dir " + quoted(home) + " --admin " + admin);
+        }
+        summary.addAll(List.of(
                 "  data             " + home + ", one folder for each server",
                 "  logs             in this terminal, after the server's number",
                 "  kill server " + servers + "    kill -9 $(cat "
                         + quoted(last.resolve("synod").resolve("lock")) + ")",
                 "  start it again   bin/synod server " + quoted(last.resolve("zoo.cfg")),
                 "  stop all         Ctrl-C",
-                "");
+                ""));
         synchronized (out) {
-            lines.forEach(out::println);
+            summary.forEach(out::println);
             out.flush();
         }
+    }
+
+    /** Returns the token file, which all servers share. */
+    private Path tokenFile() {
+        return folder.toAbsolutePath().resolve(TokenFile.NAME);
     }
 
     /** Quotes a path for a shell. */
@@ -204,8 +229,13 @@ final class EnsembleVerb implements Callable<Integer> {
                 new StringBuilder("# Written by synod ensemble, which replaces this file at its next start.\n");
         text.append("tickTime=2000\ninitLimit=10\nsyncLimit=5\n");
         text.append("dataDir=").append(home.toString().replace("\\", "\\\\")).append('\n');
-        // Only one of the servers could use the admin port.
-        text.append("admin.enableServer=false\n");
+        text.append("admin.serverAddress=127.0.0.1\n");
+        text.append("admin.serverPort=")
+                .append(basePort + ADMIN_DISTANCE + number - 1)
+                .append('\n');
+        text.append("synod.admin.tokens=")
+                .append(tokenFile().toString().replace("\\", "\\\\"))
+                .append('\n');
         // The servers stop together, so none has to wait for the others.
         text.append("synod.stop.patienceMillis=0\n");
         if (lines.stream().noneMatch(line -> line.startsWith(WHITELIST))) {

@@ -17,6 +17,7 @@ import synod.cli.admin.BackupVerb;
 import synod.cli.admin.DoctorVerb;
 import synod.cli.admin.LadderVerb;
 import synod.cli.admin.LimitsVerb;
+import synod.cli.admin.LoginVerb;
 import synod.cli.admin.MemberVerb;
 import synod.cli.admin.MigrateVerb;
 import synod.cli.admin.MirrorVerb;
@@ -42,6 +43,7 @@ import synod.server.Release;
             ServerVerb.class,
             EnsembleVerb.class,
             DoctorVerb.class,
+            LoginVerb.class,
             SeedVerb.class,
             DetachVerb.class,
             MemberVerb.class,
@@ -86,6 +88,7 @@ public final class Main implements Runnable {
             "server",
             "ensemble",
             "doctor",
+            "login",
             "seed",
             "detach",
             "member",

@@ -34,7 +34,8 @@ class EnsembleIT {
             int base = Ports.free();
             boolean isFree = true;
             for (int i = 0; i < SERVERS; i++) {
-                isFree &= isFree(base + i) && isFree(base + 100 + i) && isFree(base + 1000 + i);
+                isFree &=
+                        isFree(base + i) && isFree(base + 100 + i) && isFree(base + 200 + i) && isFree(base + 1000 + i);
             }
             if (isFree) {
                 return base;

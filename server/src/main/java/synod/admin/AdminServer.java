@@ -52,6 +52,7 @@ public final class AdminServer implements AutoCloseable {
     private final Routes routes;
     private final @Nullable AdminTls tls;
     private @Nullable Channel listener;
+    private @Nullable WebConsole console;
     private final Set<Channel> connections = new HashSet<>();
     private final Set<Channel> lasting = new HashSet<>();
 
@@ -95,6 +96,11 @@ public final class AdminServer implements AutoCloseable {
         this.idleMillis = AdminSettings.DEFAULT_IDLE_MILLIS;
         this.portKey = portKey;
         this.routes = new Routes(pages, AdminSettings.DEFAULT_ROOT, sockets.loop(), List.of(), () -> false);
+    }
+
+    /** Adds the web console. Call it before {@link #start}. */
+    public void serve(WebConsole added) {
+        console = added;
     }
 
     /**
@@ -144,8 +150,11 @@ public final class AdminServer implements AutoCloseable {
         }
         channel.pipeline()
                 .addLast(new IdleStateHandler(0, 0, idleMillis, TimeUnit.MILLISECONDS))
-                .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES))
-                .addLast(new HttpRequestHandler(routes, MAX_BODY_BYTES, MAX_SECONDS, mayLast));
+                .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES));
+        if (console != null) {
+            channel.pipeline().addLast(console.newHandler());
+        }
+        channel.pipeline().addLast(new HttpRequestHandler(routes, MAX_BODY_BYTES, MAX_SECONDS, mayLast));
     }
 
     /** Stops accepting connections; the open ones end by themselves. Not for the event loop. */

@@ -7,5 +7,6 @@ import java.nio.file.Path;
  *
  * @param tokenFile the file with the tokens of callers; it may be missing
  * @param isOpen true if everyone may read metrics and use ZooKeeper's reading commands; false if they need a login
+ * @param hasConsole true if the port serves the web console, and browsers may log in
  */
-record AdminAccess(Path tokenFile, boolean isOpen) {}
+record AdminAccess(Path tokenFile, boolean isOpen, boolean hasConsole) {}

@@ -67,7 +67,7 @@ final class AdminKeys {
         } catch (InvalidPathException e) {
             values.problem("synod.admin.tokens=" + tokens + " is not a valid path: " + e.getReason());
         }
-        return new AdminAccess(file, open == Readers.ALL);
+        return new AdminAccess(file, open == Readers.ALL, values.flag("synod.admin.console", true));
     }
 
     /** The pages that need no login. */

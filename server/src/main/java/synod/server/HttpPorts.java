@@ -12,6 +12,7 @@ import synod.admin.AdminPage;
 import synod.admin.AdminServer;
 import synod.admin.AdminSettings;
 import synod.admin.TokenFile;
+import synod.admin.WebConsole;
 import synod.audit.AuditLog;
 import synod.gateway.ClientGateway;
 import synod.gateway.GatewayReport;
@@ -91,6 +92,11 @@ final class HttpPorts implements AutoCloseable {
                         () -> node.clientEvents().isServing()
                                 || node.clientEvents().isReadOnly(),
                         tls.admin());
+        if (admin != null && configuration.access().hasConsole()) {
+            WebConsole console = new WebConsole(tokens.path(), background::execute);
+            admin.serve(console);
+            http.loop().scheduleAtFixedRate(console::endExpiredLogins, 1, 1, TimeUnit.MINUTES);
+        }
         MetricsSettings more = configuration.metrics();
         this.metrics = more == null
                 ? null

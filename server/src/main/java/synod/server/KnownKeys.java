@@ -81,6 +81,7 @@ final class KnownKeys {
                         + " synod.changes.keepMiB synod.changes.keepHours synod.changes.maxMiB synod.changes.reserveMiB"
                         + " synod.mirror.compareSeconds synod.mirror.logins"
                         + " synod.keptChanges synod.upgrade.autoFinishHours synod.admin.tokens synod.admin.open synod.audit.file"
+                        + " synod.admin.console"
                         + " synod.audit.format synod.audit.onFull synod.backup.dir synod.backup.everyMinutes"
                         + " synod.backup.keep synod.backup.keepDays synod.import synod.flow synod.locks.port"
                         + " synod.locks.address synod.locks.cell synod.locks.dnsPort synod.locks.serverPorts");

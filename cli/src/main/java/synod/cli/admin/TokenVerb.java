@@ -56,6 +56,19 @@ public final class TokenVerb {
                 paramLabel = "FILE",
                 description = "The file, if zoo.cfg names another one with synod.admin.tokens.")
         private @Nullable Path file;
+
+        /** @throws IllegalArgumentException if the options name no file in an existing folder */
+        Path path() {
+            Path path = file == null && dataDirectory != null ? dataDirectory.resolve(TokenFile.NAME) : file;
+            if (path == null) {
+                throw new IllegalArgumentException("name the data folder of the server with --data-dir DIR");
+            }
+            Path parent = path.toAbsolutePath().getParent();
+            if (parent == null || !Files.isDirectory(parent)) {
+                throw new IllegalArgumentException("there is no folder " + parent);
+            }
+            return path;
+        }
     }
 
     @Command(
@@ -130,24 +143,15 @@ public final class TokenVerb {
     }
 
     private int change(Location location, Change change) {
-        Path folder = location.dataDirectory;
-        Path path = location.file == null && folder != null ? folder.resolve(TokenFile.NAME) : location.file;
-        if (path == null) {
-            return usage("name the data folder of the server with --data-dir DIR");
-        }
-        Path parent = path.toAbsolutePath().getParent();
-        if (parent == null || !Files.isDirectory(parent)) {
-            return usage("there is no folder " + parent);
-        }
-        TokenFile file = new TokenFile(path);
-        file.reload();
         try {
+            TokenFile file = new TokenFile(location.path());
+            file.reload();
             change.run(file);
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
             return usage(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            spec.commandLine().getErr().println("synod: cannot write " + path + ": " + e);
+            spec.commandLine().getErr().println("synod: cannot write " + location.path() + ": " + e);
             return ExitCode.SOFTWARE;
         }
     }

@@ -1,0 +1,29 @@
+package synod.admin;
+
+import io.netty.channel.ChannelHandler;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+
+/** The web console of one HTTP port: its files, and the logins of browsers. For the thread of the HTTP server. */
+public final class WebConsole {
+    private final ConsoleFiles files = new ConsoleFiles(WebConsole.class.getClassLoader());
+    private final BrowserLogins logins = new BrowserLogins();
+    private final LoginLinks links;
+    private final Executor background;
+
+    /** @param background runs tasks that read files */
+    public WebConsole(Path tokenFile, Executor background) {
+        this.links = new LoginLinks(tokenFile);
+        this.background = background;
+    }
+
+    /** Ends the logins that are too old. Call it regularly, so that their streams end too. */
+    public void endExpiredLogins() {
+        logins.endExpired(System.nanoTime());
+    }
+
+    /** Returns the handler for a new connection. */
+    ChannelHandler newHandler() {
+        return new BrowserHandler(files, logins, links, background);
+    }
+}

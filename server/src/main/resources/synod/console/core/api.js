@@ -1,0 +1,90 @@
+// Requests to the server that sent this page.
+import {queryText} from './route.js';
+import {store} from './view.js';
+import {sentence} from './format.js';
+
+const KEY = 'synod.key';
+const KEY_HEADER = 'X-Synod-Key';
+const TIMEOUT_MILLIS = 60_000;
+
+/** The login. Its phase is 'opening', 'in' or 'out'. The reason says why it has ended. */
+export const login = store({phase: 'opening', reason: null});
+
+export class ApiError extends Error {
+    /** The status is 0 if there was no answer. */
+    constructor(status, message, code) {
+        super(sentence(message));
+        this.status = status;
+        this.code = code;
+    }
+}
+
+export const hasKey = () => localStorage.getItem(KEY) != null;
+export const forgetKey = () => localStorage.removeItem(KEY);
+
+/** Sends a request and returns the successful response. The path is relative, so the console works behind a proxy. */
+export async function send(method, path, {query = {}, body, headers, signal = AbortSignal.timeout(TIMEOUT_MILLIS)} = {}) {
+    let response;
+    try {
+        response = await fetch(path + queryText(query), {
+            method,
+            body,
+            signal,
+            headers: {[KEY_HEADER]: localStorage.getItem(KEY) ?? '', ...headers},
+            // With the policy of the page, some browsers would send "Origin: null".
+            referrerPolicy: 'same-origin',
+        });
+    } catch {
+        throw new ApiError(0, method === 'GET'
+            ? 'The server does not answer.'
+            : 'The server does not answer. The change may have happened: check it before you try again.');
+    }
+    if (response.headers.has(KEY_HEADER)) {
+        localStorage.setItem(KEY, response.headers.get(KEY_HEADER));
+    }
+    if (response.ok) {
+        return response;
+    }
+    if (response.status === 401 && login.value.phase === 'in') {
+        forgetKey();
+        login.set({phase: 'out', reason: 'Your login has ended: the server has restarted, the token was deleted, or 8 hours are over.'});
+    }
+    throw await refusal(response, path);
+}
+
+async function refusal(response, path) {
+    const answer = await response.json().catch(() => ({}));
+    const fallback = response.status === 404
+        ? missing(path)
+        : `The server has refused the request with the status ${response.status}.`;
+    return new ApiError(response.status, answer.error ?? fallback, answer.code);
+}
+
+const missing = path => `This server has no route /${path}. It probably runs another release: see the page Members.`;
+
+/** Sends a request and returns its JSON. The commands of ZooKeeper report a failure with the status 200. */
+export async function call(method, path, options) {
+    const answer = await (await send(method, path, options)).json();
+    if (answer.error) {
+        throw new ApiError(200, answer.error.startsWith('Unknown command') ? missing(path) : answer.error);
+    }
+    return answer;
+}
+
+export const get = (path, query, signal) => call('GET', path, {query, signal});
+export const post = (path, query, body) => call('POST', path, {query, body});
+
+const encoded = path => path.split('/').map(encodeURIComponent).join('/');
+export const treePath = path => `api/v1/tree${encoded(path)}`;
+export const historyPath = path => `api/v1/history${encoded(path)}`;
+
+/** Repeats a request while its answer has a cursor. Returns false if isWanted() has ended it early. */
+export async function inPieces(request, onPiece, isWanted = () => true) {
+    let after = null;
+    do {
+        const piece = await request(after);
+        onPiece(piece);
+        after = piece.next;
+    } while (after != null && isWanted());
+    return after == null;
+}

@@ -1,0 +1,53 @@
+// Numbers and times for people. Measured values have three significant digits; counts are exact.
+export const NONE = '–';
+
+const exact = new Intl.NumberFormat('en-US');
+const rounded = new Intl.NumberFormat('en-US', {maximumSignificantDigits: 3});
+const orNone = format => value => value == null ? NONE : format(value);
+
+export const count = orNone(value => exact.format(value));
+export const amount = orNone(value => rounded.format(Math.round(value * 100) / 100));
+export const rate = orNone(value => `${amount(value)}/s`);
+export const percent = orNone(share => `${(share * 100).toFixed(share < 0.1 && share > 0 ? 1 : 0)} %`);
+export const plural = (value, one, many = `${one}s`) => `${count(value)} ${value === 1 ? one : many}`;
+
+export const bytes = orNone(value => {
+    const step = Math.min(4, Math.max(0, Math.floor(Math.log2(value || 1) / 10)));
+    return `${amount(value / 1024 ** step)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][step]}`;
+});
+
+export const millis = orNone(value => value < 1_000 ? `${amount(value)} ms` : value < 60_000 ? `${amount(value / 1_000)} s` : span(value));
+
+/** Returns a longer time in whole units, such as "2 h 5 min". */
+export const span = orNone(value => {
+    const seconds = Math.max(0, Math.floor(value / 1_000));
+    const parts = [[Math.floor(seconds / 86_400), 'd'], [Math.floor(seconds / 3_600) % 24, 'h'], [Math.floor(seconds / 60) % 60, 'min']];
+    const first = parts.findIndex(([number]) => number > 0);
+    return first < 0 ? `${seconds} s` : parts.slice(first, first + 2).map(part => part.join(' ')).join(' ');
+});
+
+const two = number => String(number).padStart(2, '0');
+
+export function clock(time) {
+    const date = new Date(time);
+    return [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
+}
+
+/** Returns the local time, with the date unless it is today. */
+export function moment(time) {
+    const date = new Date(time);
+    const day = `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())} `;
+    return (date.toDateString() === new Date().toDateString() ? '' : day) + clock(time);
+}
+
+export const capital = text => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Turns a message of the server into a sentence. A first word that is a name or a key keeps its case. */
+export const sentence = text => (/^[a-z]+[ :]/.test(text) ? capital(text) : text) + (/[.?!]$/.test(text) ? '' : '.');
+
+export const parentOf = path => path.slice(0, path.lastIndexOf('/')) || '/';
+export const childOf = (path, name) => `${path === '/' ? '' : path}/${name}`;
+export const nameOf = path => path.slice(path.lastIndexOf('/') + 1) || '/';
+
+/** Returns the root, the other ancestors, and the path itself. */
+export const lineage = path => path === '/' ? ['/'] : [...lineage(parentOf(path)), path];

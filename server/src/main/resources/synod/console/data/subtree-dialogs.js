@@ -1,0 +1,142 @@
+// Dialogs that work on a whole subtree. Each counts the subtree first, works in pieces, and says how far it came.
+import {h, useState} from '../core/view.js';
+import {call, get, inPieces, post, treePath} from '../core/api.js';
+import {bytes, count, nameOf, parentOf, plural} from '../core/format.js';
+import {useAction, useAnswer} from '../core/requests.js';
+import {announce, Dialog} from '../ui/dialog.js';
+import {Check, download, Field, Loaded, Notice} from '../ui/parts.js';
+import {Difference} from './difference.js';
+import {encode} from './value.js';
+
+const MAX_LISTED = 1_000;
+
+const useSize = path => useAnswer(treePath(path), {op: 'count'});
+
+const Size = ({answer, verb}) => h(Loaded, {answer}, size => h('p',
+    `This ${verb} `, h('b', plural(size.znodes, 'znode')), ` with ${bytes(size.bytes)} of data.`,
+    size.ephemerals > 0 && ` ${count(size.ephemerals)} of them belong to running sessions.`,
+    size.hidden > 0 && ` You may not read ${count(size.hidden)} of them.`));
+
+const Progress = ({done, total, text}) => done > 0 && h('div.stack',
+    h('progress', {value: done, max: total ?? done, 'aria-label': 'Progress'}),
+    h('p', {role: 'status'}, text));
+
+export function DeleteDialog({znode: {path, stat}, onChanged, onClose}) {
+    const size = useSize(path);
+    const [typed, setTyped] = useState('');
+    const [gone, setGone] = useState({paths: [], left: null});
+    const action = useAction();
+    const total = size.data?.znodes;
+    async function remove(isWanted) {
+        // The server refuses a piece if the subtree no longer has the size that the person has confirmed.
+        let left = total;
+        try {
+            while (left > 0 && isWanted()) {
+                const query = total === 1 ? {version: stat.version} : {recursive: true, count: left};
+                const {deleted = [path], remaining = 0} = await call('DELETE', treePath(path), {query});
+                left = remaining;
+                setGone(last => ({paths: last.paths.concat(deleted), left}));
+            }
+        } finally {
+            if (left > 0) {
+                setTyped('');
+                size.reload();
+            }
+            onChanged(path, left > 0 ? path : parentOf(path));
+        }
+        if (left === 0) {
+            announce(`Deleted ${path}${total > 1 ? ` with ${plural(total - 1, 'znode')} below it` : ''}.`);
+            onClose();
+        }
+    }
+    const done = gone.paths.length;
+    const isReady = total === 1 || (total != null && typed.replaceAll(',', '').trim() === String(total));
+    return h(Dialog, {title: `Delete ${path}`, submit: 'Delete', isDangerous: true, canStop: true, isReady, action, onSubmit: remove, onClose},
+        h(Size, {answer: size, verb: 'deletes'}),
+        total > 1 && h(Field, {label: 'Type the number of znodes to confirm', inputMode: 'numeric', value: typed, onChange: setTyped}),
+        h(Progress, {done, total: done + gone.left, text: `${action.isBusy ? '' : 'Stopped. '}${count(done)} deleted, ${count(gone.left)} left.`}),
+        done > 0 && !action.isBusy && h('details',
+            h('summary', done > MAX_LISTED ? `The last ${count(MAX_LISTED)} znodes that are gone` : 'The znodes that are gone'),
+            h('pre.value', {tabIndex: 0, role: 'group', 'aria-label': 'Deleted znodes'}, gone.paths.slice(-MAX_LISTED).join('\n')),
+            h('button.small', {type: 'button', onClick: () => download('deleted.txt', [gone.paths.join('\n'), '\n'])}, 'Download the whole list')));
+}
+
+export function CopyDialog({znode: {path}, isMove, onChanged, onClose}) {
+    const size = useSize(path);
+    const [to, setTo] = useState(isMove ? path : `${path}-copy`);
+    const [done, setDone] = useState(0);
+    const action = useAction();
+    async function copy(isWanted) {
+        let copied = 0;
+        const isComplete = await inPieces(
+            after => post(treePath(path), {op: isMove ? 'move' : 'copy', to, after}),
+            piece => setDone(copied += piece.copied ?? piece.moved),
+            isWanted).finally(() => onChanged(to, path));
+        if (isComplete) {
+            announce(`${isMove ? 'Moved' : 'Copied'} ${plural(copied, 'znode')} to ${to}.`);
+            onChanged(path, to);
+            onClose();
+        }
+    }
+    const verb = isMove ? 'Move' : 'Copy';
+    const isReady = Boolean(size.data) && to.startsWith('/') && to !== path;
+    return h(Dialog, {title: `${verb} ${path}`, submit: verb, canStop: !isMove, isReady, action, onSubmit: copy, onClose},
+        h(Field, {
+            label: 'New path', value: to, onChange: setTo,
+            hint: isMove ? 'Its parent must exist. All znodes move in one step. Clients see deletes and creates.' : 'Its parent must exist. Ephemeral znodes are left out.',
+        }),
+        h(Size, {answer: size, verb: isMove ? 'moves' : 'copies'}),
+        h(Progress, {done, total: size.data?.znodes, text: `${action.isBusy ? '' : 'Stopped. '}${count(done)} copied.`}));
+}
+
+export function AclDialog({znode: {path, acl, stat}, onChanged, onClose}) {
+    const [text, setText] = useState(acl.join('\n'));
+    const [isRecursive, setRecursive] = useState(false);
+    const size = useAnswer(isRecursive ? treePath(path) : null, {op: 'count'});
+    const [done, setDone] = useState(0);
+    const action = useAction();
+    const wanted = text.split('\n').map(line => line.trim()).filter(Boolean).join('\n');
+    async function change(isWanted) {
+        let changed = 0;
+        const isComplete = await inPieces(
+            after => post(treePath(path), {op: 'acl', acl: wanted, ...(isRecursive ? {recursive: true, after} : {version: stat.aversion})}),
+            piece => setDone(changed += piece.changed ?? 1),
+            isWanted).finally(() => onChanged(path, path));
+        if (isComplete) {
+            announce(`Changed the access list of ${plural(changed, 'znode')}.`);
+            onClose();
+        }
+    }
+    return h(Dialog, {title: `Access to ${path}`, submit: 'Change', canStop: isRecursive, isReady: wanted !== '' && (!isRecursive || Boolean(size.data)), action, onSubmit: change, onClose},
+        h(Field, {
+            label: 'Access list', tag: 'textarea', rows: 4, value: text, onChange: setText,
+            hint: 'One entry per line, such as world:anyone:r or digest:ann:HASH:cdrwa. The letters are create, delete, read, write and admin.',
+        }),
+        h(Difference, {from: encode(acl.join('\n')), to: encode(wanted)}),
+        !/:[cdrw]*a[cdrw]*$/m.test(wanted) && h(Notice, {level: 'warning'}, 'No entry has the permission admin. Only the super user can change this list again.'),
+        h(Check, {label: 'Also for all znodes below it', checked: isRecursive, onChange: setRecursive}),
+        isRecursive && h(Size, {answer: size, verb: 'changes'}),
+        h(Progress, {done, total: size.data?.znodes, text: `${action.isBusy ? '' : 'Stopped. '}${count(done)} changed.`}));
+}
+
+export function ExportDialog({znode: {path}, onClose}) {
+    const size = useSize(path);
+    const [done, setDone] = useState(0);
+    const action = useAction();
+    async function save(isWanted) {
+        const lines = [];
+        const onPiece = piece => {
+            piece.znodes.forEach(znode => lines.push(`${JSON.stringify(znode)}\n`));
+            setDone(lines.length);
+        };
+        if (await inPieces(after => get(treePath(path), {op: 'export', after}), onPiece, isWanted)) {
+            download(`${path === '/' ? 'root' : nameOf(path)}.jsonl`, lines);
+            announce(`Exported ${plural(lines.length, 'znode')}.`);
+            onClose();
+        }
+    }
+    return h(Dialog, {title: `Export ${path}`, submit: 'Download', canStop: true, action, onSubmit: save, onClose},
+        h(Size, {answer: size, verb: 'exports'}),
+        h('p.muted', 'The file has one line of JSON for each znode. bin/synod import reads it. Changes during the export may be missing.'),
+        h(Progress, {done, total: size.data?.znodes, text: `${count(done)} read.`}));
+}

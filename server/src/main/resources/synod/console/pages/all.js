@@ -1,0 +1,27 @@
+// The table of pages. key follows g on the keyboard. A page with showsMember can show another server. A page with worksAlone
+// needs no live state.
+import {DataPage} from './data.js';
+import {EventsPage} from './events.js';
+import {HistoryPage} from './history.js';
+import {LocksPage} from './locks.js';
+import {MembersPage} from './members.js';
+import {MirrorsPage} from './mirrors.js';
+import {NowPage} from './now.js';
+import {SessionsPage} from './sessions.js';
+import {SettingsPage} from './settings.js';
+import {StoragePage} from './storage.js';
+import {TrafficPage} from './traffic.js';
+
+export const PAGES = [
+    {name: 'now', key: 'n', view: NowPage, showsMember: true, purpose: 'The state of the ensemble'},
+    {name: 'members', key: 'm', view: MembersPage, showsMember: true, purpose: 'Servers, their roles, and changes'},
+    {name: 'traffic', key: 't', view: TrafficPage, showsMember: true, purpose: 'The load of this server, and its sources'},
+    {name: 'data', key: 'd', view: DataPage, worksAlone: true, purpose: 'The znodes that you may read'},
+    {name: 'history', key: 'h', view: HistoryPage, worksAlone: true, purpose: 'Changes and their authors, from the journal'},
+    {name: 'sessions', key: 's', view: SessionsPage, showsMember: true, purpose: 'Clients of this server, and why sessions ended'},
+    {name: 'locks', key: 'l', view: LocksPage, purpose: 'Holders and queues of the lock service'},
+    {name: 'mirrors', key: 'r', view: MirrorsPage, purpose: 'Copies from and to other ensembles'},
+    {name: 'storage', key: 'o', view: StoragePage, showsMember: true, purpose: 'Disks, snapshots and backups'},
+    {name: 'events', key: 'e', view: EventsPage, showsMember: true, purpose: 'Elections, changes and pauses'},
+    {name: 'settings', key: 'c', view: SettingsPage, purpose: 'The configuration of all servers, and its problems'},
+].map(page => ({...page, title: page.name[0].toUpperCase() + page.name.slice(1)}));

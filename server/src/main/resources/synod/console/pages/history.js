@@ -1,0 +1,93 @@
+// The changes of a znode or a subtree, and a way to put an old value back.
+import {h, useEffect, useState} from '../core/view.js';
+import {call, historyPath, post, treePath} from '../core/api.js';
+import {plural} from '../core/format.js';
+import {useAction, useAnswer} from '../core/requests.js';
+import {go, href} from '../core/route.js';
+import {Difference} from '../data/difference.js';
+import {bytesOf} from '../data/value.js';
+import {announce, Dialog} from '../ui/dialog.js';
+import {Badge, Card, Check, Empty, Failure, Field, Loaded, Notice, PathLink, Reload, SessionLink, Time} from '../ui/parts.js';
+
+const PAGE_ROWS = 30;
+const VERBS = {create: 'created', set: 'changed', acl: 'access changed', delete: 'deleted'};
+const CAUSES = {
+    session_closed: 'the end of', session_expired: 'the expiry of', lifetime: 'its lifetime as a container or TTL znode',
+    mirror: 'a mirror', members: 'a change of the members', lock: 'the lock service',
+};
+
+const aclBytes = state => new TextEncoder().encode(state.acl.join('\n'));
+
+/** Reads the znode first, so that the person sees what the old value replaces. */
+function PutBackDialog({change: {path, before, op}, onDone, onClose}) {
+    const answer = useAnswer(treePath(path));
+    const action = useAction();
+    const isGone = answer.error?.code === 'no_node';
+    const current = answer.data;
+    const isAcl = op === 'acl' && current;
+    const body = bytesOf(before.value);
+    async function putBack() {
+        const none = body == null || null;
+        if (isAcl) {
+            await post(treePath(path), {op: 'acl', acl: before.acl.join('\n'), version: current.stat.aversion});
+        } else if (current) {
+            await call('PUT', treePath(path), {query: {version: current.stat.version, null: none}, body});
+        } else {
+            await post(treePath(path), {acl: before.acl.join('\n'), null: none}, body);
+        }
+        announce(`${path} has its old ${isAcl ? 'access list' : 'value'} again.`);
+        onDone();
+        onClose();
+    }
+    return h(Dialog, {title: `Put back ${path}`, submit: 'Put back', isReady: Boolean(isGone || current), action, onSubmit: putBack, onClose},
+        isGone && h('p', 'The znode does not exist. This creates it as a persistent znode, with its old value and access list. Its parent must exist.'),
+        !isGone && h(Failure, {error: answer.error}),
+        isAcl ? h(Difference, {from: aclBytes(current), to: aclBytes(before)})
+            : (isGone || current) && h(Difference, {from: current && bytesOf(current.value), to: body}));
+}
+
+function Change({change, onPutBack}) {
+    const {op, before, after, session, address, identities, cause} = change;
+    const sides = op === 'acl' ? [aclBytes(before), aclBytes(after)] : [before && bytesOf(before.value), after && bytesOf(after.value)];
+    const others = identities.filter(identity => !identity.startsWith('ip:'));
+    return h('li.change',
+        h('div.card-head',
+            h('div.tools', h(Time, {at: change.timeMillis}), h(Badge, {level: op === 'delete' ? 'warning' : null}, VERBS[op] ?? op), h(PathLink, change)),
+            before && h('button.small', {onClick: () => onPutBack(change)}, 'Put the old state back')),
+        h('p.muted', 'By ', cause !== 'request' && `${CAUSES[cause] ?? cause} `,
+            others.length > 0 && [h('b', others.join(', ')), session && ' in '],
+            session && ['session ', h(SessionLink, {id: session})],
+            cause === 'request' && !session && others.length === 0 && 'a caller without a session',
+            address && ` from ${address}`, `, zxid ${change.zxid}`),
+        h(Difference, {from: sides[0], to: sides[1], maxRows: 8}));
+}
+
+export function HistoryPage({query: {path, subtree, before}}) {
+    const [form, setForm] = useState({});
+    useEffect(() => setForm({path: path ?? '/', subtree: path ? Boolean(subtree) : true}), [path, subtree]);
+    const [chosen, setChosen] = useState(null);
+    const isValid = path?.startsWith('/');
+    const answer = useAnswer(isValid ? historyPath(path) : null, {subtree, before, limit: PAGE_ROWS});
+    const submit = event => {
+        event.preventDefault();
+        const query = {path: form.path, subtree: form.subtree || null};
+        return href('history', query) === location.hash ? answer.reload() : go('history', query);
+    };
+    return [
+        h('form.card.inline', {onSubmit: submit},
+            h(Field, {label: 'Path', value: form.path, onChange: text => setForm({...form, path: text})}),
+            h(Check, {label: 'With everything below it', checked: form.subtree, onChange: value => setForm({...form, subtree: value})}),
+            h('button.primary', 'Show the history')),
+        !isValid && h(Notice, 'Enter a path that starts with a slash. It may belong to a deleted znode. The server then reads its journal, which can take some seconds.'),
+        isValid && h(Card, {title: answer.data ? plural(answer.data.changes.length, 'change') : 'Changes', tools: h(Reload, {answer})},
+            h(Loaded, {answer}, ({changes, sinceMillis, next}) => [
+                changes.length
+                    ? h('ol.changes', changes.map(change => h(Change, {key: `${change.zxid} ${change.path} ${change.op}`, change, onPutBack: setChosen})))
+                    : h(Empty, 'The journal has no change of this path that you may read.'),
+                h('div.tools',
+                    next && h('a.button', {href: href('history', {path, subtree, before: next})}, 'Older changes'),
+                    sinceMillis && h('span.muted', 'The journal reaches back to ', h(Time, {at: sinceMillis}), '.')),
+            ])),
+        chosen && h(PutBackDialog, {change: chosen, onDone: answer.reload, onClose: () => setChosen(null)}),
+    ];
+}

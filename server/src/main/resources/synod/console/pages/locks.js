@@ -1,0 +1,67 @@
+// The named locks, with their holders and queues.
+import {h} from '../core/view.js';
+import {count, plural, span} from '../core/format.js';
+import {live} from '../core/live.js';
+import {useAnswer} from '../core/requests.js';
+import {adjust, href} from '../core/route.js';
+import {Badge, Card, Empty, Filter, Loaded, Notice, Reload, Table, Time} from '../ui/parts.js';
+
+const EVERY_MILLIS = 5_000;
+
+const nameOf = use => use.label || `session ${use.session}`;
+
+/** Returns the sessions that wait for themselves, through the holders of the locks that they want. */
+function deadlocked(locks) {
+    const awaited = new Map();
+    for (const lock of locks) {
+        const holders = lock.holders.filter(use => !use.lockDelay).map(use => use.session);
+        lock.queue.forEach(use => awaited.set(use.session, [...awaited.get(use.session) ?? [], ...holders.filter(id => id !== use.session)]));
+    }
+    return new Set([...awaited.keys()].filter(start => {
+        const reached = new Set(awaited.get(start));
+        reached.forEach(session => awaited.get(session)?.forEach(next => reached.add(next)));
+        return reached.has(start);
+    }));
+}
+
+function Lock({lock, guards, stuck}) {
+    const age = use => use.since > 0 && ` (${span(live.value.now.timeMillis - use.since)})`;
+    const rows = [...lock.holders.map(use => ({use})), ...lock.queue.map((use, i) => ({use, place: i + 1}))];
+    const state = ({use, place}) => place
+        ? h(Badge, {level: stuck.has(use.session) ? 'critical' : 'info'}, stuck.has(use.session) ? 'deadlocked' : `waits, place ${place}`)
+        : h(Badge, {level: use.lockDelay ? 'warning' : 'ok'}, use.lockDelay ? 'lock-delay' : 'holds');
+    const remark = ({use, place}) => place
+        ? `Waits for ${[...lock.holders, ...lock.queue.slice(0, Math.min(2, place - 1))].map(nameOf).join(', ')}${place > 3 ? ' and others' : ''}`
+        : use.lockDelay ? 'Its session has expired. The lock stays closed until the delay is over.' : `Session ${use.session}`;
+    const columns = [
+        ['Client', ({use}) => [h('b', nameOf(use)), ' ', h('span.muted', use.principals.join(', '))], 'main'],
+        ['State', state],
+        ['Mode', ({use}) => use.mode],
+        ['Since', ({use}) => [h(Time, {at: use.since}), age(use)]],
+        ['Remark', remark, 'wide'],
+    ];
+    return h('div.lock',
+        h('div.card-head', h('h3.mono', lock.path),
+            h('span.muted', `Generation ${count(lock.generation)}`, lock.fence != null && `, fence ${count(lock.fence)}`,
+                guards.length > 0 && `, guards ${guards.map(guard => guard.path).join(', ')}`)),
+        h(Table, {columns, rows, empty: 'This lock is free.'}));
+}
+
+export function LocksPage({query: {match = '', after}}) {
+    const hasPort = live.use(state => state.now.server.hasLocks);
+    const answer = useAnswer('api/v1/locks', {after}, EVERY_MILLIS);
+    const tools = [h(Filter, {label: 'Path or client', value: match, onChange: text => adjust({match: text})}), h(Reload, {answer})];
+    return [
+        !hasPort && h(Notice, 'This server has no port for the lock service. Set synod.locks.port to open one.'),
+        h(Card, {title: answer.data ? plural(answer.data.locks.length, 'lock') : 'Locks', tools}, h(Loaded, {answer}, ({locks, guards = [], next}) => {
+            const stuck = deadlocked(locks);
+            const shown = locks.filter(lock => [lock.path, ...[...lock.holders, ...lock.queue].map(nameOf)].some(text => text.includes(match)));
+            return [
+                stuck.size > 0 && h(Notice, {level: 'critical'}, `${stuck.size} sessions wait for each other. End one of these clients.`),
+                shown.map(lock => h(Lock, {key: lock.path, lock, stuck, guards: guards.filter(guard => guard.lock === lock.path)})),
+                shown.length === 0 && h(Empty, 'No client holds or wants such a lock. Locks of Curator are znodes: see the page Data.'),
+                next != null && h('div.tools', h('a.button', {href: href('locks', {match, after: next})}, 'Next page')),
+            ];
+        })),
+    ];
+}

@@ -1,0 +1,67 @@
+// The servers of the ensemble, and changes of them.
+import {h, useState} from '../core/view.js';
+import {capital, count, NONE} from '../core/format.js';
+import {live} from '../core/live.js';
+import {Badge, Card, Figures, Notice, Table} from '../ui/parts.js';
+import {ChangeDialog, TransferDialog} from './member-change.js';
+import {stateOf} from './member-rules.js';
+
+const AWAITED = {catch_up: 'a new voter to catch up.', completion: 'the new voters to store it: do not stop servers that have left.'};
+
+/** With ZAB there is no list of members, so this builds one from the summary of the ensemble. */
+export const serversOf = ({members, ensemble, server}) => members?.servers ?? ensemble.ids.map(id => ({
+    id, role: 'voter', is_connected: !ensemble.silentVoters.includes(id), is_leader: id === server.leader, is_voting: true,
+}));
+
+export function MemberState({server}) {
+    const state = stateOf(server);
+    const level = !server.is_connected ? 'critical' : state === 'recovering' ? 'warning' : server.role === 'none' ? 'info' : 'ok';
+    return h(Badge, {level}, state);
+}
+
+function Actions({server, onChoose}) {
+    const isVoter = server.role === 'voter';
+    const verbs = [isVoter && !server.is_leader && server.is_connected && 'lead', isVoter ? 'demote' : 'promote', 'replace', 'remove'];
+    return server.line && h('div.tools', verbs.filter(Boolean).map(verb => h('button.small',
+        {key: verb, 'aria-label': `${capital(verb)}: server ${server.id}`, onClick: () => onChoose({verb, server})}, capital(verb))));
+}
+
+export function MembersPage({query}) {
+    const {now} = live.use();
+    const {members, ensemble, server: shown} = now;
+    const [change, setChange] = useState(null);
+    const servers = serversOf(now);
+    const mayChange = members != null && !query.member;
+    const releases = new Set(servers.map(server => server.release).filter(Boolean));
+    const columns = [
+        ['Server', server => h('b', `Server ${server.id}`), 'main'],
+        ['Role', server => server.role],
+        ['State', server => h(MemberState, {server})],
+        ['Behind', server => count(server.behind), 'number'],
+        ['Release', server => server.release ?? NONE],
+        ['Address', server => h('span.mono', server.line?.replace(/:(participant|observer)/, '') ?? NONE)],
+        mayChange && ['Change', server => h(Actions, {server, onChoose: setChange}), 'wide'],
+    ];
+    return [
+        h(Figures, {
+            rows: [
+                ['Leader', shown.leader == null ? 'None' : `Server ${shown.leader}`],
+                ['Voters', count(ensemble.voters)],
+                ['May fail now', ensemble.mayFail == null ? NONE : count(Math.max(0, ensemble.mayFail))],
+                ['Protocol', shown.protocol === 'zab' ? 'ZAB' : 'Multi-Paxos'],
+            ],
+        }),
+        members?.change_waits_for && h(Notice, {level: 'warning'}, `A change has been open for ${members.change_seconds} s. It waits for `,
+            AWAITED[members.change_waits_for] ?? 'the decision of the present voters.'),
+        releases.size > 1 && h(Notice, 'The servers run different releases. Finish the upgrade with bin/synod upgrade.'),
+        servers.filter(server => server.has_new_file).map(server => h(Notice, {level: 'warning'},
+            `The zoo.cfg of server ${server.id} lists other servers. The members change when all voters have been restarted with the same list.`,
+            h('pre.command', server.file.join('\n')))),
+        h(Card, {title: `Servers, as server ${shown.id} sees them`, tools: mayChange && h('button', {onClick: () => setChange({verb: 'add'})}, 'Add a server')},
+            h(Table, {columns, rows: servers, keyOf: server => server.id}),
+            h('p.muted', members == null ? 'This ensemble uses ZAB: change its servers with reconfig.'
+                : query.member ? 'To change the members, choose the server that sent this page.'
+                : 'A change needs the role admin, and a transfer of leadership the role operator. No server restarts.')),
+        change && members && h(change.verb === 'lead' ? TransferDialog : ChangeDialog, {...change, members, onClose: () => setChange(null)}),
+    ];
+}

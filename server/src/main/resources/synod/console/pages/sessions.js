@@ -1,0 +1,68 @@
+// Sessions of the clients of one server, and the reasons why others have ended.
+import {h} from '../core/view.js';
+import {count, millis, NONE, plural, sentence} from '../core/format.js';
+import {useAnswer} from '../core/requests.js';
+import {adjust, href} from '../core/route.js';
+import {Badge, Card, Choice, Empty, Filter, Loaded, PathLink, Reload, SessionLink, Table, Time} from '../ui/parts.js';
+
+const EVERY_MILLIS = 10_000;
+const PAGE_ROWS = 50;
+
+/** A client sends a ping after a third of its timeout. */
+const isLate = session => session.silentMillis > session.timeoutMillis * 2 / 3;
+
+const CONNECTED = [
+    ['Session', session => h(SessionLink, session), 'main'],
+    ['Client', session => h('span.mono', `${session.address}:${session.port}`)],
+    ['Identity', session => session.identity ?? NONE],
+    ['Connected', session => h(Time, {at: session.connectedMillis})],
+    ['Silent for', session => isLate(session) ? h(Badge, {level: 'warning'}, millis(session.silentMillis)) : millis(session.silentMillis), 'number'],
+    ['Timeout', session => millis(session.timeoutMillis), 'number'],
+    ['Ephemerals', session => count(session.ephemerals), 'number'],
+    ['Watches', session => count(session.watches), 'number'],
+];
+
+const ENDED = [
+    ['Session', session => h(SessionLink, session), 'main'],
+    ['Ended', session => h(Time, {at: session.timeMillis})],
+    ['Client', session => h('span.mono', session.address ?? NONE)],
+    ['End', session => session.expired ? h(Badge, {level: 'warning'}, 'expired') : h(Badge, 'closed')],
+    ['Reason', session => sentence(session.reason), 'wide'],
+];
+
+function SessionList({query: {member, ended = '', match, after}}) {
+    const answer = useAnswer('api/v1/sessions', {member, ended, match, after, limit: PAGE_ROWS}, EVERY_MILLIS);
+    const total = answer.data?.total;
+    return h(Card, {title: ended ? 'Ended sessions' : total == null ? 'Sessions' : plural(total, 'connected session'), tools: h(Reload, {answer})},
+        h('div.tools',
+            h(Choice, {label: 'State', options: [['', 'Connected'], ['true', 'Ended']], value: ended, onChange: value => adjust({ended: value, after: null})}),
+            h(Filter, {label: 'Address or session', value: match, onChange: text => adjust({match: text, after: null})})),
+        h(Loaded, {answer}, ({sessions, next}) => [
+            h(Table, {
+                columns: ended ? ENDED : CONNECTED, rows: sessions,
+                empty: 'This server has no such session. Each server knows only its own clients.',
+            }),
+            (after || next) && h('div.tools',
+                after && h('a.button', {href: href('sessions', {ended, match})}, 'First page'),
+                next && h('a.button', {href: href('sessions', {ended, match, after: next})}, 'Next page')),
+        ]));
+}
+
+const Paths = ({title, paths}) => h(Card, {title},
+    paths.length ? h('ul.paths', paths.map(path => h('li', h(PathLink, {path})))) : h(Empty, 'None that you may read.'));
+
+function Session({query: {id, member}}) {
+    const answer = useAnswer(`api/v1/sessions/${encodeURIComponent(id)}`, {member});
+    return [
+        h(Card, {title: `Session ${id}`, tools: [h(Reload, {answer}), h('a.button', {href: href('sessions')}, 'All sessions')]},
+            h(Loaded, {answer}, ({lines, connection}) => [
+                h('pre.command.report', lines.join('\n')),
+                connection && h(Table, {columns: CONNECTED.slice(1), rows: [connection]}),
+            ])),
+        answer.data && h('div.columns',
+            h(Paths, {title: 'Ephemeral znodes', paths: answer.data.ephemerals}),
+            h(Paths, {title: 'Watches', paths: answer.data.watches})),
+    ];
+}
+
+export const SessionsPage = ({query}) => h(query.id ? Session : SessionList, {query});

@@ -1,0 +1,78 @@
+// The disks of one server, its snapshots and its backups.
+import {h, useState} from '../core/view.js';
+import {send} from '../core/api.js';
+import {amount, bytes, capital, count, millis, percent} from '../core/format.js';
+import {live} from '../core/live.js';
+import {useAction} from '../core/requests.js';
+import {Chart} from '../ui/chart.js';
+import {announce, Dialog} from '../ui/dialog.js';
+import {Badge, Bar, Card, download, Facts, Table, Time} from '../ui/parts.js';
+
+/** The command snapshot answers like that of ZooKeeper, with a status and no text. */
+const BACKUP_FAILURES = {
+    429: 'The last backup was less than admin.rateLimiterIntervalInMS ago. Try again later.',
+    500: 'The server cannot write a snapshot: its disk is full, or it reloads its data. Use another server.',
+    503: 'This server takes no backups: it uses ZAB, or admin.snapshot.enabled is false.',
+};
+
+function Disk({disk}) {
+    const {freeBytes, sizeBytes, lowBytes, reserveBytes} = disk;
+    const [level, state] = freeBytes < reserveBytes ? ['critical', 'in the reserve'] : freeBytes < lowBytes ? ['warning', 'low'] : ['ok', 'enough space'];
+    const used = free => sizeBytes > 0 ? 1 - free / sizeBytes : 0;
+    return h(Card, {title: `${capital(disk.folder)} disk`, tools: h(Badge, {level}, state)},
+        h('p', h('b.big', bytes(freeBytes)), ` free of ${bytes(sizeBytes)}; ${percent(used(freeBytes))} in use`),
+        h(Bar, {level, share: used(freeBytes), marks: [used(lowBytes), used(reserveBytes)]}),
+        h('p.muted', `The server warns below ${bytes(lowBytes)} of free space. Below ${bytes(reserveBytes)}, it refuses writes that add data.`));
+}
+
+function BackupDialog({server, onClose}) {
+    const action = useAction();
+    async function save() {
+        const response = await send('POST', 'commands/snapshot', {signal: null}).catch(error => {
+            throw error.status in BACKUP_FAILURES ? new Error(BACKUP_FAILURES[error.status]) : error;
+        });
+        if (!response.headers.has('last_zxid')) {
+            throw new Error('The server serves no clients now, so it takes no backup. Use another server.');
+        }
+        const name = `synod-${response.headers.get('last_zxid')}.backup`;
+        download(name, [await response.blob()]);
+        announce(`The backup is complete. Check the file with: bin/synod backup verify ${name}`);
+        onClose();
+    }
+    return h(Dialog, {title: 'Take a backup', submit: 'Take and download', action, onSubmit: save, onClose},
+        h('p', `Server ${server.id} writes a snapshot of ${count(server.znodes)} znodes with ${bytes(server.dataBytes)} of data. Clients continue to work.`),
+        h('p', 'The file contains all znodes, whatever their access lists say. This needs the role operator.'));
+}
+
+export function StoragePage({query}) {
+    const {storage, server} = live.use().now;
+    const {backups} = storage;
+    const [isSaving, setSaving] = useState(false);
+    return [
+        h('div.columns', storage.disks.map(disk => h(Disk, {disk}))),
+        h('div.columns',
+            h(Chart, {title: 'Time of an fsync', format: millis, lines: [['p99', 'fsyncP99Millis'], ['Median', 'fsyncP50Millis']]}),
+            h(Chart, {title: 'Fsyncs per second', format: amount, lines: [['Journal', 'fsyncs']]})),
+        h('div.columns',
+            h(Card, {title: 'Snapshots'}, h(Facts, {
+                rows: [
+                    ['Last snapshot', storage.snapshotMillis ? h(Time, {at: storage.snapshotMillis}) : 'None since the start of this server'],
+                    storage.snapshotZxid && ['Its zxid', h('span.mono', storage.snapshotZxid)],
+                    storage.snapshotBytes > 0 && ['Its size', bytes(storage.snapshotBytes)],
+                    ['Current zxid', h('span.mono', server.zxid)],
+                    ['Data', `${bytes(server.dataBytes)} in ${count(server.znodes)} znodes`],
+                ],
+            })),
+            h(Card, {title: 'Backups', tools: !query.member && h('button', {onClick: () => setSaving(true)}, 'Take a backup')},
+                backups
+                    ? h(Facts, {rows: [['Last by this server', h(Time, {at: backups.lastMillis})], ['Failures', count(backups.failures)]]})
+                    : h('p', 'This server takes no scheduled backups. Set synod.backup.dir to start them.'),
+                backups?.files && h(Table, {
+                    rows: backups.files,
+                    empty: 'The folder has no backup yet.',
+                    columns: [['File', file => file.name, 'main'], ['Taken', file => h(Time, {at: file.timeMillis})], ['Size', file => bytes(file.bytes), 'number']],
+                }),
+                h('p.muted', 'To check a backup, run bin/synod backup verify FILE.'))),
+        isSaving && h(BackupDialog, {server, onClose: () => setSaving(false)}),
+    ];
+}

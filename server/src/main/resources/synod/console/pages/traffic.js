@@ -1,0 +1,81 @@
+// The load of one server, and the clients and paths that cause it.
+import {h} from '../core/view.js';
+import {amount, bytes, count, millis, percent, rate} from '../core/format.js';
+import {live} from '../core/live.js';
+import {useAnswer} from '../core/requests.js';
+import {adjust, href} from '../core/route.js';
+import {Chart} from '../ui/chart.js';
+import {Bar, Card, Choice, Facts, Filter, Loaded, PathLink, SessionLink, Table} from '../ui/parts.js';
+
+const EVERY_MILLIS = 5_000;
+const OPERATIONS = [['Read', 'read'], ['Write', 'write'], ['Multi', 'multi'], ['Sync', 'sync'], ['Session', 'session'], ['Watch', 'watch']];
+const STEPS = ['normal', 'sessions get more time', 'bulk reads are limited', 'bulk reads wait', 'new sessions wait', 'writes wait'];
+
+const SUBJECTS = {
+    clients: ['Client', row => h('a.mono', {href: href('sessions', {match: row.name})}, row.name)],
+    paths: ['Path', row => h(PathLink, {path: row.name})],
+    watches: ['Path', row => h(PathLink, {path: row.name})],
+    sessions: ['Session', row => [h(SessionLink, {id: row.name}), ' ', h('span.muted', row.address)]],
+};
+
+const Share = ({share, shareError}) =>
+    h('span.share', h(Bar, {share}), h('span', percent(share), shareError >= 0.02 && h('span.muted', ` ± ${percent(shareError)}`)));
+
+function Top({query}) {
+    const {member, window = '10', depth = '2', order = 'ops', match} = query;
+    const by = query.by in SUBJECTS ? query.by : 'clients';
+    const answer = useAnswer('api/v1/top', {by, window, depth, order, match, member}, EVERY_MILLIS);
+    const choice = (label, name, value, options) => h(Choice, {label, value, options, onChange: next => adjust({[name]: next})});
+    const isWatches = by === 'watches';
+    const columns = [
+        [...SUBJECTS[by], 'main'],
+        ['Share', row => h(Share, row), 'wide'],
+        [isWatches ? 'Watches set' : 'Requests', row => rate(row.ops), 'number'],
+        isWatches ? ['Events', row => rate(row.events), 'number'] : ['Writes', row => rate(row.writes), 'number'],
+        ['Bytes', row => `${bytes(row.bytes)}/s`, 'number'],
+    ];
+    return h(Card, {title: 'Top', tools: h(Filter, {label: 'Filter the list', value: match, onChange: text => adjust({match: text})})},
+        h('div.tools',
+            choice('List', 'by', by, [['clients', 'Clients'], ['paths', 'Paths'], ['watches', 'Watches'], ['sessions', 'Sessions']]),
+            choice('Time', 'window', window, [['10', '10 s'], ['60', '1 min'], ['600', '10 min']]),
+            choice('Order', 'order', order, [['ops', 'By requests'], ['writes', 'By writes'], ['bytes', 'By bytes']]),
+            (by === 'paths' || isWatches) && choice('Depth of the paths', 'depth', depth, [['1', 'Depth 1'], ['2', '2'], ['3', '3'], ['4', '4']])),
+        h(Loaded, {answer}, top => [
+            h(Table, {columns, rows: top.rows, keyOf: row => row.name, empty: 'No such requests in this time.'}),
+            (!top.exact || top.hiddenShare > 0) && h('p.muted',
+                !top.exact && `Estimated from ${count(top.samples)} samples. `,
+                top.hiddenShare > 0 && `${percent(top.hiddenShare)} of the load concerns paths that you may not read.`),
+        ]));
+}
+
+function Operations() {
+    const {current = {}, server} = live.use().now;
+    const of = (format, field) => ([, name]) => format(current?.[name + field]);
+    const columns = [
+        ['Operation', ([title]) => title, 'main'],
+        ['Rate', of(rate, 'Ops'), 'number'],
+        ['Median', of(millis, 'P50Millis'), 'number'],
+        ['p99', of(millis, 'P99Millis'), 'number'],
+    ];
+    return h('div.columns',
+        h(Card, {title: 'Operations, last 5 s', class: 'compact'}, h(Table, {columns, rows: OPERATIONS})),
+        h(Card, {title: 'Queues and refusals'}, h(Facts, {
+            rows: [
+                ['Overload step', `${server.overloadStep}: ${STEPS[server.overloadStep] ?? 'see bin/synod ladder'}`],
+                ['In progress', count(server.outstanding)],
+                ['Waiting', count(current?.waiting)],
+                ['Refused', rate(current?.refused)],
+                ['Error replies', rate(current?.errors)],
+                ['Connections', count(server.connections)],
+                ['Heap', `${bytes(server.heapBytes)} of ${bytes(server.maxHeapBytes)}`],
+            ],
+        })));
+}
+
+export const TrafficPage = ({query}) => [
+    h('div.columns',
+        h(Chart, {title: 'Requests per second', format: amount, lines: [['Reads', 'readOps'], ['Writes', 'writeOps'], ['Refused', 'refused']]}),
+        h(Chart, {title: 'Latency, p99', format: millis, lines: [['Reads', 'readP99Millis'], ['Writes', 'writeP99Millis']]})),
+    h(Top, {query}),
+    h(Operations),
+];
