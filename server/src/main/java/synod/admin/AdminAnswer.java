@@ -63,6 +63,7 @@ public record AdminAnswer(
         Map<String, @Nullable Object> all = new LinkedHashMap<>(fields);
         all.putIfAbsent("command", command);
         all.put("error", error);
-        return Json.text(all);
+        // Pages ask for these answers often, and only programs read them.
+        return command.startsWith("/api/") ? Json.line(all) + "\n" : Json.text(all);
     }
 }

@@ -10,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
@@ -19,10 +20,13 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -33,7 +37,8 @@ import synod.kernel.Bytes;
 import synod.security.Tls;
 
 /**
- * Handler of one HTTP connection, which has one request and one answer. It ignores the body of the request. It sends a
+ * Handler of one HTTP connection, which has one request and one answer. It ignores the body of the request,
+ * unless the command reads it. It sends a
  * long answer in parts and reads each part after the previous one has left, so that a slow receiver needs memory for
  * one part only.
  */
@@ -45,6 +50,8 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
 
     /** The codec removes the body from the answer to HEAD. */
     private static final Set<HttpMethod> METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST);
+
+    private static final Set<HttpMethod> WRITING_METHODS = Set.of(HttpMethod.PUT, HttpMethod.DELETE);
 
     private final Routes routes;
     private final int maxBodyBytes;
@@ -58,6 +65,11 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     private boolean isComputing;
 
     private @Nullable AdminStream stream;
+
+    /** The request that waits for the rest of its body; null if there is none. */
+    private @Nullable HttpRequest incomplete;
+
+    private final ByteArrayOutputStream received = new ByteArrayOutputStream(0);
 
     /**
      * @param maxBodyBytes the maximum length of a request's body
@@ -101,6 +113,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
             hasRequest = true;
             onRequest(context, request);
         }
+        if (part instanceof HttpContent content && incomplete != null) {
+            onBody(context, incomplete, content);
+        }
         if (part instanceof LastHttpContent) {
             isReceived = true;
             closeIfDone(context);
@@ -109,11 +124,12 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
 
     private void onRequest(ChannelHandlerContext context, HttpRequest request) {
         HttpMethod method = request.method();
-        if (request.decoderResult().isFailure()) {
+        if (request.decoderResult().isFailure() || !isDecodable(request.uri())) {
             refuse(context, HttpResponseStatus.BAD_REQUEST);
         } else if (method.equals(HttpMethod.TRACE)) {
             refuse(context, HttpResponseStatus.FORBIDDEN);
-        } else if (!METHODS.contains(method)) {
+        } else if (!METHODS.contains(method)
+                && !(WRITING_METHODS.contains(method) && routes.bodyBytes(request.uri()) > 0)) {
             refuse(context, HttpResponseStatus.METHOD_NOT_ALLOWED);
         } else if (CrossSite.isForeign(request.headers())) {
             isReceived = true;
@@ -123,19 +139,59 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
                             HttpResponseStatus.FORBIDDEN,
                             "text/plain; charset=utf-8",
                             "a page of another site made this request: enter the address in the browser instead\n"));
+        } else if (routes.bodyBytes(request.uri()) > 0) {
+            incomplete = request;
         } else if (HttpUtil.getContentLength(request, 0L) > maxBodyBytes && !routes.isUpload(request.uri())) {
             refuse(context, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         } else {
-            isComputing = true;
-            routes.answer(request, address(context), context.executor(), page -> {
-                AdminConnection owner = page.connection();
-                if (owner == null) {
-                    answer(context, page);
-                } else if (context.channel().isActive()) {
-                    giveAway(context, request, owner);
-                }
-            });
+            route(context, request, Bytes.EMPTY);
         }
+    }
+
+    private static boolean isDecodable(String uri) {
+        try {
+            QueryStringDecoder query = new QueryStringDecoder(uri);
+            return query.path() != null && query.parameters() != null;
+        } catch (IllegalArgumentException wrongEscape) {
+            return false;
+        }
+    }
+
+    private void onBody(ChannelHandlerContext context, HttpRequest request, HttpContent content) {
+        ByteBuf bytes = content.content();
+        int max = routes.bodyBytes(request.uri());
+        if (content.decoderResult().isFailure()) {
+            incomplete = null;
+            refuse(context, HttpResponseStatus.BAD_REQUEST);
+        } else if (bytes.readableBytes() > max - received.size()) {
+            incomplete = null;
+            // The connection stays open until the rest has arrived, so that the sender can read the answer.
+            String error = "the body is longer than " + max + " bytes, see jute.maxbuffer";
+            answer(
+                    context,
+                    Routes.Page.of(
+                            HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                            "application/json",
+                            Json.line(Map.of("code", "too_large", "error", error))));
+        } else {
+            received.writeBytes(ByteBufUtil.getBytes(bytes));
+            if (content instanceof LastHttpContent) {
+                incomplete = null;
+                route(context, request, Bytes.wrap(received.toByteArray()));
+            }
+        }
+    }
+
+    private void route(ChannelHandlerContext context, HttpRequest request, Bytes body) {
+        isComputing = true;
+        routes.answer(request, body, address(context), context.executor(), page -> {
+            AdminConnection owner = page.connection();
+            if (owner == null) {
+                answer(context, page);
+            } else if (context.channel().isActive()) {
+                giveAway(context, request, owner);
+            }
+        });
     }
 
     private void giveAway(ChannelHandlerContext context, HttpRequest request, AdminConnection owner) {

@@ -3,9 +3,10 @@ package synod.admin;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** JSON writer. */
+/** JSON writer. It asks a {@link Supplier} for its value, so the event loop can leave that work to the writing thread. */
 public final class Json {
     private static final String STEP = "  ";
 
@@ -35,7 +36,9 @@ public final class Json {
     }
 
     private void value(@Nullable Object value, String margin) {
-        if (value instanceof Map<?, ?> map) {
+        if (value instanceof Supplier<?> later) {
+            value(later.get(), margin);
+        } else if (value instanceof Map<?, ?> map) {
             members(map, margin);
         } else if (value instanceof Collection<?> list) {
             elements(list, margin);

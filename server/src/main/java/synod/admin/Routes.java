@@ -10,12 +10,14 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 
 /**
  * Table that maps the path of an HTTP request to a page or a command. The thread of the HTTP server writes pages; the
@@ -84,6 +86,24 @@ final class Routes {
         return command != null && command.isUpload();
     }
 
+    /** Returns the maximum length of the body that the command of this path reads; 0 if it reads none. */
+    int bodyBytes(String uri) {
+        String name = nameOf(new QueryStringDecoder(uri).path());
+        AdminCommand command = name == null ? null : byName.get(name);
+        return command == null ? 0 : command.bodyBytes();
+    }
+
+    /** Returns the name of the command for a complete path, or for a prefix of it; null if there is none. */
+    private @Nullable String nameOf(String path) {
+        if (path.startsWith("/") && byName.containsKey(path)) {
+            return path;
+        }
+        return byName.keySet().stream()
+                .filter(name -> name.endsWith("/") && (path + "/").startsWith(name))
+                .findFirst()
+                .orElse(null);
+    }
+
     /**
      * Computes the page for a request.
      *
@@ -91,11 +111,12 @@ final class Routes {
      * @param http runs a task on the thread of the HTTP server
      * @param then receives the page on that thread
      */
-    void answer(HttpRequest request, String address, Executor http, Consumer<Page> then) {
+    void answer(HttpRequest request, Bytes body, String address, Executor http, Consumer<Page> then) {
         HttpHeaders headers = request.headers();
         QueryStringDecoder query = new QueryStringDecoder(request.uri());
         String path = query.path();
         AdminPage page = pages.get(path);
+        String name = path.startsWith(root + "/") ? path.substring(root.length() + 1) : nameOf(path);
         if (page != null) {
             AdminPage.Text text =
                     page.write(headers.get(HttpHeaderNames.ACCEPT), headers.get(HttpHeaderNames.AUTHORIZATION));
@@ -104,10 +125,20 @@ final class Routes {
             then.accept(notFound());
         } else if (path.equals(root) || path.equals(root + "/")) {
             then.accept(Page.of(HttpResponseStatus.OK, "text/html; charset=utf-8", list()));
-        } else if (path.startsWith(root + "/") || (path.startsWith("/") && byName.containsKey(path))) {
-            String name = path.startsWith(root + "/") ? path.substring(root.length() + 1) : path;
+        } else if (name != null) {
+            boolean hasRest = name.endsWith("/") && path.startsWith(name);
+            Map<String, String> named = new HashMap<>();
+            headers.forEach(header -> named.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
             String authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
-            AdminRequest command = new AdminRequest(name, arguments(query), authorization, address);
+            AdminRequest command = new AdminRequest(
+                    name,
+                    arguments(query),
+                    authorization,
+                    address,
+                    request.method().name(),
+                    hasRest ? path.substring(name.length() - 1) : "/",
+                    named,
+                    body);
             owner.execute(() ->
                     run(command, (main, answer) -> http.execute(() -> then.accept(page(main, answer, owner, http)))));
         } else {

@@ -44,7 +44,7 @@ final class BackupCommands {
         return List.of(
                 new AdminCommand(List.of("snapshot", "snap"), false, callers.only(AdminRole.OPERATOR, this::snapshot)),
                 new AdminCommand(
-                        List.of("restore", "rest"), false, true, callers.only(AdminRole.OPERATOR, this::restore)));
+                        List.of("restore", "rest"), false, true, 0, callers.only(AdminRole.OPERATOR, this::restore)));
     }
 
     private void snapshot(AdminRequest request, Consumer<AdminAnswer> then) {
