@@ -7,7 +7,6 @@ export const WINDOW_MILLIS = 15 * 60_000;
 const STEP_MILLIS = 5_000;
 const SILENCE_MILLIS = 4_000;
 const FIRST_ANSWER_MILLIS = 10_000;
-const OTHER_MEMBER_MILLIS = 2_000;
 const RETRY_MILLIS = [500, 1_000, 2_000, 5_000];
 const MAX_EVENTS = 1_024;
 
@@ -54,9 +53,9 @@ function onEvents(events) {
 }
 
 /** Reads server-sent events. EventSource cannot send the header of the login. */
-async function readStream(signal, onSign) {
+async function readStream(member, signal, onSign) {
     // The server sends all events that it has. So the page misses none, however long it was away.
-    const response = await send('GET', 'api/v1/events', {query: {now: true}, signal});
+    const response = await send('GET', 'api/v1/events', {query: {now: true, member}, signal});
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
     for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
@@ -68,7 +67,7 @@ async function readStream(signal, onSign) {
             const data = message.match(/^data: ?(.*)$/m)?.[1];
             const name = message.match(/^event: ?(.*)$/m)?.[1];
             if (data && name === 'now') {
-                onAnswer(JSON.parse(data));
+                onAnswer(JSON.parse(data), member);
             } else if (data && !name) {
                 events.push(JSON.parse(data));
             }
@@ -87,12 +86,9 @@ async function follow(member, stop, onContact) {
         timer = setTimeout(() => silence.abort(), millis);
     };
     try {
-        do {
-            expectWithin(FIRST_ANSWER_MILLIS);
-            onAnswer(await get('api/v1/now', {member}, signal), member);
-            await (member ? pause(OTHER_MEMBER_MILLIS) : null);
-        } while (member && !stop.aborted);
-        await readStream(signal, () => {
+        expectWithin(FIRST_ANSWER_MILLIS);
+        onAnswer(await get('api/v1/now', {member}, signal), member);
+        await readStream(member, signal, () => {
             onContact();
             expectWithin(SILENCE_MILLIS);
         });
