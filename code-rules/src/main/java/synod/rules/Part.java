@@ -50,6 +50,7 @@ public enum Part {
                     "synod.metrics",
                     "synod.gateway",
                     "synod.admin",
+                    "synod.api",
                     "synod.dns",
                     "synod.mirror",
                     "synod.server"),

@@ -74,4 +74,10 @@ final class Ephemerals {
         found.removeIf(isForeign);
         return found;
     }
+
+    /** Returns the number of a session's ephemerals. */
+    int countOf(long session) {
+        TreeSet<byte[]> paths = bySession.get(session);
+        return paths == null ? 0 : paths.size();
+    }
 }

@@ -489,6 +489,11 @@ public final class Tree {
         return ephemerals.count();
     }
 
+    /** Returns the number of a session's ephemeral znodes. */
+    public int ephemeralsOf(long session) {
+        return ephemerals.countOf(session);
+    }
+
     /** Returns the sessions that own ephemerals, ascending. */
     public long[] ephemeralOwners() {
         return ephemerals.owners();

@@ -51,6 +51,22 @@ public final class TreeRows {
                 : null;
     }
 
+    /** Returns the highest znode from {@code root} down to {@code path} whose access list passes a test; null if there is none. */
+    public @Nullable Bytes firstMatch(Bytes root, Bytes path, Predicate<List<Acl>> test) {
+        for (int end = root.length(); end <= path.length(); end++) {
+            if (end == root.length() || end == path.length() || path.at(end) == '/') {
+                Bytes ancestor = path.slice(0, end);
+                if (!walk.to(ancestor)) {
+                    return null;
+                }
+                if (test.test(tree.acl(walk.record()))) {
+                    return ancestor;
+                }
+            }
+        }
+        return null;
+    }
+
     /**
      * Returns the path of the next znode in the order of {@link Paths#compare}; null after the last one.
      *

@@ -173,6 +173,25 @@ public final class Watches {
         }
     }
 
+    /** Returns the number of paths that a connection watches. */
+    public int countOf(long connection) {
+        Watcher watcher = watchers.get(connection);
+        return watcher == null ? 0 : watcher.live;
+    }
+
+    /** Returns paths that a connection watches, up to a maximum number. */
+    public List<Bytes> pathsOf(long connection, int max) {
+        Watcher watcher = watchers.get(connection);
+        return watcher == null
+                ? List.of()
+                : Arrays.stream(watcher.paths, 0, watcher.size)
+                        .filter(path -> path.isWatchedBy(connection))
+                        .map(WatchedPath::path)
+                        .distinct()
+                        .limit(max)
+                        .toList();
+    }
+
     /** Returns true if there are no watches. */
     public boolean isEmpty() {
         return paths.isEmpty();

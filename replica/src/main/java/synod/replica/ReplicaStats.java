@@ -2,11 +2,14 @@ package synod.replica;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import synod.replica.log.ProposalSizes;
+import synod.replica.zookeeper.ClientView;
 import synod.replica.zookeeper.DigestHistory;
 import synod.replica.zookeeper.ZooKeeperClients;
 import synod.replica.zookeeper.ZooKeeperState;
 import synod.session.SessionTimers;
+import synod.tree.Identity;
 import synod.tree.Watches;
 
 /**
@@ -85,5 +88,11 @@ public final class ReplicaStats {
     /** Returns a sentence for the operator about a session: whether it lives, as far as this server knows. */
     public String sessionNow(long session) {
         return clients.describeSession(session);
+    }
+
+    /** Returns the identity that a client has proved, or its address; null if it has disconnected. */
+    public @Nullable Identity principal(long connection) {
+        ClientView client = clients.client(connection);
+        return client == null ? null : client.principal();
     }
 }

@@ -66,6 +66,11 @@ public final class Services {
         return zookeeper.state().state();
     }
 
+    /** Returns the state machine of the ZooKeeper service, when it is loaded. */
+    ZooKeeperCommands commands() {
+        return zookeeper.state();
+    }
+
     /** Creates the client side of the ZooKeeper service, when the state is loaded. */
     ZooKeeperClients startZooKeeper(CommandLog log, ClientPort port, ServerStart start) {
         return service.clientSide(zookeeper.state(), log, port, start);

@@ -188,7 +188,8 @@ public final class StoppedServer implements DiskReader {
         return log;
     }
 
-    private static void apply(LogApplier log, long slot, Value value, OutgoingBatches nobody) {
+    /** Applies one chosen value. */
+    static void apply(LogApplier log, long slot, Value value, OutgoingBatches nobody) {
         switch (value.kind()) {
             case COMMAND -> log.apply(slot, ((Value.Command) value).bytes(), nobody);
             case LEAD -> log.beginLeadership(slot);

@@ -210,7 +210,12 @@ final class ClientConnection implements FrameCutter.Sink {
             gateway.events().onClientConnected(number, clientAddress.literal(), identities);
             stats.onConnectRequest(body, gateway.events().now(), gateway.arrivals());
         } else {
-            stats.onRequest(body, gateway.events().now(), gateway.arrivals());
+            long now = gateway.events().now();
+            stats.onRequest(body, now, gateway.arrivals());
+            TrafficSampler traffic = gateway.traffic();
+            if (traffic != null) {
+                traffic.onRequest(clientAddress.literal(), stats.session(), body, now);
+            }
         }
         gateway.onReceived(this, body, isConnect);
         return phase != Phase.CLOSING;
@@ -247,6 +252,7 @@ final class ClientConnection implements FrameCutter.Sink {
     private void count(byte[] buffer, int offset, int length) {
         int at = offset;
         int end = offset + length;
+        TrafficSampler traffic = gateway.traffic();
         while (at < end) {
             int frameLength = intAt(buffer, at);
             if (frameLength < 16 || frameLength > end - at - 4) {
@@ -260,8 +266,20 @@ final class ClientConnection implements FrameCutter.Sink {
             } else if (isUnasked(intAt(buffer, at + 4))) {
                 stats.onNotification();
                 gateway.onNotification();
+                if (traffic != null) {
+                    traffic.onEvent(
+                            clientAddress.literal(),
+                            stats.session(),
+                            buffer,
+                            at + 4,
+                            frameLength,
+                            gateway.events().now());
+                }
             } else {
                 stats.onReply(longAt(buffer, at + 8));
+                if (traffic != null) {
+                    traffic.onReply(stats.session(), intAt(buffer, at + 4), frameLength);
+                }
                 gateway.counters().onAnswer(frameLength, intAt(buffer, at + 4) == Xid.PING);
                 onAnswered(intAt(buffer, at + 16) == 0);
             }
@@ -397,7 +415,7 @@ final class ClientConnection implements FrameCutter.Sink {
         closeNow();
     }
 
-    private static int intAt(byte[] array, int at) {
+    static int intAt(byte[] array, int at) {
         return (array[at] & 0xff) << 24
                 | (array[at + 1] & 0xff) << 16
                 | (array[at + 2] & 0xff) << 8
@@ -406,6 +424,22 @@ final class ClientConnection implements FrameCutter.Sink {
 
     private static long longAt(byte[] array, int at) {
         return (long) intAt(array, at) << 32 | (intAt(array, at + 4) & 0xffffffffL);
+    }
+
+    /** Returns the figures of the session; null if there is none yet. */
+    @Nullable
+    ConnectedSession session() {
+        return stats.session() == 0
+                ? null
+                : new ConnectedSession(
+                        stats.session(),
+                        number,
+                        clientAddress.literal(),
+                        port,
+                        stats.timeoutMillis(),
+                        stats.establishedMillis(),
+                        stats.answeredNanos(),
+                        stats.outstanding());
     }
 
     boolean isSecure() {

@@ -40,6 +40,7 @@ import synod.runtime.Latencies;
 import synod.runtime.RateLimitedLog;
 import synod.runtime.Sockets;
 import synod.security.TlsOrPlain;
+import synod.tree.Identity;
 
 /**
  * Port for clients. Only the event loop may call these methods, except {@link #start} and {@link #stopAccepting}.
@@ -68,6 +69,7 @@ public final class ClientGateway implements Clients {
     private final Latencies latencies = new Latencies();
     private final GatewayStats counters = new GatewayStats();
     private final RequestTimes times = new RequestTimes();
+    private @Nullable TrafficSampler traffic;
     private final Throttle throttle;
     private final ConnectionTable connections = new ConnectionTable();
     private final ArrivalPool arrivals = new ArrivalPool();
@@ -244,6 +246,23 @@ public final class ClientGateway implements Clients {
                 channel.pipeline().addLast(new Handshake(ClientGateway.this, connection, tls));
             }
             channel.pipeline().addLast((NettySocket) connection.socket());
+        }
+    }
+
+    /**
+     * Runs requests in a new session, as if a client had sent them.
+     *
+     * @param requests frames with their lengths and with positive xids
+     * @param then receives the reply to the connect request and the further replies, up to the end of the connection
+     */
+    public void sendLocally(InetAddress from, List<Identity> identities, Bytes requests, Consumer<List<Bytes>> then) {
+        ClientAddress clientAddress = admit(from);
+        if (clientAddress == null) {
+            then.accept(List.of());
+        } else {
+            ClientConnection local =
+                    add(clientAddress, 0, made -> new LocalSocket(sockets.loop(), made, requests, then));
+            ((LocalSocket) local.socket()).start(identities);
         }
     }
 
@@ -533,6 +552,17 @@ public final class ClientGateway implements Clients {
     /** Returns the durations of requests. Any thread may read them. */
     public RequestTimes times() {
         return times;
+    }
+
+    /** Begins to take samples of the requests. Call it before {@link #start}. */
+    public TrafficSampler sampleTraffic() {
+        traffic = new TrafficSampler(System.nanoTime());
+        return traffic;
+    }
+
+    @Nullable
+    TrafficSampler traffic() {
+        return traffic;
     }
 
     GatewayStats counters() {

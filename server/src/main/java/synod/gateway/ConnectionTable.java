@@ -1,8 +1,11 @@
 package synod.gateway;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 
 /**
  * Open connections by number. A number consists of an index into an array and a serial number. A lookup therefore needs
@@ -12,6 +15,12 @@ final class ConnectionTable {
     private static final int PLACE_BITS = 22;
     private static final int PLACE_MASK = (1 << PLACE_BITS) - 1;
 
+    /** The number of closed connections whose addresses are kept. */
+    private static final int CLOSED = 1_024;
+
+    private final long[] closedSessions = new long[CLOSED];
+    private final @Nullable Bytes[] closedAddresses = new @Nullable Bytes[CLOSED];
+    private int nextClosed;
     private @Nullable ClientConnection[] places = new @Nullable ClientConnection[64];
     private int[] free = new int[64];
     private int freeCount;
@@ -50,8 +59,14 @@ final class ConnectionTable {
     }
 
     void remove(long number) {
-        if (find(number) == null) {
+        ClientConnection closed = find(number);
+        if (closed == null) {
             return;
+        }
+        if (closed.stats().session() != 0) {
+            closedSessions[nextClosed] = closed.stats().session();
+            closedAddresses[nextClosed] = closed.clientAddress().literal();
+            nextClosed = (nextClosed + 1) % CLOSED;
         }
         int place = (int) number & PLACE_MASK;
         places[place] = null;
@@ -74,5 +89,28 @@ final class ConnectionTable {
                 visitor.accept(connection);
             }
         }
+    }
+
+    /** Returns the number of places, which may be empty. */
+    int places() {
+        return Math.min(used, places.length);
+    }
+
+    @Nullable
+    ClientConnection at(int place) {
+        return places[place];
+    }
+
+    /** Returns the addresses of the sessions whose connections were closed last. */
+    Map<Long, Bytes> closedAddresses() {
+        Map<Long, Bytes> addresses = new HashMap<>();
+        for (int i = 0; i < CLOSED; i++) {
+            int at = (nextClosed + i) % CLOSED;
+            Bytes address = closedAddresses[at];
+            if (address != null) {
+                addresses.put(closedSessions[at], address);
+            }
+        }
+        return addresses;
     }
 }

@@ -44,6 +44,22 @@ public final class GatewayReport {
         return fields;
     }
 
+    /** Returns the number of places for connections. A connection keeps its place, so a caller can pause between two places. */
+    public int places() {
+        return gateway.connections().places();
+    }
+
+    /** Returns the session at a place; null if there is none. */
+    public @Nullable ConnectedSession sessionAt(int place) {
+        ClientConnection connection = gateway.connections().at(place);
+        return connection == null ? null : connection.session();
+    }
+
+    /** Returns the addresses of the sessions whose connections were closed last. */
+    public Map<Long, Bytes> closedAddresses() {
+        return gateway.connections().closedAddresses();
+    }
+
     /** Returns the statistics of the server. */
     public Map<String, @Nullable Object> server() {
         FourLetterData.Node node = data.node();

@@ -1,6 +1,7 @@
 package synod.gateway;
 
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -67,6 +68,21 @@ public final class RequestTimes {
         });
         text.begin(MetricNames.of("synod_request_seconds"));
         kinds.forEach((kind, same) -> same.times.write(text, "op", name(kind)));
+    }
+
+    /** Returns the {@link Histogram#counts} of each kind of request, without pings. */
+    public Map<String, long[]> counts() {
+        Map<String, long[]> counts = new LinkedHashMap<>();
+        kinds.forEach((kind, same) -> counts.put(name(kind), same.times.counts()));
+        counts.remove(name(RequestClass.PING));
+        return counts;
+    }
+
+    /** Returns the number of replies with an error code. */
+    public long failures() {
+        return kinds.values().stream()
+                .mapToLong(same -> same.failed.getAcquire())
+                .sum();
     }
 
     private static String name(RequestClass kind) {

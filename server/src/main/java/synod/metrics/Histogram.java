@@ -1,5 +1,6 @@
 package synod.metrics;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -76,5 +77,30 @@ public final class Histogram {
         // The sum may include a duration that the buckets did not have yet.
         text.sample("_sum", cells.getOpaque(SUM) / 1e9, labels);
         text.sample("_count", count, labels);
+    }
+
+    /** Returns the number of durations in each bucket. */
+    public long[] counts() {
+        long[] counts = new long[BOUNDS.length + 1];
+        Arrays.setAll(counts, cells::getOpaque);
+        return counts;
+    }
+
+    /**
+     * Estimates a quantile as Prometheus does: the durations of a bucket count as evenly spread.
+     *
+     * @param counts a result of {@link #counts}, or a sum or difference of results
+     * @return nanoseconds; not a number if there are no durations
+     */
+    public static double quantile(long[] counts, double share) {
+        double rank = share * Arrays.stream(counts).sum();
+        for (int bucket = 0; bucket < BOUNDS.length && rank > 0; bucket++) {
+            if (rank <= counts[bucket]) {
+                long lower = bucket == 0 ? 0 : BOUNDS[bucket - 1];
+                return lower + (BOUNDS[bucket] - lower) * rank / counts[bucket];
+            }
+            rank -= counts[bucket];
+        }
+        return rank > 0 ? BOUNDS[BOUNDS.length - 1] : Double.NaN;
     }
 }

@@ -2,6 +2,7 @@ package synod.mirror;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.admin.AdminArguments;
 import synod.changes.PathFilter;
 import synod.changes.Position;
 import synod.kernel.Bytes;
@@ -22,7 +23,7 @@ record ChangeQuery(Bytes path, Position from, int lastPart, boolean isCopy, bool
      * @param lastEventId the header that a browser sends when it reconnects; it replaces the parameter {@code from}
      * @throws IllegalArgumentException if a parameter is invalid
      */
-    static ChangeQuery of(MirrorArguments arguments, @Nullable String lastEventId) {
+    static ChangeQuery of(AdminArguments arguments, @Nullable String lastEventId) {
         String from = lastEventId == null || lastEventId.isEmpty() ? arguments.text("from", "now") : lastEventId;
         String[] parts = from.split("/", 2);
         if (parts.length == 2 && !parts[1].matches("[0-9]{1,9}")) {

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminAnswer;
+import synod.admin.AdminArguments;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRole;
 import synod.changes.PathFilter;
@@ -83,11 +84,11 @@ final class MirrorCommands {
             String name,
             UnaryOperator<AdminCommand.Handler> protection,
             int seconds,
-            Function<MirrorArguments, Action> parser) {
+            Function<AdminArguments, Action> parser) {
         return new AdminCommand(List.of(name), true, protection.apply((request, then) -> {
             MirrorInputs replica = inputs.get();
             try {
-                Action action = parser.apply(new MirrorArguments(request.arguments()));
+                Action action = parser.apply(new AdminArguments(request.arguments()));
                 if (replica == null) {
                     then.accept(AdminAnswer.failed(MirrorRoutes.UNAVAILABLE));
                 } else {
@@ -139,7 +140,7 @@ final class MirrorCommands {
         return mirror.config().delayMillis() > 0 && !mirror.apply().applied().isNone();
     }
 
-    private static Action add(MirrorArguments arguments) {
+    private static Action add(AdminArguments arguments) {
         MirrorConfig config = config(arguments);
         boolean skipsDelay = arguments.flag("skip_delay", false);
         return unless(
@@ -151,7 +152,7 @@ final class MirrorCommands {
                 submit(new ShippingCommand.Configure(config, arguments.flag("replace", false))));
     }
 
-    private static Action repair(MirrorArguments arguments) {
+    private static Action repair(AdminArguments arguments) {
         String name = arguments.text("name");
         boolean skipsDelay = arguments.flag("skip_delay", false);
         return unless(
@@ -161,7 +162,7 @@ final class MirrorCommands {
                 submit(new ShippingCommand.Repair(name, arguments.path("path"), arguments.flag("start_over", false))));
     }
 
-    private static MirrorConfig config(MirrorArguments arguments) {
+    private static MirrorConfig config(AdminArguments arguments) {
         List<String> sources = arguments.lines("from");
         sources.forEach(SourceAddress::parse);
         String credentials = arguments.text("credentials", "");
@@ -194,7 +195,7 @@ final class MirrorCommands {
     }
 
     /** Changes the named tasks only. A start of the apply task ends an earlier limit. */
-    private static Action control(MirrorArguments arguments) {
+    private static Action control(AdminArguments arguments) {
         String name = arguments.text("name");
         boolean receives = arguments.flag("io", true);
         boolean applies = arguments.flag("apply", true);
@@ -222,13 +223,13 @@ final class MirrorCommands {
                 .findFirst();
     }
 
-    private static Action fence(MirrorArguments arguments) {
+    private static Action fence(AdminArguments arguments) {
         return arguments.flag("end", false)
                 ? submit(new ShippingCommand.Unfence())
                 : (replica, then) -> replica.mirrors().fence(result(then));
     }
 
-    private static Action promote(MirrorArguments arguments) {
+    private static Action promote(AdminArguments arguments) {
         String name = arguments.text("name");
         String step = arguments.word("step", "switch", "drain", "as_it_is", "cancel");
         if (step.equals("switch")) {
@@ -249,14 +250,14 @@ final class MirrorCommands {
         return (replica, then) -> replica.mirrors().promoteWithLoss(name, zxid, step.equals("as_it_is"), result(then));
     }
 
-    private static Action diff(MirrorArguments arguments) {
+    private static Action diff(AdminArguments arguments) {
         String name = arguments.text("name");
         Bytes path = arguments.path("path");
         return (replica, then) ->
                 replica.mirrors().diff(name, path, diff -> then.accept(AdminAnswer.of(MirrorFields.diff(diff))));
     }
 
-    private static Action log(MirrorArguments arguments) {
+    private static Action log(AdminArguments arguments) {
         String name = arguments.values().get("name");
         Position after = Position.parse(arguments.text("after"));
         Bytes path = arguments.path("path");

@@ -147,4 +147,15 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
         changes.close();
         relay.close();
     }
+
+    /** Returns the highest lag of the last {@link #refresh} in milliseconds; null if no mirror runs on this server. */
+    public @Nullable Long lagMillis() {
+        ShippingStatus last = status;
+        return last == null
+                ? null
+                : MirrorMetrics.following(last).stream()
+                        .map(mirror -> mirror.lag().millis())
+                        .max(Long::compare)
+                        .orElse(null);
+    }
 }

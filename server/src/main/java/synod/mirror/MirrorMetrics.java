@@ -19,10 +19,7 @@ final class MirrorMetrics {
                 "synod_semi_sync_degraded",
                 status.acknowledgement() == ShippingStatus.Acknowledgement.DEGRADED ? 1 : 0);
         one(text, "synod_source_fences", status.fences().size());
-        // A server in standby does not know the lag. The leader reports it.
-        List<MirrorStatus> following = status.mirrors().stream()
-                .filter(mirror -> !mirror.phase().isWritable() && mirror.io().state() != MirrorStatus.IoState.STANDBY)
-                .toList();
+        List<MirrorStatus> following = following(status);
         each(text, "synod_mirror_lag_seconds", following, mirror -> mirror.lag().millis() / 1e3);
         each(
                 text,
@@ -50,5 +47,12 @@ final class MirrorMetrics {
         text.begin(MetricNames.of(name));
         mirrors.forEach(mirror -> text.sample(
                 "", value.applyAsDouble(mirror), "mirror", mirror.config().name()));
+    }
+
+    /** Returns the mirrors with a lag. A server in standby does not know the lag. The leader reports it. */
+    static List<MirrorStatus> following(ShippingStatus status) {
+        return status.mirrors().stream()
+                .filter(mirror -> !mirror.phase().isWritable() && mirror.io().state() != MirrorStatus.IoState.STANDBY)
+                .toList();
     }
 }

@@ -19,6 +19,7 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminAnswer;
+import synod.admin.AdminArguments;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRequest;
 import synod.admin.AdminRole;
@@ -145,7 +146,7 @@ public final class MirrorRoutes {
         return connection(request, (http, channel, inputs) -> {
             try {
                 ChangeQuery query = ChangeQuery.of(
-                        new MirrorArguments(request.arguments()), http.headers().get("Last-Event-ID"));
+                        new AdminArguments(request.arguments()), http.headers().get("Last-Event-ID"));
                 List<Identity> reader = reader(request, http.headers().get("Synod-Login"));
                 if (reader != null && !hasRequiredScheme(reader)) {
                     ChangeWriter.refuse(

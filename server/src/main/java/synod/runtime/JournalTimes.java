@@ -55,4 +55,9 @@ public final class JournalTimes {
         text.begin(MetricNames.of("synod_journal_fsync_seconds"));
         seconds.write(text);
     }
+
+    /** Returns the {@link Histogram#counts} of the fsyncs. */
+    public long[] counts() {
+        return seconds.counts();
+    }
 }

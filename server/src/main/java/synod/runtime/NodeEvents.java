@@ -1,6 +1,5 @@
 package synod.runtime;
 
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.audit.AuditLog;
@@ -116,8 +115,8 @@ final class NodeEvents {
         return saved;
     }
 
-    /** Returns the known events of a session, one per line, oldest first. */
-    List<String> sessionHistory(long session) {
-        return sessions.of(session);
+    /** Returns the known events of sessions. */
+    SessionHistory sessionHistory() {
+        return sessions;
     }
 }

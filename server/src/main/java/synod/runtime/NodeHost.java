@@ -496,9 +496,9 @@ public final class NodeHost {
         loop.finishUpgrade();
     }
 
-    /** Returns the known events of a session, one per line, oldest first. For the event loop only. */
-    public List<String> sessionHistory(long session) {
-        return events.sessionHistory(session);
+    /** Returns the known events of sessions. For the event loop only. */
+    public SessionHistory sessionHistory() {
+        return events.sessionHistory();
     }
 
     /** Returns the counters since the start. For the event loop only. */

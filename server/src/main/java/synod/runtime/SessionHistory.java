@@ -5,8 +5,10 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +20,7 @@ import synod.replica.zookeeper.ClientNote;
  * History of sessions: why sessions ended, and why their connections were closed. It keeps the newest {@value #KEPT}
  * entries of each kind. For the event loop only.
  */
-final class SessionHistory {
+public final class SessionHistory {
     static final int KEPT = 1024;
 
     private static final Logger log = LoggerFactory.getLogger("synod");
@@ -35,6 +37,8 @@ final class SessionHistory {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
+
+    private static final String CLOSED = "closed by the client";
 
     private record Entry(long wallMillis, long session, String text) {}
 
@@ -88,7 +92,7 @@ final class SessionHistory {
                     expired.session(),
                     "expired" + (stall == null ? "" : "; in the minute before, " + stall)));
         } else if (note instanceof ClientNote.SessionClosed closed) {
-            ends.add(new Entry(closed.atMillis(), closed.session(), "closed by the client"));
+            ends.add(new Entry(closed.atMillis(), closed.session(), CLOSED));
         } else if (note instanceof ClientNote.ConnectionEnded ended) {
             connections.add(new Entry(wallMillis, ended.session(), text(ended.reason())));
         }
@@ -101,7 +105,7 @@ final class SessionHistory {
     }
 
     /** Returns the known events of a session, one per line, oldest first. */
-    List<String> of(long session) {
+    public List<String> of(long session) {
         List<Entry> found = new ArrayList<>();
         connections.collect(session, found);
         ends.collect(session, found);
@@ -109,5 +113,20 @@ final class SessionHistory {
         return found.stream()
                 .map(entry -> TIME.format(Instant.ofEpochMilli(entry.wallMillis)) + "  " + entry.text)
                 .toList();
+    }
+
+    /** Returns the known ends of sessions, newest first. */
+    public List<SessionEnd> ends() {
+        // The leader has two entries for an expiry. The first one has the figures.
+        Map<Long, SessionEnd> found = new LinkedHashMap<>();
+        for (int i = 1; i <= KEPT; i++) {
+            Entry entry = ends.entries[(ends.next + KEPT - i) % KEPT];
+            if (entry != null) {
+                found.put(
+                        entry.session,
+                        new SessionEnd(entry.session, entry.wallMillis, !entry.text.equals(CLOSED), entry.text));
+            }
+        }
+        return List.copyOf(found.values());
     }
 }

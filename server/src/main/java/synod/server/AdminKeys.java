@@ -67,7 +67,11 @@ final class AdminKeys {
         } catch (InvalidPathException e) {
             values.problem("synod.admin.tokens=" + tokens + " is not a valid path: " + e.getReason());
         }
-        return new AdminAccess(file, open == Readers.ALL, values.flag("synod.admin.console", true));
+        return new AdminAccess(
+                file,
+                open == Readers.ALL,
+                LockSettings.ports(values, "synod.admin.serverPorts"),
+                values.flag("synod.admin.console", true));
     }
 
     /** The pages that need no login. */

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.api.JsonObject;
 import synod.metrics.MetricNames;
 import synod.metrics.MetricsText;
 import synod.runtime.Background;
@@ -92,5 +94,18 @@ final class DiskSpace {
                 text.sample("", space.size, "folder", space.folder);
             }
         }
+    }
+
+    /** Returns the fields for {@code /api/v1/now}. A disk that could not be measured is missing. */
+    JsonObject json() {
+        List<JsonObject> disks = Stream.of(data, journal)
+                .filter(space -> space.size > 0)
+                .map(space -> JsonObject.of("folder", space.folder)
+                        .with("freeBytes", space.free)
+                        .with("sizeBytes", space.size)
+                        .with("lowBytes", DiskState.lowBytes(space.size, snapshotBytes))
+                        .with("reserveBytes", DiskState.reserveBytes(snapshotBytes)))
+                .toList();
+        return JsonObject.of("disks", disks).with("snapshotBytes", snapshotBytes);
     }
 }

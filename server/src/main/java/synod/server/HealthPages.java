@@ -21,7 +21,7 @@ final class HealthPages {
     private static final long HANGING_NANOS = 10_000_000_000L;
 
     /** Reason for a failed check: a word for programs and a sentence for people, both without quotation marks. */
-    private record Problem(String reason, String text) {}
+    record Problem(String reason, String text) {}
 
     private static final Problem LOADING = new Problem("loading", "this server has not loaded its data yet");
     private static final Problem HANGS = new Problem("hangs", "the event loop has not turned for 10 seconds");
@@ -61,7 +61,9 @@ final class HealthPages {
         return hangs ? HANGS : null;
     }
 
-    private @Nullable Problem ready(PublishedState latest) {
+    /** Returns the reason why this server is not ready, or null. */
+    @Nullable
+    Problem ready(PublishedState latest) {
         if (isStopping) {
             return new Problem("stopping", "this server was asked to stop");
         }

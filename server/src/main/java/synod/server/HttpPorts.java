@@ -5,17 +5,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminCommand;
 import synod.admin.AdminPage;
 import synod.admin.AdminServer;
 import synod.admin.AdminSettings;
+import synod.admin.AdminTls;
 import synod.admin.TokenFile;
 import synod.admin.WebConsole;
+import synod.api.ApiRoutes;
+import synod.api.ApiSources;
+import synod.api.MemberRelay;
 import synod.audit.AuditLog;
 import synod.gateway.ClientGateway;
 import synod.gateway.GatewayReport;
+import synod.kernel.HostPort;
 import synod.metrics.PauseMeter;
 import synod.mirror.MirrorHost;
 import synod.mirror.MirrorRoutes;
@@ -42,6 +48,8 @@ final class HttpPorts implements AutoCloseable {
     private final HealthPages health;
     private final DoctorRoute doctor;
     private final Background background;
+    private final ServerPicture picture;
+    private final ApiRoutes api;
     private final PauseMeter pauses = new PauseMeter();
     private final @Nullable AdminServer admin;
     private final @Nullable AdminServer metrics;
@@ -68,6 +76,9 @@ final class HttpPorts implements AutoCloseable {
         this.state = new StatePublisher(sockets, node, report);
         this.health = new HealthPages(state::latest);
         this.doctor = new DoctorRoute(configuration, report, node::servers, sockets.loop());
+        this.picture = new ServerPicture(
+                node, gateway.times(), upkeep, mirrors, health, configuration.locks() != null, http.loop());
+        this.api = api(configuration, node, gateway, data, sockets);
         Map<String, AdminPage> pages = new HashMap<>(health.all());
         AdminPage figures = metrics(node, gateway, upkeep, audit, true);
         pages.put(METRICS, configuration.access().isOpen() ? figures : withLogin(figures));
@@ -85,9 +96,11 @@ final class HttpPorts implements AutoCloseable {
                         commands,
                         pages,
                         sockets.loop(),
-                        Stream.concat(
-                                        AdminCommands.of(configuration, node, data, report, sockets, callers).stream(),
-                                        routes(configuration, node, sockets, callers).stream())
+                        Stream.of(
+                                        AdminCommands.of(configuration, node, data, report, sockets, callers),
+                                        routes(configuration, node, sockets, callers),
+                                        api.all(callers::only))
+                                .flatMap(List::stream)
                                 .toList(),
                         () -> node.clientEvents().isServing()
                                 || node.clientEvents().isReadOnly(),
@@ -105,6 +118,38 @@ final class HttpPorts implements AutoCloseable {
                         more.address(),
                         "metricsProvider.httpPort",
                         Map.of(METRICS, metrics(node, gateway, upkeep, audit, more.withJvm())));
+    }
+
+    private ApiRoutes api(
+            ServerConfiguration configuration,
+            NodeHost node,
+            ClientGateway gateway,
+            ServerFourLetterData data,
+            Sockets sockets) {
+        IntFunction<@Nullable HostPort> members = id -> node.servers().servers().stream()
+                .filter(line -> line.id().value() == id)
+                .map(line -> new HostPort(
+                        line.peerAddress().host(),
+                        configuration.access().ports().getOrDefault(id, adminPort)))
+                .findFirst()
+                .orElse(null);
+        AdminTls secure = tls.admin();
+        ApiSources sources = new ApiSources(
+                node,
+                sockets.loop(),
+                gateway,
+                data,
+                data.folder().journal(),
+                data.folder().snapshots(),
+                configuration.rules(),
+                configuration.gateway().maxFrameBytes(),
+                tokens,
+                ServerPicture.settings(configuration));
+        return new ApiRoutes(
+                sources,
+                picture.feed(),
+                picture.series(),
+                new MemberRelay(http, members, secure == null ? null : secure.tls()));
     }
 
     private List<AdminCommand> routes(
@@ -162,7 +207,7 @@ final class HttpPorts implements AutoCloseable {
 
     /** Opens the ports. Not for an event loop. */
     void start() {
-        state.start();
+        state.start(admin == null ? latest -> {} : picture::onState);
         tokens.reload();
         http.loop().scheduleAtFixedRate(mirrors::refresh, 0, 1, TimeUnit.SECONDS);
         http.loop()
@@ -187,6 +232,7 @@ final class HttpPorts implements AutoCloseable {
     public void close() {
         state.close();
         doctor.close();
+        api.close();
         if (admin != null) {
             admin.close();
         }

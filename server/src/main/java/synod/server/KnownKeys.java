@@ -78,6 +78,7 @@ final class KnownKeys {
                 "synod.protocol synod.reads synod.heartbeatMillis synod.electionTimeoutMillis synod.net.transport"
                         + " synod.membership synod.reconfig.patienceMillis synod.promote.steadyMillis synod.drain.millis"
                         + " synod.stop.patienceMillis"
+                        + " synod.admin.serverPorts"
                         + " synod.changes.keepMiB synod.changes.keepHours synod.changes.maxMiB synod.changes.reserveMiB"
                         + " synod.mirror.compareSeconds synod.mirror.logins"
                         + " synod.keptChanges synod.upgrade.autoFinishHours synod.admin.tokens synod.admin.open synod.audit.file"

@@ -52,17 +52,18 @@ record LockSettings(HostPort address, String cell, @Nullable HostPort dns, Map<I
         }
         HostPort address = new HostPort("0.0.0.0".equals(host) ? "" : host, values.exactNumber(PORT, 0, 0, MAX_PORT));
         HostPort dns = hasDns ? new HostPort(address.host(), values.exactNumber(DNS_PORT, 0, 0, MAX_PORT)) : null;
-        return new LockSettings(address, cell, dns, ports(values));
+        return new LockSettings(address, cell, dns, ports(values, SERVER_PORTS));
     }
 
-    private static Map<Integer, Integer> ports(ConfigurationValues values) {
+    /** Reads a key with the ports of servers, by their numbers. */
+    static Map<Integer, Integer> ports(ConfigurationValues values, String key) {
         Map<Integer, Integer> ports = new TreeMap<>();
-        for (String part : values.text(SERVER_PORTS, "").split(",", -1)) {
+        for (String part : values.text(key, "").split(",", -1)) {
             Matcher pair = SERVER_PORT.matcher(part.strip());
             if (pair.matches() && Integer.parseInt(pair.group(2)) <= MAX_PORT) {
                 ports.put(Integer.valueOf(pair.group(1)), Integer.valueOf(pair.group(2)));
             } else if (!part.isBlank()) {
-                values.problem(SERVER_PORTS + " must look like 1:2281,2:2282, but contains \"" + part + "\"");
+                values.problem(key + " must look like 1:2281,2:2282, but contains \"" + part + "\"");
             }
         }
         return ports;

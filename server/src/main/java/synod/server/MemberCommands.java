@@ -129,7 +129,8 @@ final class MemberCommands {
         return replica == null ? null : replica.members();
     }
 
-    private Map<String, @Nullable Object> fields() {
+    /** Returns the answer of {@code members}. */
+    Map<String, @Nullable Object> fields() {
         Status status = node.status();
         MemberChanges members = members();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();

@@ -14,7 +14,18 @@ final class RouteDescriptions {
 
     /** One route per line: the page or command with an example of each argument, the role, and the purpose. */
     private static final String ROUTES = """
+            /api/v1/events now=true after=1-1 member=1 | login | Streams the events of a server
+            /api/v1/history/ subtree=true limit=100 before=0x9-0 | login | Lists the changes of the znode after the prefix
+            /api/v1/locks after=0 limit=200 | login | Lists the locks in use
+            /api/v1/now series=true since=0 after=1-1 member=1 | login | Returns the state, figures and events of a server
             /api/v1/openapi.json | viewer | Returns this description
+            /api/v1/sessions/ ended=false match=10.0. after=0x0 limit=100 member=1 | login | Lists sessions, or shows the one \
+            after the prefix
+            /api/v1/settings member=1 | login | Returns all settings, without secrets
+            /api/v1/top by=paths window=10 depth=2 order=ops match=app limit=20 member=1 | login | Lists the busiest clients, \
+            paths, watches or sessions
+            /api/v1/tree/ op=children after=a match=b limit=500 text=c in=both | login | Reads the znode after the prefix; op is \
+            read, children, search, count or export
             /changes path=/app from=now format=jsonl values=true | login | Streams the changes of a subtree
             /doctor | viewer | Lists mistakes in the set-up of this server
             /health/live | none | Checks that the process works
@@ -75,6 +86,16 @@ final class RouteDescriptions {
             zabstate | viewer | Returns the phase of the server in the terms of ZooKeeper
             """;
 
+    private static final String TREE = "/api/v1/tree/";
+
+    /** The other methods of {@link #TREE}, in the same format. */
+    private static final String TREE_WRITES = """
+            delete version=0 recursive=false count=1 | operator | Deletes a znode, or one piece of a subtree
+            post op=create acl=world:anyone:cdrwa sequential=false kind=persistent null=false version=0 recursive=false to=/b \
+            after=/a | operator | Creates a znode with the body as its data; op is create, acl, copy or move
+            put version=0 null=false | operator | Sets the data of a znode to the body
+            """;
+
     private RouteDescriptions() {}
 
     /**
@@ -90,7 +111,15 @@ final class RouteDescriptions {
             List<String> words = List.of(columns[0].split(" ", -1));
             String path = line.startsWith("/") ? words.get(0) : root + "/" + words.get(0);
             String role = isOpen && columns[1].equals("viewer") ? NO_ROLE : columns[1];
-            paths.put(path, Map.of("get", operation(columns[2], role, words.subList(1, words.size()))));
+            Map<String, Object> methods = new LinkedHashMap<>();
+            methods.put("get", operation(columns[2], role, words.subList(1, words.size())));
+            if (path.equals(TREE)) {
+                TREE_WRITES.lines().map(write -> write.split(" \\| ", -1)).forEach(write -> {
+                    List<String> parts = List.of(write[0].split(" ", -1));
+                    methods.put(parts.get(0), operation(write[2], write[1], parts.subList(1, parts.size())));
+                });
+            }
+            paths.put(path, methods);
         });
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("openapi", "3.0.3");

@@ -332,7 +332,7 @@ final class ServerFourLetterData implements FourLetterData {
         if (replica != null) {
             lines.add(hex(session) + ": " + replica.figures().sessionNow(session));
         }
-        lines.addAll(node.sessionHistory(session));
+        lines.addAll(node.sessionHistory().of(session));
         return lines;
     }
 
@@ -347,5 +347,9 @@ final class ServerFourLetterData implements FourLetterData {
     @Override
     public Executor background() {
         return background;
+    }
+
+    DataFolder folder() {
+        return folder;
     }
 }

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.gateway.GatewayReport;
 import synod.kernel.FeatureLevel;
@@ -32,9 +33,17 @@ final class StatePublisher implements AutoCloseable {
         this.report = report;
     }
 
-    /** Starts the task. Not for the event loop. */
-    void start() {
-        task = sockets.loop().scheduleAtFixedRate(this::publish, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    /**
+     * Starts the task. Not for the event loop.
+     *
+     * @param receiver gets each new state, on the event loop
+     */
+    void start(Consumer<PublishedState> receiver) {
+        Runnable turn = () -> {
+            publish();
+            receiver.accept(latest);
+        };
+        task = sockets.loop().scheduleAtFixedRate(turn, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void publish() {

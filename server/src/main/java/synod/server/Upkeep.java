@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.api.JsonObject;
 import synod.metrics.MetricNames;
 import synod.metrics.MetricsText;
 import synod.runtime.Background;
@@ -65,6 +66,26 @@ final class Upkeep implements AutoCloseable {
                                 + " delete",
                         disks);
         }
+    }
+
+    DiskState diskState() {
+        return state;
+    }
+
+    /** Returns the time of the last scheduled backup of any server, in milliseconds since 1970; 0 for none. */
+    long lastBackupMillis() {
+        return lastBackupMillis;
+    }
+
+    long backupFailures() {
+        return backups == null ? 0 : backups.failures();
+    }
+
+    /** Returns the fields for {@code /api/v1/now}. */
+    JsonObject json() {
+        JsonObject schedule = JsonObject.of("lastMillis", lastBackupMillis == 0 ? null : Long.valueOf(lastBackupMillis))
+                .with("failures", backupFailures());
+        return disks.json().with("state", JsonObject.word(state)).with("backups", backups == null ? null : schedule);
     }
 
     /** Writes the metrics. Any thread may call it. */

@@ -73,7 +73,7 @@ final class AdminServerTest {
                         true,
                         (request, then) -> then.accept(new AdminAnswer(503, Map.of(), "not today"))),
                 new AdminCommand(
-                        List.of("upload"), true, true, (request, then) -> then.accept(AdminAnswer.ofStatus(503))),
+                        List.of("upload"), true, true, 0, (request, then) -> then.accept(AdminAnswer.ofStatus(503))),
                 new AdminCommand(
                         List.of("long"),
                         true,

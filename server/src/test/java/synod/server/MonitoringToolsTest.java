@@ -84,6 +84,9 @@ final class MonitoringToolsTest extends ServersTestCase {
         // These routes need a second ensemble, or never end. MirrorLinkTest, ChangeStreamTest and OperationPagesIT use
         // them.
         routes.keySet().removeIf(path -> path.matches("/changes|/mirror|/commands/mirror_.*"));
+        // The stream never ends, and the tree has examples for several methods. ApiTest uses them.
+        routes.keySet().removeIf(path -> path.matches("/api/v1/(events|tree/)"));
+
         routes.forEach((path, description) -> assertExampleWorks(leader, path, description));
     }
 
@@ -94,12 +97,14 @@ final class MonitoringToolsTest extends ServersTestCase {
     private static void assertExampleWorks(Server server, String path, String description) {
         String query = EXAMPLE.matcher(description)
                 .results()
+                // The servers of a test do not know the HTTP ports of the others.
+                .filter(example -> !example.group(1).equals("member"))
                 .map(example -> example.group(1) + "=" + URLEncoder.encode(example.group(2), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
         assertThat(getAsSuper(server, path + "?" + query))
                 .as(path)
                 .startsWith(description.contains("Always returns 503") ? "HTTP/1.1 503 " : "HTTP/1.1 200 ")
-                .doesNotContain("\"error\" : \"");
+                .doesNotContain("\"error\" : \"", "\"error\":\"");
     }
 
     private static Map<String, String> routes(Server server) {

@@ -30,4 +30,10 @@ public final class SnapshotFile {
                     name + " has the format of a newer release of Synod: use that release for this file");
         }
     }
+
+    /** Returns the slot in the name of a file in a server's folder; -1 if the file is not a snapshot. */
+    public static long slotOf(String fileName) {
+        SnapshotFormat.Name name = SnapshotFormat.Name.parse(fileName);
+        return name == null ? -1 : name.slot();
+    }
 }

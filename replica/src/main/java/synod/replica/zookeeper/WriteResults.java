@@ -1,5 +1,6 @@
 package synod.replica.zookeeper;
 
+import synod.tree.Caller;
 import synod.tree.Changes;
 import synod.tree.Reply;
 import synod.tree.Request;
@@ -14,6 +15,9 @@ interface WriteResults {
 
     /** The next result is that of this request. Not called if the request cannot be decoded. */
     default void onDecoded(Request request) {}
+
+    /** The next result is that of a request of this caller. Only Multi-Paxos reports it. */
+    default void onCaller(Caller caller) {}
 
     /**
      * A write was applied or refused.

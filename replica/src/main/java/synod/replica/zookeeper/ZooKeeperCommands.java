@@ -235,6 +235,7 @@ public final class ZooKeeperCommands implements StateMachine {
             Request request = RequestDecoder.write(type, body);
             results.onDecoded(request);
             Caller caller = new Caller(session, identities.decode(encodedIdentities), isBounded);
+            results.onCaller(caller);
             reply = state.shipping().refuses(request)
                     ? tree.apply(Txn.refused(request, ErrorCode.NO_AUTH, zxid, turn.timeMillis()), changes)
                     : tree.execute(request, caller, zxid, turn.timeMillis(), changes);

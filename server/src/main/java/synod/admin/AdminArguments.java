@@ -1,4 +1,4 @@
-package synod.mirror;
+package synod.admin;
 
 import java.util.List;
 import java.util.Map;
@@ -7,8 +7,8 @@ import synod.kernel.Bytes;
 import synod.tree.Paths;
 
 /** The parameters of an HTTP request. Each method throws an {@link IllegalArgumentException} with a text for the caller. */
-record MirrorArguments(Map<String, String> values) {
-    String text(String name) {
+public record AdminArguments(Map<String, String> values) {
+    public String text(String name) {
         String value = values.get(name);
         if (value == null) {
             throw new IllegalArgumentException("the parameter " + name + " is missing");
@@ -16,17 +16,17 @@ record MirrorArguments(Map<String, String> values) {
         return value;
     }
 
-    String text(String name, String fallback) {
+    public String text(String name, String fallback) {
         return values.getOrDefault(name, fallback);
     }
 
     /** Returns the lines of a parameter. Paths can contain commas, but no line breaks. */
-    List<String> lines(String name) {
+    public List<String> lines(String name) {
         return text(name, "").lines().toList();
     }
 
     /** Returns one of some words; the first one is the default. */
-    String word(String name, String... words) {
+    public String word(String name, String... words) {
         String value = text(name, words[0]);
         if (!List.of(words).contains(value)) {
             throw new IllegalArgumentException(name + " must be one of " + List.of(words) + ", not \"" + value + "\"");
@@ -34,11 +34,11 @@ record MirrorArguments(Map<String, String> values) {
         return value;
     }
 
-    boolean flag(String name, boolean fallback) {
+    public boolean flag(String name, boolean fallback) {
         return Boolean.parseBoolean(word(name, Boolean.toString(fallback), Boolean.toString(!fallback)));
     }
 
-    long number(String name, long fallback) {
+    public long number(String name, long fallback) {
         String value = values.get(name);
         if (value != null && !value.matches("[0-9]{1,18}")) {
             throw new IllegalArgumentException(name + " must be a number, not \"" + value + "\"");
@@ -46,8 +46,22 @@ record MirrorArguments(Map<String, String> values) {
         return value == null ? fallback : Long.parseLong(value);
     }
 
+    /** Returns a number within a range. */
+    public int number(String name, int fallback, int min, int max) {
+        String value = text(name, Integer.toString(fallback));
+        if (!value.matches("-?[0-9]{1,10}") || Long.parseLong(value) < min || Long.parseLong(value) > max) {
+            throw new IllegalArgumentException(
+                    name + " must be a number from " + min + " to " + max + ", not \"" + value + "\"");
+        }
+        return Integer.parseInt(value);
+    }
+
+    public boolean has(String name) {
+        return values.containsKey(name);
+    }
+
     /** Returns a path; the default is the root. */
-    Bytes path(String name) {
+    public Bytes path(String name) {
         Bytes path = Paths.of(text(name, "/"));
         if (!Paths.isValid(path)) {
             throw new IllegalArgumentException("\"" + text(name) + "\" is not a valid path");
@@ -56,7 +70,7 @@ record MirrorArguments(Map<String, String> values) {
     }
 
     /** Returns a position; the default is none. */
-    Position position(String name) {
+    public Position position(String name) {
         return values.containsKey(name) ? Position.parse(text(name)) : Position.NONE;
     }
 }

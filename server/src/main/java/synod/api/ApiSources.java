@@ -1,0 +1,30 @@
+package synod.api;
+
+import java.nio.file.Path;
+import java.util.concurrent.ScheduledExecutorService;
+import synod.admin.TokenFile;
+import synod.gateway.ClientGateway;
+import synod.gateway.FourLetterData;
+import synod.replica.zookeeper.ClientRules;
+import synod.runtime.NodeHost;
+
+/**
+ * The parts of a server that the routes read.
+ *
+ * @param loop the event loop
+ * @param journal the folder of the journal
+ * @param snapshots the folder of the snapshots
+ * @param maxFrameBytes the maximum length of a client's request
+ * @param settings the answer of {@code /api/v1/settings}
+ */
+public record ApiSources(
+        NodeHost node,
+        ScheduledExecutorService loop,
+        ClientGateway gateway,
+        FourLetterData data,
+        Path journal,
+        Path snapshots,
+        ClientRules rules,
+        int maxFrameBytes,
+        TokenFile tokens,
+        JsonObject settings) {}

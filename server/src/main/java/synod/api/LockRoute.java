@@ -1,0 +1,84 @@
+package synod.api;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import synod.kernel.Bytes;
+import synod.lock.LockHold;
+import synod.lock.LockNode;
+import synod.lock.LockSession;
+import synod.lock.LockTable;
+import synod.replica.Replica;
+import synod.replica.lock.LockService;
+import synod.tree.Paths;
+
+/** Answers {@code GET /api/v1/locks} from the applied state of this server. For the event loop only. */
+final class LockRoute {
+    private static final int MAX_LOCKS = 1_000;
+
+    /** A page ends after this many holders and waiting clients. */
+    private static final int MAX_USES = 5_000;
+
+    private final SlicedWork work;
+
+    LockRoute(SlicedWork work) {
+        this.work = work;
+    }
+
+    void answer(ApiCall call) {
+        int limit = call.arguments().number("limit", 200, 1, MAX_LOCKS);
+        long[] after = {call.arguments().number("after", 0)};
+        int[] uses = {0};
+        ApiCaller caller = call.caller();
+        List<Bytes> principals = caller.identities().stream()
+                .map(identity -> Paths.of(Paths.text(identity.scheme()) + ":" + Paths.text(identity.id())))
+                .toList();
+        LockSession reader =
+                new LockSession(0, 0, caller.isSuper(), principals, Bytes.EMPTY, LockSession.DEFAULT_LEASE_MILLIS);
+        List<JsonObject> locks = new ArrayList<>();
+        work.start(call, node -> {
+            LockTable table =
+                    node instanceof Replica replica ? LockService.table(replica.clientSide(LockService.ID)) : null;
+            Iterator<LockNode> rest = table == null
+                    ? Collections.emptyIterator()
+                    : table.nodesAfter(after[0]).iterator();
+            if (table == null || !rest.hasNext() || locks.size() == limit || uses[0] >= MAX_USES) {
+                call.answer(JsonObject.of("locks", locks).with("next", rest.hasNext() ? Long.valueOf(after[0]) : null));
+                return true;
+            }
+            LockNode next = rest.next();
+            after[0] = next.instance();
+            if (!next.lock().isIdle() && table.mayRead(reader, next)) {
+                uses[0] += next.lock().holds().size() + next.lock().waiters().size();
+                int fence = table.fenceVersion(next);
+                locks.add(JsonObject.of("path", Paths.text(next.path()))
+                        .with("generation", next.lock().generation())
+                        .with("fence", fence < 0 ? null : Integer.valueOf(fence))
+                        .with("holders", uses(next.lock().holds(), table))
+                        .with("queue", uses(next.lock().waiters(), table)));
+            }
+            return false;
+        });
+    }
+
+    private static List<JsonObject> uses(List<LockHold> holds, LockTable table) {
+        List<JsonObject> uses = new ArrayList<>();
+        for (LockHold hold : holds) {
+            LockSession owner = table.session(hold.session());
+            List<Bytes> principals = owner == null ? List.of() : owner.principals();
+            uses.add(JsonObject.of("session", hold.session())
+                    .with("mode", JsonObject.word(hold.mode()))
+                    .with("lockDelay", hold.isDelayed())
+                    .with("lockDelayMillis", hold.delayMillis())
+                    .with("since", hold.sinceMillis())
+                    .with("label", owner == null ? null : Paths.text(owner.label()))
+                    .with(
+                            "principals",
+                            principals.stream()
+                                    .map(name -> Paths.text(name).replaceFirst("^(digest:[^:]*):.*", "$1"))
+                                    .toList()));
+        }
+        return uses;
+    }
+}

@@ -1,0 +1,65 @@
+package synod.api;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import synod.admin.AdminArguments;
+import synod.gateway.SampleRing;
+import synod.gateway.TrafficSampler;
+
+/** Answers {@code GET /api/v1/top}. Another thread sums the samples, and the event loop then checks the permissions. */
+final class TopRoute {
+    private static final int MAX_ROWS = 1_000;
+
+    private final TrafficSampler traffic;
+    private final SlicedWork work;
+    private final SideThread thread;
+
+    TopRoute(TrafficSampler traffic, SlicedWork work, SideThread thread) {
+        this.traffic = traffic;
+        this.work = work;
+        this.thread = thread;
+    }
+
+    void answer(ApiCall call) {
+        AdminArguments arguments = call.arguments();
+        String by = arguments.word("by", "clients", "paths", "watches", "sessions");
+        int window = Integer.parseInt(arguments.word("window", "10", "60", "600"));
+        int depth = arguments.number("depth", 2, 1, 99);
+        String order = arguments.word("order", "ops", "bytes", "writes");
+        int limit = arguments.number("limit", 20, 1, MAX_ROWS);
+        SampleRing samples = traffic.copy(window);
+        long now = System.nanoTime();
+        thread.run(call, () -> {
+            TopTable table = new TopTable(samples, by, depth, now);
+            List<TopTable.Row> sorted = table.sorted(order);
+            return () -> select(
+                    call, table, sorted.iterator(), limit, table.summary().with("windowSeconds", window));
+        });
+    }
+
+    private void select(ApiCall call, TopTable table, Iterator<TopTable.Row> sorted, int limit, JsonObject summary) {
+        TextSearch match = new TextSearch(call.arguments().text("match", ""));
+        List<JsonObject> rows = new ArrayList<>();
+        double[] hidden = {0};
+        work.start(call, node -> {
+            if (!sorted.hasNext() || rows.size() == limit) {
+                call.answer(summary.with("hiddenShare", JsonObject.rounded(hidden[0]))
+                        .with("rows", rows));
+                return true;
+            }
+            TopTable.Row row = sorted.next();
+            // The filter must not affect the hidden share, or a caller could guess names with it.
+            if (table.hasPaths() && !call.caller().maySee(node.tree(), row.name)) {
+                hidden[0] += table.share(row);
+            } else {
+                JsonObject json = table.json(row);
+                if (match.indexIn(row.name) >= 0
+                        || (json.get().get("address") instanceof String address && match.isIn(address))) {
+                    rows.add(json);
+                }
+            }
+            return false;
+        });
+    }
+}

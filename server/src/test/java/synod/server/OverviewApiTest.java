@@ -1,0 +1,129 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import synod.admin.TokenFile;
+import synod.gateway.Wire;
+
+/** Tests of the routes with the state of a server, its sessions and its events. */
+final class OverviewApiTest extends ApiTestCase {
+    @Test
+    void firstPictureHasFiguresAndEvents() throws IOException {
+        Server server = alone("tickTime=1500\n" + SUPER + "ssl.keyStore.password=hunter2\n");
+        try (Wire wire = session(server)) {
+            await(() -> {
+                ok(server, operator, "PUT tree/?version=-1");
+                return !ok(server, viewer, "GET now?series=false")
+                        .field("writeP99Millis")
+                        .equals("null");
+            });
+            read(wire, "/", true);
+            assertThat(ok(server, viewer, "GET sessions?match=127.0").body()).contains("\"watches\":1");
+        }
+        assertThat(ok(server, viewer, "GET now").body())
+                .contains(
+                        "\"caller\":{\"name\":\"vera\",\"role\":\"viewer\"",
+                        "\"role\":\"standalone\"",
+                        "\"problem\":null",
+                        "\"series\":{\"timeMillis\":[",
+                        "This server serves clients.");
+        assertThat(ok(server, viewer, "GET sessions?match=10.9").field("total")).isEqualTo("0");
+        assertThat(ok(server, viewer, "GET settings").body())
+                .contains("{\"key\":\"tickTime\",\"value\":\"1500\",\"changed\":true}")
+                .doesNotContain("hunter2", "InIHSb7y");
+        assertThat(ok(server, viewer, "GET locks").body()).contains("\"locks\":[ ]");
+        for (String route : List.of("now", "events", "settings", "top", "sessions", "locks", "history/")) {
+            assertThat(ask(server, "Accept: */*", "GET " + route).status()).isEqualTo(401);
+        }
+    }
+
+    /** Item 115. */
+    @Test
+    void expiredSessionHasTheReasonOfTheShell() throws IOException {
+        Server server = alone("tickTime=50\n");
+        session(server).close();
+        await(() -> !ok(server, viewer, "GET sessions?ended=true").all("id").isEmpty());
+        Answer ended = ok(server, viewer, "GET sessions?ended=true&match=127.0.0.1");
+        assertThat(ended.all("id")).hasSize(1);
+        assertThat(ended.field("reason"))
+                .startsWith("ended by this server: no message from the client for")
+                .contains("(timeout 1000 ms)");
+        assertThat(ok(server, viewer, "GET sessions/" + ended.field("id")).body())
+                .contains(ended.field("reason"));
+    }
+
+    /** Reads a stream up to a text. */
+    private static String upTo(Socket socket, String end) throws IOException {
+        StringBuilder text = new StringBuilder();
+        while (text.indexOf(end, Math.max(0, text.length() - end.length())) < 0) {
+            int next = socket.getInputStream().read();
+            assertThat(next).as(text.toString()).isNotNegative();
+            text.append((char) next);
+        }
+        return text.toString();
+    }
+
+    private static Socket stream(Server server, String query, String headers) throws IOException {
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), ports(server).adminPort());
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream()
+                .write(("GET /api/v1/events" + query + " HTTP/1.1\r\nHost: here\r\n" + headers + "\r\n\r\n")
+                        .getBytes(StandardCharsets.US_ASCII));
+        return socket;
+    }
+
+    /** Items 117 and 121. */
+    @Test
+    void streamResumesAndEndsWithItsToken() throws IOException {
+        Server server = alone("");
+        String first = ok(server, viewer, "GET now").body().replaceFirst("(?s).*?\"id\":\"(\\d+-1)\".*", "$1");
+        try (Socket socket = stream(server, "", viewer + "\r\nLast-Event-ID: 1-1")) {
+            assertThat(upTo(socket, "This server serves clients."))
+                    .contains("text/event-stream", "id: " + first + "\n");
+        }
+        try (Socket socket = stream(server, "?now=true", viewer + "\r\nLast-Event-ID: " + first)) {
+            assertThat(upTo(socket, "This server serves clients.")).doesNotContain("has started");
+            upTo(socket, "event: now\ndata: {\"timeMillis\"");
+            Files.delete(folder.resolve(TokenFile.NAME));
+            socket.getInputStream().readAllBytes();
+        }
+    }
+
+    /** Item 116. */
+    @Test
+    @Tag("full")
+    void oneServerShowsAnotherAndSaysWhenItIsGone() throws IOException {
+        Server second = member(2, sharedTokens());
+        Server third = member(3, "");
+        Server first = member(
+                1,
+                sharedTokens() + "synod.admin.serverPorts=2:" + ports(second).adminPort() + ",3:"
+                        + ports(third).adminPort() + "\n");
+        awaitReady(first);
+        assertThat(ok(first, viewer, "GET now?member=2").body())
+                .contains("\"server\":{\"id\":2", "\"identities\":[\"token:vera\"]");
+        try (Socket socket = stream(first, "?now=true&member=2", viewer)) {
+            upTo(socket, "\"mayFail\":1");
+        }
+        assertRefused(ask(first, viewer, "GET top?member=3"), 502, "unreachable");
+        assertThat(ask(first, viewer, "GET top?member=3").body()).contains("the same file of tokens");
+        close(second);
+        close(third);
+        assertRefused(ask(first, viewer, "GET now?member=2"), 502, "unreachable");
+        await(() -> !first.isServing());
+        await(() -> ok(first, viewer, "GET now").body().contains("2 of 3 voters are silent: 2, 3"));
+        assertThat(ok(first, viewer, "GET now").body())
+                .contains("The connection to server 2 is lost.", "\"mayFail\":0");
+        ok(first, viewer, "GET tree/");
+        assertRefused(ask(first, operator, "POST tree/a"), 503, "unavailable");
+    }
+}
