@@ -100,7 +100,7 @@ final class ConsoleDataIT {
         tab.awaitText("Saved /edit as version 1.");
         assertThat(read("/edit")).isEqualTo("zwei ü");
 
-        tab.awaitText("version 1 (zxid");
+        tab.awaitText(", version 1");
         tab.click("Edit");
         tab.fill("New value", "mine");
         client.setData("/edit", "theirs".getBytes(UTF_8), -1);
@@ -413,6 +413,18 @@ final class ConsoleDataIT {
 
         servers.replaceInTokens("bob viewer", "# bob viewer");
         tab.awaitText("Your login has ended");
+    }
+
+    /** A stranger can send the address of a page to an operator. */
+    @Test
+    void addressOfAPageCannotLeadToAnotherRoute() {
+        for (String page :
+                List.of("data?path=/../../../commands/stat_reset", "history?path=/../../../commands/stat_reset")) {
+            tab.go(page);
+            assertThat(tab.text()).contains("A path cannot contain the names");
+        }
+        assertThat(tab.list("performance.getEntriesByType('resource').map(entry => entry.name)"))
+                .noneMatch(name -> name.contains("/commands/"));
     }
 
     /** Item 122. The test changes the answers in the browser to those of a release with fewer routes and fields. */

@@ -24,6 +24,10 @@ export const forgetKey = () => localStorage.removeItem(KEY);
 
 /** Sends a request and returns the successful response. The path is relative, so the console works behind a proxy. */
 export async function send(method, path, {query = {}, body, headers, signal = AbortSignal.timeout(TIMEOUT_MILLIS)} = {}) {
+    // The browser would resolve these names. So the address of a page could lead to any route, with the login of the reader.
+    if (path.split('/').some(name => name === '.' || name === '..')) {
+        throw new ApiError(400, 'A path cannot contain the names . and .. between its slashes.', 'bad_argument');
+    }
     let response;
     try {
         response = await fetch(path + queryText(query), {

@@ -10,8 +10,11 @@ const ROWS_ON_SCREEN = 60;
 const ROWS_ABOVE = 10;
 const PAGE_ROWS = 15;
 
-const rowPixels = () => parseFloat(getComputedStyle(document.documentElement).fontSize)
-    * (matchMedia('(max-width: 56em), (pointer: coarse)').matches ? 2.75 : 1.875);
+/** Rows are as high as buttons, which grow on a phone. */
+function rowPixels() {
+    const style = getComputedStyle(document.documentElement);
+    return parseFloat(style.fontSize) * parseFloat(style.getPropertyValue('--target'));
+}
 
 function Row({row, top, height, isCursor, isSelected, onSelect}) {
     const style = {top: `${top}px`, height: `${height}px`, paddingLeft: `${Math.min(row.level - 1, 10) * 0.875}rem`};
@@ -62,7 +65,12 @@ export function Tree({selected, onSelect}) {
     const [cursor, setCursor] = useState(selected);
     const [scrolled, setScrolled] = useState(0);
     const box = useRef();
-    const height = rowPixels();
+    const [height, setHeight] = useState(rowPixels);
+    useEffect(() => {
+        const sizes = new ResizeObserver(() => setHeight(rowPixels()));
+        sizes.observe(box.current);
+        return () => sizes.disconnect();
+    }, []);
     const found = useMemo(() => rows.findIndex(row => row.path === cursor), [rows, cursor]);
     const at = Math.max(0, found);
     const select = row => {
@@ -79,7 +87,7 @@ export function Tree({selected, onSelect}) {
     useLayoutEffect(() => {
         const {scrollTop, clientHeight} = box.current;
         box.current.scrollTop = found < 0 ? scrollTop : Math.min(at * height, Math.max(scrollTop, (at + 2) * height - clientHeight));
-    }, [cursor, found < 0]);
+    }, [cursor, found < 0, height]);
     const first = Math.max(0, Math.min(Math.floor(scrolled / height), rows.length - 1) - ROWS_ABOVE);
     const visible = rows.slice(first, first + ROWS_ON_SCREEN).map((_, i) => first + i);
     useEffect(() => visible.forEach(i => rows[i].moreOf && loadMore(rows[i].moreOf)));

@@ -23,7 +23,7 @@ const Crumbs = ({path}) => h('h2.crumbs.mono', lineage(path).map((each, i) => [
 ]));
 
 function Details({znode: {path, stat, kind, ttlMillis, descendants, quota, acl, may}, open}) {
-    const zxid = value => h('span.muted', ` (zxid ${value})`);
+    const zxid = value => h('p.muted', `zxid ${value}`);
     const mayHaveQuota = path !== '/' && !`${path}/`.startsWith('/zookeeper/') && (!quota || quota.path === path);
     return h('div.columns.narrow',
         h(Card, {title: 'Details', tools: mayHaveQuota && h('button.small', {onClick: () => open(QuotaDialog)}, 'Quota')}, h(Facts, {
@@ -78,7 +78,7 @@ export function Znode({path}) {
     const history = h('a.button', {href: href('history', {path})}, 'History');
     return h('div.stack.znode',
         h('section.card',
-            h('div.card-head', h('div.tools', h(Crumbs, {path}), znode && h(Badge, znode.kind)), h('div.tools', h(Reload, {answer: {...answer, reload}}))),
+            h('div.card-head', h('div.tools', h(Crumbs, {path}), znode && h(Badge, znode.kind)), h(Reload, {answer: {...answer, reload}})),
             h(Failure, {error: answer.error}),
             !znode && (answer.error ? h('div.tools', history) : h('p.empty', {'data-loading': true}, 'Loading…')),
             znode && (isEditing ? h(Editor, {znode, onEnd: onEdited}) : [

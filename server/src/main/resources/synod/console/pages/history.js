@@ -51,15 +51,14 @@ function Change({change, onPutBack}) {
     const sides = op === 'acl' ? [aclBytes(before), aclBytes(after)] : [before && bytesOf(before.value), after && bytesOf(after.value)];
     const others = identities.filter(identity => !identity.startsWith('ip:'));
     return h('li.change',
-        h('div.card-head',
-            h('div.tools', h(Time, {at: change.timeMillis}), h(Badge, {level: op === 'delete' ? 'warning' : null}, VERBS[op] ?? op), h(PathLink, change)),
-            before && h('button.small', {onClick: () => onPutBack(change)}, 'Put the old state back')),
+        h('div.tools', h(Time, {at: change.timeMillis}), h(Badge, {level: op === 'delete' ? 'warning' : null}, VERBS[op] ?? op), h(PathLink, change)),
         h('p.muted', 'By ', cause !== 'request' && `${CAUSES[cause] ?? cause} `,
             others.length > 0 && [h('b', others.join(', ')), session && ' in '],
             session && ['session ', h(SessionLink, {id: session})],
             cause === 'request' && !session && others.length === 0 && 'a caller without a session',
             address && ` from ${address}`, `, zxid ${change.zxid}`),
-        h(Difference, {from: sides[0], to: sides[1], maxRows: 8}));
+        h(Difference, {from: sides[0], to: sides[1], maxRows: 12}),
+        before && h('button.small', {onClick: () => onPutBack(change)}, 'Put the old state back'));
 }
 
 export function HistoryPage({query: {path, subtree, before}}) {

@@ -50,10 +50,10 @@ function Lock({lock, guards, stuck}) {
 export function LocksPage({query: {match = '', after}}) {
     const hasPort = live.use(state => state.now.server.hasLocks);
     const answer = useAnswer('api/v1/locks', {after}, EVERY_MILLIS);
-    const tools = [h(Filter, {label: 'Path or client', value: match, onChange: text => adjust({match: text})}), h(Reload, {answer})];
+    const filter = h('div.tools', h(Filter, {label: 'Path or client', value: match, onChange: text => adjust({match: text})}));
     return [
         !hasPort && h(Notice, 'This server has no port for the lock service. Set synod.locks.port to open one.'),
-        h(Card, {title: answer.data ? plural(answer.data.locks.length, 'lock') : 'Locks', tools}, h(Loaded, {answer}, ({locks, guards = [], next}) => {
+        h(Card, {title: answer.data ? plural(answer.data.locks.length, 'lock') : 'Locks', tools: h(Reload, {answer})}, filter, h(Loaded, {answer}, ({locks, guards = [], next}) => {
             const stuck = deadlocked(locks);
             const shown = locks.filter(lock => [lock.path, ...[...lock.holders, ...lock.queue].map(nameOf)].some(text => text.includes(match)));
             return [

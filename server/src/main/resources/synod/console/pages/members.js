@@ -37,7 +37,7 @@ export function MembersPage({query}) {
         ['Server', server => h('b', `Server ${server.id}`), 'main'],
         ['Role', server => server.role],
         ['State', server => h(MemberState, {server})],
-        ['Behind', server => count(server.behind), 'number'],
+        ['Behind', server => count(server.is_leader ? 0 : server.behind), 'number'],
         ['Release', server => server.release ?? NONE],
         ['Address', server => h('span.mono', server.line?.replace(/:(participant|observer)/, '') ?? NONE)],
         mayChange && ['Change', server => h(Actions, {server, onChoose: setChange}), 'wide'],

@@ -8,15 +8,18 @@ import {Card, Figures, Notice} from '../ui/parts.js';
 import {EventList} from './events.js';
 import {MemberState, serversOf} from './members.js';
 
+/** Servers report their progress about once a second, so each seems a little behind under load. */
+const NOTABLE_ENTRIES = 1_000;
+
 function MemberCard({server, now}) {
     const isShown = server.id === now.server.id;
     return h('li.card.member', {class: server.is_leader && 'leader'},
         h('div.card-head', h('h2', `Server ${server.id}`), h(MemberState, {server})),
         h('p.muted', [server.role, server.line?.replace(/:\d+:(participant|observer).*/, '')].filter(Boolean).join(' at ')),
         h('p.muted', isShown
-            ? `This page shows it. Up for ${span(now.timeMillis - now.server.startedMillis)}.`
+            ? `Shown here. Up for ${span(now.timeMillis - now.server.startedMillis)}.`
             : !server.is_connected ? 'Check its process and its network.'
-            : server.behind > 0 ? `${count(server.behind)} entries behind.` : server.behind === 0 && 'Up to date.'));
+            : server.behind >= NOTABLE_ENTRIES ? `${count(server.behind)} entries behind.` : server.behind != null && 'Up to date.'));
 }
 
 export function NowPage() {

@@ -52,20 +52,20 @@ export function SettingsPage({query: {only = '', match = ''}}) {
     const all = useSettings(own, wanted);
     const servers = all.filter(server => !server.error);
     const rows = compare(servers).filter(row => row.key.toLowerCase().includes(match.toLowerCase())
-        && (only === 'changed' ? row.isChanged : only === 'different' ? row.differs : true));
+        && (only === 'different' ? row.differs : only === 'all' || match !== '' || row.isChanged || row.differs));
     const values = row => row.differs
         ? h('ul.plain', row.values.map((value, i) => h('li', h('span.muted', `Server ${servers[i].id}: `), h('span.mono', value ?? NONE))))
         : h('span.mono', row.values[0]);
     const remark = row => row.differs && !OWN_KEYS.test(row.key) ? h(Badge, {level: 'warning'}, 'differs')
-        : row.differs ? h(Badge, 'per server') : row.isChanged && h(Badge, 'changed');
+        : row.differs ? h(Badge, 'per server') : only === 'all' && row.isChanged && h(Badge, 'changed');
     const warnings = [...new Set(servers.flatMap(server => server.warnings))];
-    const options = [['', 'All'], ['changed', 'Changed'], ['different', 'Different']];
+    const options = [['', 'Changed'], ['different', 'Different'], ['all', 'All']];
     return [
         h(Doctor),
         h(Card, {title: 'Settings in effect', tools: all[0] && h('span.muted', `Read at ${clock(all[0].at)}`)},
             h('div.tools',
                 h(Choice, {label: 'Settings to show', options, value: only, onChange: value => adjust({only: value})}),
-                h(Filter, {label: 'Filter the keys', value: match, onChange: text => adjust({match: text})})),
+                h(Filter, {label: 'Search all keys', value: match, onChange: text => adjust({match: text})})),
             all.filter(server => server.error).map(({id, error}) => h(Notice, {level: 'warning'}, `The settings of server ${id} are missing. ${error.message}`)),
             warnings.map(warning => h(Notice, {level: 'warning'}, sentence(warning), ' Server: ',
                 servers.filter(server => server.warnings.includes(warning)).map(server => server.id).join(', '))),
@@ -74,7 +74,7 @@ export function SettingsPage({query: {only = '', match = ''}}) {
                 rows,
                 keyOf: row => row.key,
                 empty: 'No such setting.',
-                columns: [['Key', row => [h('span.mono', row.key), ' ', remark(row)], 'main'], ['Value', values, 'wide']],
+                columns: [['Key', row => [h('span.mono', row.key), ' ', remark(row)], 'main'], ['Value', values, 'main']],
             }),
             h('p.muted', 'The server never sends secrets.')),
     ];

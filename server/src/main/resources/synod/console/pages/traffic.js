@@ -8,6 +8,7 @@ import {Chart} from '../ui/chart.js';
 import {Bar, Card, Choice, Facts, Filter, Loaded, PathLink, SessionLink, Table} from '../ui/parts.js';
 
 const EVERY_MILLIS = 5_000;
+const LIMITS_MILLIS = 15_000;
 const OPERATIONS = [['Read', 'read'], ['Write', 'write'], ['Multi', 'multi'], ['Sync', 'sync'], ['Session', 'session'], ['Watch', 'watch']];
 const STEPS = ['normal', 'sessions get more time', 'bulk reads are limited', 'bulk reads wait', 'new sessions wait', 'writes wait'];
 
@@ -72,10 +73,24 @@ function Operations() {
         })));
 }
 
+function Limits() {
+    const limits = useAnswer('commands/flow', {}, LIMITS_MILLIS).data?.limits ?? [];
+    const columns = [
+        ['Limit', limit => h('span.mono', limit.limit), 'main'],
+        ['Allowed here', limit => rate(limit.share), 'number'],
+        ['Allowed in all', limit => rate(limit.rate), 'number'],
+        ['Requests', limit => count(limit.requests), 'number'],
+        ['Above the limit', limit => count(limit.exceeded), 'number'],
+        ['Waiting clients', limit => count(limit.waiting_clients), 'number'],
+    ];
+    return limits.length > 0 && h(Card, {title: 'Rate limits'}, h(Table, {columns, rows: limits}));
+}
+
 export const TrafficPage = ({query}) => [
     h('div.columns',
         h(Chart, {title: 'Requests per second', format: amount, lines: [['Reads', 'readOps'], ['Writes', 'writeOps'], ['Refused', 'refused']]}),
         h(Chart, {title: 'Latency, p99', format: millis, lines: [['Reads', 'readP99Millis'], ['Writes', 'writeP99Millis']]})),
     h(Top, {query}),
     h(Operations),
+    !query.member && h(Limits),
 ];

@@ -26,6 +26,7 @@ function drawEvents(plot) {
     const {ctx, bbox} = plot;
     ctx.save();
     ctx.setLineDash([3, 3]);
+    ctx.lineWidth = devicePixelRatio;
     for (const event of live.value.events.filter(each => each.level !== 'info' || each.kind === 'leader')) {
         const x = Math.round(plot.valToPos(event.timeMillis, 'x', true)) + 0.5;
         if (x >= bbox.left && x <= bbox.left + bbox.width) {
@@ -44,23 +45,20 @@ function timeRange(plot, first, last) {
     return [Math.max(end - WINDOW_MILLIS, Math.min(first ?? end, end - MIN_WINDOW_MILLIS)), end];
 }
 
-function options({lines, format, withEvents, isBinary}, onCursor) {
+function options({lines, format, withEvents}, onCursor) {
     const axis = {stroke: colour('muted'), font: `11px ${colour('sans')}`, ticks: {show: false}, grid: {stroke: colour('line'), width: 1}};
     const times = (plot, ticks, index, space, step) => ticks.map(tick => clock(tick).slice(0, step < 60_000 ? 8 : 5));
     return {
         width: 0,
         height: HEIGHT,
         ms: 1,
-        padding: [8, 12, 0, 0],
+        padding: [8, 24, 0, 0],
         legend: {show: false},
         cursor: {y: false, drag: {x: false}, sync: {key: 'time'}},
         scales: {x: {range: timeRange}, y: {range: (plot, min, max) => [0, max > 0 ? max * 1.1 : 1]}},
         axes: [
             {...axis, size: 26, space: 80, grid: {show: false}, values: times},
-            {
-                ...axis, size: 64, space: 32, values: (plot, ticks) => ticks.map(format),
-                incrs: isBinary ? Array.from({length: 44}, (_, i) => 2 ** i) : undefined,
-            },
+            {...axis, size: 56, space: 32, values: (plot, ticks) => ticks.map(format)},
         ],
         series: [{}, ...lines.map((line, i) => ({
             stroke: colour(`series-${i}`), fill: i === 0 ? `${colour('series-0')}1a` : undefined, width: 1.75, dash: DASHES[i],

@@ -30,10 +30,9 @@ export function Loaded({answer, children: show}) {
 }
 
 /** Shows when an answer was read, and reads it again. */
-export const Reload = ({answer}) => [
+export const Reload = ({answer}) => h('span.tools',
     answer.at && h('span.muted', `Read at ${clock(answer.at)}`),
-    h('button', {onClick: answer.reload}, 'Reload'),
-];
+    h('button.small', {onClick: answer.reload}, 'Reload'));
 
 export function Time({at}) {
     const utc = at ? new Date(at).toISOString() : null;

@@ -49,7 +49,7 @@ function Search() {
     };
     return h('form.search', {role: 'search', onSubmit: submit},
         h(Icon, {name: 'search'}),
-        h('input', {ref: input, spellcheck: false, 'aria-label': 'Search names and data, or enter a path', placeholder: 'Search, or enter a /path'}));
+        h('input', {ref: input, spellcheck: false, 'aria-label': 'Search names and data, or enter a path', placeholder: 'Search or /path'}));
 }
 
 function MemberChoice({member}) {
@@ -59,7 +59,7 @@ function MemberChoice({member}) {
     ids.current = now?.ensemble?.ids ?? ids.current;
     const others = [...new Set([...ids.current.map(String), member])].filter(id => id && id !== String(own));
     return others.length > 0 && h('select', {'aria-label': 'Server to look at', value: member ?? '', onChange: event => adjust({member: event.target.value})},
-        h('option', {value: ''}, own == null ? 'This server' : `Server ${own} (this one)`),
+        h('option', {value: ''}, own == null ? 'This server' : `Server ${own}`),
         others.map(id => h('option', {value: id}, `Server ${id}`)));
 }
 

@@ -1,0 +1,98 @@
+package synod.it.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import synod.admin.AdminRole;
+import synod.it.cluster.RawClient;
+
+/** Measures the cost of the console for a server with many sessions. It prints the figures of docs/console.md. */
+@Tag("full")
+@EnabledIfSystemProperty(named = "synod.measure", matches = "true")
+final class ConsoleCostIT {
+    private static final int SESSIONS = 10_000;
+    private static final int WINDOWS = 3;
+    private static final int WINDOW_MILLIS = 10_000;
+    private static final List<String> PAGES = List.of(
+            "now", "members", "traffic", "data", "sessions", "locks", "mirrors", "storage", "events", "settings");
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void tenOpenPages() throws Exception {
+        List<RawClient> clients = new ArrayList<>();
+        try (ConsoleTab tab = ConsoleTab.start(folder);
+                ConsoleServers servers = new ConsoleServers(folder, 1, "forceSync=no")) {
+            for (int i = 0; i < SESSIONS; i++) {
+                clients.add(new RawClient(servers.first()));
+                clients.get(i).handshake(600_000);
+            }
+            // A browser has six connections for each host name, so each page gets its own name, and an empty cache.
+            List<Long> loads = new ArrayList<>();
+            for (String page : PAGES) {
+                tab.load(servers.link(host(servers, page), page, AdminRole.VIEWER));
+                tab.awaitText("10,000");
+                loads.add(tab.value("Math.round(performance.now())").asLong());
+            }
+            System.out.println("milliseconds to the first picture: " + loads);
+            tab.browser().call("Page.navigate", "url", "about:blank");
+
+            String pid = Files.readString(servers.first().folder().resolve("data/synod/lock"))
+                    .strip();
+            ProcessHandle server = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+            System.out.println("per cent of a core without pages: " + use(tab, server, WINDOWS - 1));
+            for (String page : PAGES) {
+                tab.browser()
+                        .call(
+                                "Target.createTarget",
+                                "url",
+                                "http://" + host(servers, page) + "/#/" + page,
+                                "newWindow",
+                                true);
+            }
+            System.out.println("per cent of a core while the pages open: " + use(tab, server, 1));
+            System.out.println("per cent of a core with ten pages: " + use(tab, server, WINDOWS));
+            assertThat(connections(servers.port(servers.first())))
+                    .as("open streams")
+                    .isGreaterThanOrEqualTo(PAGES.size());
+        } finally {
+            for (RawClient client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    private static String host(ConsoleServers servers, String page) {
+        return page + ".localhost:" + servers.port(servers.first());
+    }
+
+    /** Returns the use of the processor in several windows of time. */
+    private static List<Double> use(ConsoleTab tab, ProcessHandle server, int windows) {
+        List<Double> shares = new ArrayList<>();
+        for (int i = 0; i < windows; i++) {
+            long start = System.nanoTime();
+            long before = server.info().totalCpuDuration().orElseThrow().toNanos();
+            tab.value("new Promise(done => setTimeout(done, " + WINDOW_MILLIS + "))");
+            long used = server.info().totalCpuDuration().orElseThrow().toNanos() - before;
+            shares.add(Math.round(1_000.0 * used / (System.nanoTime() - start)) / 10.0);
+        }
+        return shares;
+    }
+
+    /** Counts the established connections to a port, as Linux lists them. */
+    private static long connections(int port) throws IOException {
+        String established = ".*: \\w+:\\w+ \\w+:0*(?i:" + Integer.toHexString(port) + ") 01 .*";
+        return Files.readAllLines(Path.of("/proc/net/tcp")).stream()
+                .filter(line -> line.matches(established))
+                .count();
+    }
+}
