@@ -37,7 +37,7 @@ public final class BenchCommand {
     private static final String USAGE = """
             Usage: bin/synod bench compare [--quick] [OPTIONS] [SCENARIO|TRIAL...]
                    bin/synod bench grow [OPTIONS] [AXIS...]
-                   bin/synod bench flow [OPTIONS] [get|set|mix]
+                   bin/synod bench flow|top [OPTIONS] [get|set|mix]
                    bin/synod bench locks [OPTIONS] [compare|fail-over]
                    bin/synod bench mirror [OPTIONS] lag|cost
                    bin/synod bench load [NAME=VALUE...]
@@ -84,6 +84,7 @@ public final class BenchCommand {
                       --rate N           requests per second (half of the highest rate)
                       --rounds N         interleaved pairs (10)
                       Also --seconds, --warm-up, --payload, --java-options and --folder.
+            top       The same for the samples and figures behind synod top, while it watches. The default rate is 20000.
             mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
                       slow, stopped or gone, and without one. They take about 3 minutes each.
                       --rate N           writes per second (20000)
@@ -140,7 +141,7 @@ public final class BenchCommand {
                 case "compare" -> compare(rest, out);
                 case "grow" -> grow(rest, out);
                 case "mirror" -> mirror(rest, out);
-                case "flow" -> flow(rest, out);
+                case "flow", "top" -> cost(words.isEmpty() ? "" : words.get(0), rest, out);
                 case "locks" -> locks(rest, out);
                 case "load" -> load(rest, out);
                 case "micro" -> micro(rest, out);
@@ -173,7 +174,8 @@ public final class BenchCommand {
         return OK;
     }
 
-    private static int flow(List<String> words, PrintStream out) throws IOException, InterruptedException {
+    private static int cost(String feature, List<String> words, PrintStream out)
+            throws IOException, InterruptedException {
         Options options = Options.parse(
                 words,
                 Set.of(
@@ -188,7 +190,7 @@ public final class BenchCommand {
                 Set.of());
         String id = options.words().isEmpty() ? "mix" : String.join(" ", options.words());
         if (!Set.of("get", "set", "mix").contains(id)) {
-            throw new IllegalArgumentException("flow takes one of get, set and mix, not \"" + id + "\"");
+            throw new IllegalArgumentException(feature + " takes one of get, set and mix, not \"" + id + "\"");
         }
         Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
         synod.checkBuilt();
@@ -198,7 +200,11 @@ public final class BenchCommand {
                 List.of(LoadScenario.of(id).orElseThrow()),
                 options.count("--rounds", 10),
                 options.text("--java-options", "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch"));
-        new FlowCost(settings, options.count("--rate", 0)).run(out);
+        if (feature.equals("top")) {
+            new TopCost(settings, options.count("--rate", 20_000)).run(out);
+        } else {
+            new FlowCost(settings, options.count("--rate", 0)).run(out);
+        }
         return OK;
     }
 

@@ -56,6 +56,18 @@ final class FlowCost {
 
     /** Results without and with flow control. */
     record Pair(Side off, Side on) {
+        String line(int round) {
+            return String.format(
+                    Locale.ROOT,
+                    "pair %2d: off %,.0f ns at %,.0f/s, on %,.0f ns at %,.0f/s: %+.1f%%",
+                    round,
+                    off.nanosPerRequest(),
+                    off.rate(),
+                    on.nanosPerRequest(),
+                    on.rate(),
+                    percent());
+        }
+
         double percent() {
             return 100 * (on.nanosPerRequest() / off.nanosPerRequest() - 1);
         }
@@ -77,23 +89,18 @@ final class FlowCost {
         for (int round = 1; round <= settings.rounds(); round++) {
             Pair pair = measure(round);
             pairs.add(pair);
-            out.printf(
-                    Locale.ROOT,
-                    "pair %2d: off %,.0f ns at %,.0f/s, on %,.0f ns at %,.0f/s: %+.1f%%%n",
-                    round,
-                    pair.off.nanosPerRequest(),
-                    pair.off.rate(),
-                    pair.on.nanosPerRequest(),
-                    pair.on.rate(),
-                    pair.percent());
+            out.println(pair.line(round));
         }
         out.print(summary(pairs, perSecond));
     }
 
-    static String summary(List<Pair> pairs, int perSecond) {
-        Change mean = Change.between(
+    static Change mean(List<Pair> pairs) {
+        return Change.between(
                 pairs.stream().mapToDouble(pair -> pair.off.nanosPerRequest()).toArray(),
                 pairs.stream().mapToDouble(pair -> pair.on.nanosPerRequest()).toArray());
+    }
+
+    static String summary(List<Pair> pairs, int perSecond) {
         long slow = pairs.stream()
                 .filter(pair -> Math.min(pair.off.rate(), pair.on.rate()) < MIN_SHARE * perSecond)
                 .count();
@@ -109,7 +116,7 @@ final class FlowCost {
                 perSecond,
                 pairs.size(),
                 Spread.of(pairs.stream().mapToDouble(Pair::percent).toArray()).median(),
-                mean.show(),
+                mean(pairs).show(),
                 pairs.stream().mapToLong(pair -> pair.on.delayed).sum(),
                 pairs.stream()
                         .flatMap(pair -> pair.on.slices.stream())
@@ -126,11 +133,11 @@ final class FlowCost {
             List<RunningEnsemble> servers = List.of(off, on);
             long half = settings.warmUpSeconds() * MILLIS / 2;
             for (int side : Contender.order(2, round)) {
-                LoadResult highest = load(servers.get(side), half, MILLIS, 0);
+                LoadResult highest = load(settings, servers.get(side), half, MILLIS, 0);
                 if (perSecond == 0) {
                     perSecond = Math.max(1, (int) (highest.operationsPerSecond() / 2));
                 }
-                load(servers.get(side), 0, half, perSecond);
+                load(settings, servers.get(side), 0, half, perSecond);
             }
             // Both servers write the page, because Java compiles code for it during the slices.
             long offBefore = delayed(ports.get(OFF));
@@ -138,7 +145,7 @@ final class FlowCost {
             List<List<LoadResult>> slices = List.of(new ArrayList<>(), new ArrayList<>());
             for (int slice = 0; slice < settings.seconds(); slice++) {
                 for (int side : Contender.order(2, round + slice)) {
-                    slices.get(side).add(load(servers.get(side), MILLIS / 4, MILLIS, perSecond));
+                    slices.get(side).add(load(settings, servers.get(side), MILLIS / 4, MILLIS, perSecond));
                 }
             }
             // A server publishes its metrics once per second.
@@ -162,7 +169,9 @@ final class FlowCost {
                         "metricsProvider.httpPort=" + metricsPort));
     }
 
-    private LoadResult load(RunningEnsemble server, long warmUpMillis, long millis, int rate) throws IOException {
+    static LoadResult load(
+            Comparison.Settings settings, RunningEnsemble server, long warmUpMillis, long millis, int rate)
+            throws IOException {
         return LoadGenerator.run(
                 new LoadPlan(
                         server.servers(),

@@ -39,6 +39,7 @@ final class CommandList implements IHelpSectionRenderer {
                             "upgrade",
                             "limits",
                             "ladder",
+                            "top",
                             "token")),
             new Group("Znodes and sessions (also in synod shell)", OTHERS),
             new Group("Locks", List.of("lock", "locks", "guard")),

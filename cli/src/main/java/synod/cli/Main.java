@@ -22,6 +22,7 @@ import synod.cli.admin.MemberVerb;
 import synod.cli.admin.MigrateVerb;
 import synod.cli.admin.MirrorVerb;
 import synod.cli.admin.TokenVerb;
+import synod.cli.admin.TopVerb;
 import synod.cli.admin.UpgradeVerb;
 import synod.cli.locks.LockVerb;
 import synod.cli.locks.LocksVerb;
@@ -52,6 +53,7 @@ import synod.server.Release;
             UpgradeVerb.class,
             LimitsVerb.class,
             LadderVerb.class,
+            TopVerb.class,
             TokenVerb.class,
             BackupVerb.class,
             SnapshotVerb.class,
@@ -97,6 +99,7 @@ public final class Main implements Runnable {
             "upgrade",
             "limits",
             "ladder",
+            "top",
             "token",
             "backup",
             "snapshot",

@@ -26,7 +26,7 @@ public final class JsonObject implements Supplier<Map<String, @Nullable Object>>
     }
 
     /** Returns a number with at most three decimals. */
-    static double rounded(double number) {
+    public static double rounded(double number) {
         return Math.round(number * 1_000) / 1_000.0;
     }
 

@@ -67,14 +67,23 @@ final class AdminClient {
     /** Runs a command that may take longer, see {@link #run(String)}. */
     Map<String, @Nullable Object> run(String command, Map<String, String> arguments, Duration timeout)
             throws InterruptedException {
-        StringBuilder query = new StringBuilder(command);
+        HttpResponse<String> response = get(uri(command + query(arguments)), timeout);
+        body = response.body();
+        return fields(response, command);
+    }
+
+    /** Returns the fields of a route below {@code /api/v1}. Several threads may call it. Fails as {@link #run(String)} does. */
+    Map<String, @Nullable Object> api(String route, Map<String, String> arguments) throws InterruptedException {
+        return fields(get(uri("").resolve("/api/v1/" + route + query(arguments)), TIMEOUT), route);
+    }
+
+    private static String query(Map<String, String> arguments) {
+        StringBuilder query = new StringBuilder();
         arguments.forEach((name, value) -> query.append(query.indexOf("?") < 0 ? '?' : '&')
                 .append(name)
                 .append('=')
                 .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
-        HttpResponse<String> response = get(uri(query.toString()), timeout);
-        body = response.body();
-        return fields(response, command);
+        return query.toString();
     }
 
     /** Returns the fields of a JSON page outside the commands. Fails as {@link #run(String)} does. */

@@ -30,6 +30,11 @@ record AnswerFields(Map<String, @Nullable Object> values) {
         return values.get(name) instanceof Long number ? number : 0;
     }
 
+    /** Returns a number that may have decimals; 0 if the field is null. */
+    double decimal(String name) {
+        return has(name) ? Double.parseDouble(text(name)) : 0;
+    }
+
     List<String> texts(String name) {
         return list(name).stream().map(String::valueOf).toList();
     }
