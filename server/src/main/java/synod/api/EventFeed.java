@@ -1,6 +1,6 @@
 package synod.api;
 
-import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,16 +118,19 @@ public final class EventFeed {
         if (!readers.isEmpty()) {
             http.execute(() -> {
                 // All streams share this text, so a further page costs only a write.
-                String text = pictureText();
-                boolean isHeartbeat = ++ticks % HEARTBEAT_TICKS == 0;
-                readers.forEach(
-                        reader -> send(reader, reader.wantsPictures ? text : isHeartbeat ? ": heartbeat\n\n" : ""));
+                byte[] text = pictureText();
+                byte[] other = utf8(++ticks % HEARTBEAT_TICKS == 0 ? ": heartbeat\n\n" : "");
+                readers.forEach(reader -> send(reader, reader.wantsPictures ? text : other));
             });
         }
     }
 
-    private String pictureText() {
-        return "event: now\ndata: " + Json.line(picture.get()) + "\n\n";
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private byte[] pictureText() {
+        return utf8("event: now\ndata: " + Json.line(picture.get()) + "\n\n");
     }
 
     /**
@@ -148,10 +152,10 @@ public final class EventFeed {
         Reader reader = new Reader(channel, wantsPictures, isAllowed, lastId);
         readers.add(reader);
         channel.closeFuture().addListener(closed -> readers.remove(reader));
-        send(reader, wantsPictures ? pictureText() : "");
+        send(reader, wantsPictures ? pictureText() : new byte[0]);
     }
 
-    private void send(Reader reader, String last) {
+    private void send(Reader reader, byte[] last) {
         if (!reader.isAllowed.getAsBoolean() || reader.channel.bytesBeforeWritable() > MAX_UNSENT_BYTES) {
             reader.channel.close();
             return;
@@ -165,9 +169,8 @@ public final class EventFeed {
                     .append(Json.line(event.get()))
                     .append("\n\n");
         }
-        String all = text.isEmpty() ? last : text + last;
-        if (!all.isEmpty()) {
-            reader.channel.writeAndFlush(new DefaultHttpContent(ByteBufUtil.writeUtf8(reader.channel.alloc(), all)));
+        if (!text.isEmpty() || last.length > 0) {
+            reader.channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(utf8(text.toString()), last)));
         }
     }
 }

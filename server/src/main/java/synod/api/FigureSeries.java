@@ -39,7 +39,8 @@ public final class FigureSeries {
     public JsonObject add(long wallMillis, Reading now, JsonObject gauges) {
         readings.addLast(now);
         Reading before = readings.size() > READINGS ? readings.removeFirst() : readings.getFirst();
-        double seconds = Math.max(1, now.nanos - before.nanos) / 1e9;
+        // After a pause, the missed readings follow each other at once.
+        double seconds = Math.max(1, (now.nanos - before.nanos) / 1e9);
         JsonObject point = JsonObject.of("timeMillis", wallMillis);
         long[] fsyncs = difference(now.fsyncs, before.fsyncs);
         long[] all = new long[fsyncs.length];

@@ -36,6 +36,9 @@ import synod.tree.ZnodeRow;
 /** Answers {@code GET /api/v1/history/PATH}. Another thread replays the journal for each request, one at a time. */
 final class HistoryRoute {
     private static final Logger log = LoggerFactory.getLogger("admin");
+    /** The second state may take one of this many parts of the heap. */
+    private static final int HEAP_PARTS = 5;
+
     private static final int MAX_CHANGES = 1_000;
     private static final long PAGE_BYTES = 4 << 20;
     private static final Pattern CURSOR = Pattern.compile("0x([0-7]?[0-9a-f]{1,15})-([0-9]{1,9})");
@@ -111,7 +114,7 @@ final class HistoryRoute {
     private final DataFiles snapshots;
     private final SlicedWork work;
     private final SideThread thread;
-    private final long maxBytes = Runtime.getRuntime().maxMemory() / 4;
+    private final long maxBytes = Runtime.getRuntime().maxMemory() / HEAP_PARTS;
 
     HistoryRoute(Path journal, Path snapshots, SlicedWork work, SideThread thread) {
         this.journal = new DataFiles(journal);
@@ -138,7 +141,7 @@ final class HistoryRoute {
                     ApiException.TOO_LARGE,
                     "too_large",
                     "the history needs a second copy of the tree: ask a server with a heap of at least "
-                            + (4 * LogReplay.bytesOf(node.tree()) >> 20) + " MiB");
+                            + (HEAP_PARTS * LogReplay.bytesOf(node.tree()) >> 20) + " MiB");
         }
         ChangeTracer.Scope scope = new ChangeTracer.Scope(
                 root,

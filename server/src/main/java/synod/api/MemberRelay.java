@@ -131,7 +131,8 @@ public final class MemberRelay {
                 if (result.isSuccess()) {
                     connected.channel().writeAndFlush(request);
                 } else {
-                    end(Tls.reason(result.cause()));
+                    // Leave out the name of the system call.
+                    end(Tls.reason(result.cause()).replaceFirst(".* failed with error\\(-?\\d+\\): ", ""));
                 }
             });
         }

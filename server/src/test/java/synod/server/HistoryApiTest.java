@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -106,5 +108,27 @@ final class HistoryApiTest extends ApiTestCase {
 
     private void awaitChange(Server server) {
         await(() -> ok(server, viewer, "GET history/a").all("op").contains("create"));
+    }
+
+    @Test
+    @Tag("full")
+    void sourceAndMirrorBothHaveAHistory() throws IOException {
+        Server source = alone(SUPER);
+        Path home = folder.resolve("mirror");
+        Files.writeString(Files.createDirectories(home.resolve("mirror-logins")).resolve("main"), "digest:super:test");
+        Server mirror = start("dataDir=" + home + "\n" + SUPER + sharedTokens());
+        await(mirror::isServing);
+        ok(source, operator, "POST tree/a", "one");
+        getAsSuper(
+                mirror,
+                "/commands/mirror_add?name=main&from=127.0.0.1:" + ports(source).adminPort());
+        await(() -> ask(mirror, viewer, "GET tree/a").status() == 200);
+        ok(source, operator, "PUT tree/a?version=0", "two");
+        await(() -> ok(mirror, viewer, "GET tree/a").field("data").equals("two"));
+        assertThat(ok(source, viewer, "GET history/a").all("cause")).containsExactly("request", "request");
+        Answer copied = ok(mirror, viewer, "GET history/a");
+        assertThat(copied.all("cause")).containsExactly("mirror", "mirror");
+        assertThat(copied.all("data")).containsExactly("one", "two", "one");
+        assertThat(ask(mirror, operator, "PUT tree/a?version=1").status()).isIn(403, 503);
     }
 }

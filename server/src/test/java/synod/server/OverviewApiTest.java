@@ -7,11 +7,14 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.admin.TokenFile;
+import synod.client.tls.StoreType;
 import synod.gateway.Wire;
+import synod.security.SelfMade;
 
 /** Tests of the routes with the state of a server, its sessions and its events. */
 final class OverviewApiTest extends ApiTestCase {
@@ -125,5 +128,24 @@ final class OverviewApiTest extends ApiTestCase {
                 .contains("The connection to server 2 is lost.", "\"mayFail\":0");
         ok(first, viewer, "GET tree/");
         assertRefused(ask(first, operator, "POST tree/a"), 503, "unavailable");
+    }
+
+    @Test
+    @Tag("full")
+    void memberThatRequiresTlsIsAskedWithIt() throws IOException, GeneralSecurityException {
+        SelfMade certificate = SelfMade.of("CN=server");
+        String stores = sharedTokens() + "ssl.quorum.hostnameVerification=false\nssl.quorum.keyStore.location="
+                + certificate.writeKeys(folder.resolve("keys.p12"), StoreType.PKCS12)
+                + "\nssl.quorum.keyStore.password=" + SelfMade.SECRET + "\nssl.quorum.trustStore.location="
+                + certificate.writeTrust(folder.resolve("trust.p12"), StoreType.PKCS12)
+                + "\nssl.quorum.trustStore.password=" + SelfMade.SECRET + "\n";
+        Server second = member(2, stores + "admin.forceHttps=true\n");
+        Server first = member(
+                1,
+                stores + "admin.portUnification=true\nsynod.admin.serverPorts=2:"
+                        + ports(second).adminPort() + "\n");
+        assertThat(ok(first, viewer, "GET settings?member=2").body())
+                .contains("\"admin.forceHttps\",\"value\":\"true\"")
+                .doesNotContain(SelfMade.SECRET);
     }
 }

@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -237,5 +239,31 @@ final class TreeApiTest extends ApiTestCase {
             assertThat(wire.rest()).startsWith("HTTP/1.1 400");
         }
         assertThat(ok(server, viewer, "GET tree/a").field("data")).isEqualTo("x");
+    }
+
+    @Test
+    @Tag("full")
+    void everythingExceptTheHistoryWorksWithZab() throws IOException {
+        Set<Integer> free = new HashSet<>();
+        while (free.size() < 4) {
+            free.add(freePort());
+        }
+        String lines = "server.1=127.0.0.1:%d:%d\nserver.2=127.0.0.1:%d:%d\n".formatted(free.toArray());
+        for (String id : List.of("1", "2")) {
+            Path home = Files.createDirectories(folder.resolve(id));
+            Files.writeString(home.resolve("myid"), id);
+            start("synod.protocol=zab\ndataDir=" + home + "\n" + lines + sharedTokens());
+        }
+        await(() -> servers.stream().allMatch(Server::isServing));
+        for (Server server : servers) {
+            ok(server, owner, "POST tree/a?" + PRIVATE, "one");
+            assertRefused(ask(server, operator, "PUT tree/a?version=0"), 403, "no_auth");
+            ok(server, admin, "DELETE tree/a?recursive=true");
+            List.of("top", "sessions", "locks", "settings").forEach(route -> ok(server, viewer, "GET " + route));
+            await(() -> ok(server, viewer, "GET now")
+                    .body()
+                    .contains("\"problem\":null,\"attention\":[ ],\"members\":null"));
+            assertRefused(ask(server, viewer, "GET history/a"), 501, "unsupported");
+        }
     }
 }

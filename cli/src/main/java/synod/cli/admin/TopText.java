@@ -13,6 +13,8 @@ final class TopText {
     /** A smaller error of a share is not shown. */
     private static final double NOTABLE_ERROR = 0.005;
 
+    private static final double GIBIBYTE = 1 << 30;
+
     private TopText() {}
 
     static List<String> lines(TopReport report) {
@@ -84,7 +86,7 @@ final class TopText {
                 rate(current.decimal("ops")),
                 current.has("p99Millis") ? String.format(Locale.ROOT, "%.1f", current.decimal("p99Millis")) : "-",
                 server.text("behindSlots"),
-                member.freeBytes() < 0 ? "-" : HumanText.size(member.freeBytes()),
+                member.freeBytes() < 0 ? "-" : String.format(Locale.ROOT, "%.1f GiB", member.freeBytes() / GIBIBYTE),
                 100 * server.number("heapBytes") / Math.max(1, server.number("maxHeapBytes")) + " %",
                 server.text("connections"));
     }
