@@ -24,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ final class BrowserHandler extends ChannelDuplexHandler {
             "a password needs HTTPS, except from the machine of the server: use only a token, or set admin.forceHttps";
 
     private final ConsoleFiles files;
+    private final Set<String> readingPaths;
     private final BrowserLogins logins;
     private final LoginLinks links;
     private final Executor background;
@@ -66,8 +68,11 @@ final class BrowserHandler extends ChannelDuplexHandler {
     /** Receives the successful answer to a login; null if there is no login on this connection. */
     private @Nullable Consumer<HttpHeaders> onAccepted;
 
-    BrowserHandler(ConsoleFiles files, BrowserLogins logins, LoginLinks links, Executor background) {
+    /** @param readingPaths the routes outside the API that the pages read with GET */
+    BrowserHandler(
+            ConsoleFiles files, Set<String> readingPaths, BrowserLogins logins, LoginLinks links, Executor background) {
         this.files = files;
+        this.readingPaths = readingPaths;
         this.logins = logins;
         this.links = links;
         this.background = background;
@@ -111,8 +116,10 @@ final class BrowserHandler extends ChannelDuplexHandler {
         } else if (path.equals(LOGOUT)) {
             logOut(context, headers, secrets);
         } else {
+            // Commands also change things with GET. A page that was led to read such an address must have no rights.
+            boolean isExpected = !isRead || path.startsWith("/api/v1/") || readingPaths.contains(path);
             Credentials credentials =
-                    secrets == null ? null : logins.use(secrets, context.channel(), System.nanoTime());
+                    secrets == null || !isExpected ? null : logins.use(secrets, context.channel(), System.nanoTime());
             if (credentials != null) {
                 credentials.addTo(headers);
             }

@@ -23,13 +23,14 @@ final class ConsoleFiles {
     private static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'none'; object-src 'none'; frame-ancestors 'none'";
 
-    /** These pages have inline scripts. The sandbox gives them an origin of their own, without the login of the console. */
+    /** The sandbox gives these pages an origin of their own, so their scripts cannot use the login of the console. */
     private static final String LEARN_POLICY =
             "sandbox allow-scripts allow-downloads allow-modals allow-popups allow-popups-to-escape-sandbox;"
                     + " default-src 'self' 'unsafe-inline' 'wasm-unsafe-eval' data: blob:; frame-ancestors 'self'";
 
     private static final String LEARN = "/learn/";
     private static final String INDEX = "index.html";
+    private static final int MAX_NAME_LENGTH = 200;
     private static final int HASH_LENGTH = 12;
     private static final List<String> ROOTS =
             List.of("main.js", "theme.js", "console.css", "pages.css", "icon.svg", "lib/uPlot.min.css");
@@ -37,9 +38,12 @@ final class ConsoleFiles {
     private static final Pattern FILE_NAME = Pattern.compile("(?:\\w[\\w.-]*/)*\\w[\\w.-]*\\.\\w+");
 
     private final ClassLoader resources;
+    private final String commands;
     private final Map<String, StaticFile> byPath = new HashMap<>();
 
-    ConsoleFiles(ClassLoader resources) {
+    /** @param commands the path before the names of the commands */
+    ConsoleFiles(ClassLoader resources, String commands) {
+        this.commands = commands;
         this.resources = resources;
     }
 
@@ -48,7 +52,10 @@ final class ConsoleFiles {
     StaticFile find(String path) {
         if (path.startsWith(LEARN)) {
             String name = path.substring(LEARN.length()) + (path.endsWith("/") ? INDEX : "");
-            return FILE_NAME.matcher(name).matches() ? byPath.computeIfAbsent(LEARN + name, this::readLearn) : null;
+            // The pattern recurses, so a long name would overflow the stack.
+            return name.length() <= MAX_NAME_LENGTH && FILE_NAME.matcher(name).matches()
+                    ? byPath.computeIfAbsent(LEARN + name, this::readLearn)
+                    : null;
         }
         if ((path.equals("/") || path.startsWith("/console/")) && !byPath.containsKey("/")) {
             readConsole();
@@ -73,6 +80,7 @@ final class ConsoleFiles {
                 .collect(Collectors.joining("\n"));
         String page = text(INDEX)
                 .replace("{files}/", folder)
+                .replace("{commands}", commands)
                 .replace("<!-- modules -->", modules)
                 .replace("{learn}", String.valueOf(resources.getResource("synod/site/" + INDEX) != null));
         byPath.put("/", StaticFile.of(INDEX, bytes(page), POLICY, false));

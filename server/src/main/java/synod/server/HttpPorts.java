@@ -105,8 +105,8 @@ final class HttpPorts implements AutoCloseable {
                         () -> node.clientEvents().isServing()
                                 || node.clientEvents().isReadOnly(),
                         tls.admin());
-        if (admin != null && configuration.access().hasConsole()) {
-            WebConsole console = new WebConsole(tokens.path(), background::execute);
+        if (admin != null && commands != null && configuration.access().hasConsole()) {
+            WebConsole console = new WebConsole(tokens.path(), commands.root(), background::execute);
             admin.serve(console);
             http.loop().scheduleAtFixedRate(console::endExpiredLogins, 1, 1, TimeUnit.MINUTES);
         }

@@ -60,7 +60,7 @@ final class BrowserHandlerTest {
     private @Nullable String remoteLogin(String authorization, String... more) throws IOException {
         SocketAddress remote = new InetSocketAddress(InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1}), 1);
         EmbeddedChannel channel =
-                new EmbeddedChannel(new WebConsole(folder.resolve("tokens"), Runnable::run).newHandler()) {
+                new EmbeddedChannel(new WebConsole(folder.resolve("tokens"), "/commands", Runnable::run).newHandler()) {
                     @Override
                     protected SocketAddress remoteAddress0() {
                         return remote;
@@ -91,11 +91,12 @@ final class BrowserHandlerTest {
         Files.writeString(site.resolveSibling("secret.txt"), "x");
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
-            ConsoleFiles files = new ConsoleFiles(loader);
+            ConsoleFiles files = new ConsoleFiles(loader, "/commands");
             StaticFile page = Objects.requireNonNull(files.find("/learn/"));
             assertThat(page.type()).startsWith("text/html");
             assertThat(page.policy()).startsWith("sandbox ").doesNotContain("allow-same-origin");
             assertThat(files.find("/learn/../secret.txt")).isNull();
+            assertThat(files.find("/learn/" + "a/".repeat(20_000))).isNull();
             assertThat(files.find("/learn/absent.html")).isNull();
         }
     }

@@ -133,6 +133,18 @@ final class BrowserLoginTest {
         assertThat(ask("GET /api/v1/login", ORIGIN, link(Instant.now()))).startsWith("HTTP/1.1 405 ");
     }
 
+    @Test
+    void cookieGivesNoRightsToAGetThatChangesSomething() throws IOException {
+        start("admin.commandURL=/do\nsynod.admin.open=health\n");
+        Login login = logIn();
+        assertThat(ask("GET /")).contains("data-commands=\"/do\"");
+        assertThat(ask("GET /do/members", login.cookie, login.key)).startsWith("HTTP/1.1 200 ");
+        assertThat(ask("GET /do/upgrade_finish", login.cookie, login.key, ORIGIN))
+                .startsWith("HTTP/1.1 401 ");
+        assertThat(ask("POST /do/upgrade_finish", login.cookie, login.key, ORIGIN))
+                .startsWith("HTTP/1.1 200 ");
+    }
+
     /** Item 121. */
     @Test
     void stolenCookieIsWorthlessAfterTheLogout() throws IOException {

@@ -15,6 +15,7 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -53,7 +54,8 @@ final class ConsoleDataIT {
         try (ConsoleTab first = tab;
                 ConsoleServers second = servers;
                 ZooKeeper third = client) {
-            assertThat(first == null ? List.<String>of() : first.browser().complaints()).noneMatch(line -> line.contains("exceptionThrown"));
+            assertThat(first == null ? List.<String>of() : first.browser().complaints())
+                    .noneMatch(line -> line.contains("exceptionThrown"));
         }
     }
 
@@ -131,7 +133,8 @@ final class ConsoleDataIT {
         tab.await("document.querySelector('[data-path=\"/many/n099999\"]')"
                 + " || !(document.querySelector('[role=tree]').scrollTop += 1e6)");
         assertThat(tab.texts(".row").size()).isLessThan(100);
-        assertThat(tab.browser().call("Runtime.getHeapUsage").path("totalSize").asLong()).isBetween(1L, 200_000_000L);
+        assertThat(tab.browser().call("Runtime.getHeapUsage").path("totalSize").asLong())
+                .isBetween(1L, 200_000_000L);
 
         tab.fill("Filter the children of many", "54321");
         tab.await("document.querySelectorAll('[data-path^=\"/many/\"]').length === 1");
@@ -205,16 +208,42 @@ final class ConsoleDataIT {
             String token = servers.token("eve", AdminRole.OPERATOR);
             for (String user : List.of("", "ann")) {
                 logInAgain(token, user);
-                for (String page : List.of("data?path=/acl/open", "data?find=needle", "history?path=/acl&subtree=true",
+                for (String page : List.of(
+                        "data?path=/acl/open",
+                        "data?find=needle",
+                        "history?path=/acl&subtree=true",
                         "sessions?id=0x" + Long.toHexString(owner.getSessionId()))) {
                     tab.go(page);
                     tab.await("document.querySelector('main a[href$=\"/acl/open\"], [data-path=\"/acl/open\"]')");
-                    assertThat(tab.text().contains("private")).as("%s as '%s'", page, user).isEqualTo(user.equals("ann"));
+                    assertThat(tab.text().contains("private"))
+                            .as("%s as '%s'", page, user)
+                            .isEqualTo(user.equals("ann"));
                 }
                 tab.go("data?path=/acl/private");
                 assertThat(tab.texts("pre.value")).isEqualTo(user.isEmpty() ? List.of() : List.of("needle"));
             }
         }
+    }
+
+    @Test
+    @Tag("full")
+    void hiddenHashIsNeverWrittenBack() throws Exception {
+        try (ZooKeeper owner = Clients.connect(servers.cluster().connectString())) {
+            owner.addAuthInfo("digest", "ann:secret".getBytes(UTF_8));
+            List<ACL> shared = new ArrayList<>(ZooDefs.Ids.CREATOR_ALL_ACL);
+            shared.addAll(ZooDefs.Ids.READ_ACL_UNSAFE);
+            owner.create("/masked", new byte[1], shared, CreateMode.PERSISTENT);
+        }
+        logInAgain(servers.token("eve", AdminRole.OPERATOR), "");
+        tab.go("data?path=/masked");
+        tab.click("Change access");
+        tab.awaitText("It would lock that user out");
+        assertThat(tab.texts("dialog button[aria-disabled=true]")).containsExactly("Change");
+        client.delete("/masked", -1);
+        tab.go("history?path=/masked");
+        tab.click("Put the old state back");
+        tab.awaitText("It would lock that user out");
+        assertThat(tab.texts("dialog button[aria-disabled=true]")).containsExactly("Put back");
     }
 
     /** Item 113. */
@@ -248,7 +277,9 @@ final class ConsoleDataIT {
         tab.awaitText("Stopped. 500 deleted, 702 left.");
         List<String> gone = String.join("", tab.texts("dialog pre")).lines().toList();
         assertThat(gone).hasSize(500);
-        assertThat(client.getChildren("/doomed", false)).hasSize(701).noneMatch(name -> gone.contains("/doomed/" + name));
+        assertThat(client.getChildren("/doomed", false))
+                .hasSize(701)
+                .noneMatch(name -> gone.contains("/doomed/" + name));
 
         tab.awaitText("This deletes 702 znodes");
         tab.fill("Type the number of znodes to confirm", "702");
@@ -265,7 +296,10 @@ final class ConsoleDataIT {
         client.setData("/story", "precious".getBytes(UTF_8), -1);
         client.delete("/story", -1);
         tab.go("history?path=/story");
-        assertThat(tab.texts(".change")).hasSize(3).first().asString()
+        assertThat(tab.texts(".change"))
+                .hasSize(3)
+                .first()
+                .asString()
                 .contains("deleted", "-precious", "0x" + Long.toHexString(client.getSessionId()), "127.0.0.1");
         tab.click("Put the old state back");
         tab.confirm("Put back");
@@ -291,9 +325,17 @@ final class ConsoleDataIT {
         tab.click(id);
         tab.await("document.querySelector('.report')");
         String page = tab.texts(".report").get(0);
-        String command = new Commands(folder, servers.cluster().connectString()).run("", "session", id).out();
-        List<String> reasons = page.lines().filter(line -> line.contains("no message")).map(String::strip).toList();
-        assertThat(reasons).as(page).isNotEmpty().allSatisfy(reason -> assertThat(command).contains(reason));
+        String command = new Commands(folder, servers.cluster().connectString())
+                .run("", "session", id)
+                .out();
+        List<String> reasons = page.lines()
+                .filter(line -> line.contains("no message"))
+                .map(String::strip)
+                .toList();
+        assertThat(reasons)
+                .as(page)
+                .isNotEmpty()
+                .allSatisfy(reason -> assertThat(command).contains(reason));
     }
 
     @Test
@@ -330,15 +372,21 @@ final class ConsoleDataIT {
         tab.click("Export");
         tab.confirm("Download");
         Path file = folder.resolve("downloads/tools.jsonl");
-        Awaitility.await().atMost(Cluster.MAX_WAIT).untilAsserted(() -> assertThat(file).content().hasLineCount(600));
+        Awaitility.await()
+                .atMost(Cluster.MAX_WAIT)
+                .untilAsserted(() -> assertThat(file).content().hasLineCount(600));
 
         tab.go("storage");
         tab.click("Take a backup");
         tab.confirm("Take and download");
         tab.awaitText("The backup is complete");
-        Path backup = folder.resolve("downloads").resolve(tab.texts(".toast").get(0).replaceFirst(".* ", ""));
+        Path backup =
+                folder.resolve("downloads").resolve(tab.texts(".toast").get(0).replaceFirst(".* ", ""));
         Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> Files.exists(backup) && Files.size(backup) > 0);
-        assertThat(new Commands(folder, "").run("", "backup", "verify", backup.toString()).code()).isZero();
+        assertThat(new Commands(folder, "")
+                        .run("", "backup", "verify", backup.toString())
+                        .code())
+                .isZero();
     }
 
     /** Item 118. */
@@ -348,8 +396,11 @@ final class ConsoleDataIT {
         create("/keys", "");
         create("/keys/a", "old");
         tab.press("?");
-        List<String> pages = tab.list("[...document.querySelectorAll('[data-keys^=\"g \"]')].map(row => row.dataset.keys + row.lastChild.textContent)");
-        assertThat(tab.list("[...document.querySelectorAll('[data-keys]:not([data-keys^=\"g \"])')].map(row => row.dataset.keys)"))
+        List<String> pages = tab.list(
+                "[...document.querySelectorAll('[data-keys^=\"g \"]')].map(row => row.dataset.keys + row.lastChild.textContent)");
+        assertThat(
+                        tab.list(
+                                "[...document.querySelectorAll('[data-keys]:not([data-keys^=\"g \"])')].map(row => row.dataset.keys)"))
                 .containsExactlyInAnyOrder("/", "Escape", "?", "t");
         tab.press("Escape", "t");
         tab.await("document.documentElement.dataset.theme === 'dark'");
@@ -357,7 +408,8 @@ final class ConsoleDataIT {
         assertThat(pages).hasSize(11);
         for (String page : pages) {
             tab.press("g", page.substring(2, 3));
-            tab.await("'Go to ' + document.querySelector('h1').textContent === " + ConsoleTab.quoted(page.substring(3)));
+            tab.await(
+                    "'Go to ' + document.querySelector('h1').textContent === " + ConsoleTab.quoted(page.substring(3)));
         }
 
         tab.press("/");
@@ -374,7 +426,9 @@ final class ConsoleDataIT {
         tab.press("Ctrl+s");
         tab.awaitText("Save /keys/a");
         tab.press("Escape");
-        assertThat(tab.value("document.activeElement.ariaLabel").asText()).as("the dialog returns the focus").isEqualTo("New value");
+        assertThat(tab.value("document.activeElement.ariaLabel").asText())
+                .as("the dialog returns the focus")
+                .isEqualTo("New value");
         tab.press("Ctrl+s");
         tab.awaitText("Save /keys/a");
         tab.tabTo("Save");
@@ -385,7 +439,8 @@ final class ConsoleDataIT {
         tab.press("n");
         tab.type("child");
         tab.press("Enter");
-        tab.await("document.querySelector('.crumbs').textContent === '/keys/a/child' && document.querySelector('.actions')");
+        tab.await(
+                "document.querySelector('.crumbs').textContent === '/keys/a/child' && document.querySelector('.actions')");
         assertThat(client.exists("/keys/a/child", false)).isNotNull();
         tab.press("x");
         tab.awaitText("This deletes 1 znode");
@@ -406,7 +461,9 @@ final class ConsoleDataIT {
         servers.replaceInTokens("bob operator", "bob viewer");
         String role = "fetch('api/v1/now?series=false', {headers: {'X-Synod-Key': localStorage.getItem('synod.key')}})"
                 + ".then(answer => answer.json()).then(now => now.caller.role)";
-        Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> tab.value(role).asText().equals("viewer"));
+        Awaitility.await()
+                .atMost(Cluster.MAX_WAIT)
+                .until(() -> tab.value(role).asText().equals("viewer"));
         tab.confirm("Delete");
         tab.awaitText("needs the role operator, and the token of bob has the role viewer");
         assertThat(client.exists("/role", false)).isNotNull();
@@ -431,11 +488,13 @@ final class ConsoleDataIT {
     @Test
     @Tag("full")
     void pagesSayWhatAnotherReleaseLacks() {
-        tab.value("const real = fetch; window.fetch = (url, options) =>"
-                + " url.startsWith('api/v1/locks') ? Promise.resolve(new Response('{}'))"
-                + " : real(url.replace(/^doctor/, 'absent').replace('commands/mirrors', 'commands/absent'), options); 0");
+        tab.value(
+                "const real = fetch; window.fetch = (url, options) =>"
+                        + " url.startsWith('api/v1/locks') ? Promise.resolve(new Response('{}'))"
+                        + " : real(url.replace(/^doctor/, 'absent').replace('commands/mirrors', 'commands/absent'), options); 0");
         tab.go("settings");
-        assertThat(tab.text()).contains("This server has no route /doctor. It probably runs another release", "tickTime");
+        assertThat(tab.text())
+                .contains("This server has no route /doctor. It probably runs another release", "tickTime");
         tab.go("mirrors");
         assertThat(tab.text()).contains("This server has no route /commands/mirrors");
         tab.go("locks");

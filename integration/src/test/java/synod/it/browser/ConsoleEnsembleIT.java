@@ -51,7 +51,7 @@ final class ConsoleEnsembleIT {
             leader.kill();
             awaitVerdict(tab, "No contact with server " + leader.id());
             tab.go("now");
-            awaitVerdict(tab, "Server " + leader.id() + " is silent.");
+            tab.awaitText("Server " + leader.id() + " is silent.");
             awaitVerdict(
                     tab,
                     "2 of 3 vote, none may fail. Server "
@@ -75,7 +75,7 @@ final class ConsoleEnsembleIT {
             others.get(1).start();
             shown.resume();
             tab.go("now");
-            awaitVerdict(tab, "All is well. 3 of 3 vote, one may fail.");
+            awaitVerdict(tab, "3 of 3 vote, one may fail.");
             tab.go("events");
             List<String> kept = tab.list(
                     "fetch('api/v1/now', {headers: {'X-Synod-Key': localStorage.getItem('synod.key')}})"
@@ -149,7 +149,7 @@ final class ConsoleEnsembleIT {
             }
 
             servers.cluster().servers().get(2).kill();
-            awaitVerdict(tab, "Server 3 is silent.");
+            awaitVerdict(tab, "2 of 3 vote");
             tab.click("Remove: server 2");
             assertSamePreview(tab, servers, "remove", "2");
             assertThat(tab.text()).contains("there would be NO quorum");

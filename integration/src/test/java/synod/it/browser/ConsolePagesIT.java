@@ -81,6 +81,7 @@ final class ConsolePagesIT {
                 Future<?> waiting = threads.submit(() -> second.acquire("jobs/report"));
                 checkFirstPage(tab, servers);
                 lookAtAll(tab);
+                followLinkToPlayground(tab, servers);
                 waiting.cancel(true);
                 load.cancel(false);
             }
@@ -211,6 +212,22 @@ final class ConsolePagesIT {
         tab.click("Log out");
         tab.awaitText("Or enter a token");
         look(tab, "login");
+    }
+
+    /** The playground must work in its sandbox, and must not reach the login. A build without it says so. */
+    private static void followLinkToPlayground(ConsoleTab tab, ConsoleServers servers) throws IOException {
+        servers.logIn(tab, servers.first());
+        if (ConsolePagesIT.class.getResource("/synod/site/index.html") == null) {
+            assertThat(tab.text()).contains("This build has no playground");
+            return;
+        }
+        int complaints = tab.browser().complaints().size();
+        tab.load(tab.value("document.querySelector('nav a[target]').href").asText());
+        tab.load(tab.value("document.querySelector('a[href^=\"play.html#\"]').href")
+                .asText());
+        tab.await("document.querySelectorAll('svg *').length > 10");
+        assertThat(tab.value("origin").asText()).isEqualTo("null");
+        assertThat(tab.browser().complaints()).hasSize(complaints);
     }
 
     private void look(ConsoleTab tab, String name) throws IOException {

@@ -40,11 +40,18 @@ final class ConsoleServers implements AutoCloseable {
         this.tokens = new TokenFile(folder.resolve(TokenFile.NAME));
         this.cluster = Cluster.prepare(new Shape(Product.SYNOD, size), List.of(settings));
         IntStream.range(0, size).forEach(each -> ports.add(Ports.free()));
-        String all = IntStream.range(0, size).mapToObj(i -> (i + 1) + ":" + ports.get(i)).collect(Collectors.joining(","));
+        String all = IntStream.range(0, size)
+                .mapToObj(i -> (i + 1) + ":" + ports.get(i))
+                .collect(Collectors.joining(","));
         for (ServerProcess server : cluster.servers()) {
             Path file = server.folder().resolve("zoo.cfg");
-            String lines = String.join("\n", "admin.serverAddress=127.0.0.1", "admin.serverPort=" + port(server),
-                    "synod.admin.tokens=" + tokens.path(), "synod.admin.serverPorts=" + all, "maxSessionTimeout=600000");
+            String lines = String.join(
+                    "\n",
+                    "admin.serverAddress=127.0.0.1",
+                    "admin.serverPort=" + port(server),
+                    "synod.admin.tokens=" + tokens.path(),
+                    "synod.admin.serverPorts=" + all,
+                    "maxSessionTimeout=600000");
             Files.writeString(file, Files.readString(file).replace("admin.enableServer=false", lines));
         }
         cluster.startAndWait();
@@ -91,11 +98,16 @@ final class ConsoleServers implements AutoCloseable {
     }
 
     /** Creates a znode with this many children, named {@code n000000} and so on. */
-    static void createChildren(ZooKeeper client, String parent, int count) throws KeeperException, InterruptedException {
+    static void createChildren(ZooKeeper client, String parent, int count)
+            throws KeeperException, InterruptedException {
         client.create(parent, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         for (int first = 0; first < count; first += CREATES_PER_MULTI) {
             client.multi(IntStream.range(first, Math.min(count, first + CREATES_PER_MULTI))
-                    .mapToObj(i -> Op.create(parent + "/n" + Integer.toString(1_000_000 + i).substring(1), new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+                    .mapToObj(i -> Op.create(
+                            parent + "/n" + Integer.toString(1_000_000 + i).substring(1),
+                            new byte[0],
+                            ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                            CreateMode.PERSISTENT))
                     .toList());
         }
     }

@@ -27,7 +27,24 @@ final class ConsoleTab implements AutoCloseable {
     private static final String SCOPE = "(document.querySelector('dialog[open]') ?? document.body)";
     private static final int CONTROL = 2;
     private static final Map<String, Integer> KEY_CODES = Map.of(
-            "Tab", 9, "Enter", 13, "Escape", 27, "End", 35, "Home", 36, "ArrowLeft", 37, "ArrowUp", 38, "ArrowRight", 39, "ArrowDown", 40);
+            "Tab",
+            9,
+            "Enter",
+            13,
+            "Escape",
+            27,
+            "End",
+            35,
+            "Home",
+            36,
+            "ArrowLeft",
+            37,
+            "ArrowUp",
+            38,
+            "ArrowRight",
+            39,
+            "ArrowDown",
+            40);
 
     private final Browser browser;
 
@@ -40,7 +57,12 @@ final class ConsoleTab implements AutoCloseable {
         ConsoleTab tab = new ConsoleTab(Browser.start(Files.createDirectories(folder.resolve("profile"))));
         tab.browser.call("Log.enable");
         tab.browser.call("Emulation.setFocusEmulationEnabled", "enabled", true);
-        tab.browser.call("Browser.setDownloadBehavior", "behavior", "allow", "downloadPath", folder.resolve("downloads").toString());
+        tab.browser.call(
+                "Browser.setDownloadBehavior",
+                "behavior",
+                "allow",
+                "downloadPath",
+                folder.resolve("downloads").toString());
         tab.look(1440, 900, "light");
         return tab;
     }
@@ -52,13 +74,26 @@ final class ConsoleTab implements AutoCloseable {
     /** Sets the size of the screen and the theme of the system. */
     void look(int width, int height, String theme) {
         resize(width, height);
-        browser.call("Emulation.setEmulatedMedia", "features", List.of(
-                Map.of("name", "prefers-color-scheme", "value", theme), Map.of("name", "prefers-reduced-motion", "value", "reduce")));
+        browser.call(
+                "Emulation.setEmulatedMedia",
+                "features",
+                List.of(
+                        Map.of("name", "prefers-color-scheme", "value", theme),
+                        Map.of("name", "prefers-reduced-motion", "value", "reduce")));
     }
 
     private void resize(int width, int height) {
         browser.call("Emulation.setScrollbarsHidden", "hidden", true);
-        browser.call("Emulation.setDeviceMetricsOverride", "width", width, "height", height, "deviceScaleFactor", 1, "mobile", false);
+        browser.call(
+                "Emulation.setDeviceMetricsOverride",
+                "width",
+                width,
+                "height",
+                height,
+                "deviceScaleFactor",
+                1,
+                "mobile",
+                false);
     }
 
     /** Loads a new document, also if only the fragment differs from the present address. */
@@ -71,7 +106,8 @@ final class ConsoleTab implements AutoCloseable {
 
     /** Goes to a page of the console, such as {@code data?path=/a}, and waits until it has loaded its data. */
     void go(String page) {
-        value("new Promise(done => { location.hash = " + quoted("#/" + page) + "; requestAnimationFrame(() => setTimeout(done)); })");
+        value("new Promise(done => { location.hash = " + quoted("#/" + page)
+                + "; requestAnimationFrame(() => setTimeout(done)); })");
         await("document.querySelector('main')?.dataset.page === " + quoted(page.split("\\?", -1)[0])
                 + " && !document.querySelector('[data-loading]')");
     }
@@ -92,7 +128,8 @@ final class ConsoleTab implements AutoCloseable {
                     .ignoreExceptionsInstanceOf(IllegalStateException.class)
                     .until(() -> value("Boolean(" + expression + ")").asBoolean());
         } catch (ConditionTimeoutException e) {
-            throw new AssertionError("waited in vain for " + expression + "\n" + text() + "\n" + browser.complaints(), e);
+            throw new AssertionError(
+                    "waited in vain for " + expression + "\n" + text() + "\n" + browser.complaints(), e);
         }
     }
 
@@ -118,12 +155,37 @@ final class ConsoleTab implements AutoCloseable {
 
     /** Clicks the button, link, row or field with this text or label. */
     void click(String label) {
-        String found = "[..." + SCOPE + ".querySelectorAll('button, a, label, summary, input, textarea, .row')].find(each =>"
-                + " each.checkVisibility() && [each.ariaLabel, each.dataset.path, each.innerText.trim()].includes(" + quoted(label) + "))";
-        await(found);
-        value("document.querySelector('[data-clicked]')?.removeAttribute('data-clicked'); " + found
-                + ".dataset.clicked = ''; document.querySelector('[data-clicked]').scrollIntoView({block: 'center'})");
-        browser.click("[data-clicked]");
+        String found =
+                "[..." + SCOPE + ".querySelectorAll('button, a, label, summary, input, textarea, .row')].find(each =>"
+                        + " each.checkVisibility() && [each.ariaLabel, each.dataset.path, each.innerText.trim()].includes("
+                        + quoted(label) + "))";
+        // The page can move between the aim and the click. Such a click is dropped and repeated.
+        String aim = "(target => { window.hasHit = false; if (!target) return false;"
+                + " document.querySelector('[data-aim]')?.removeAttribute('data-aim'); target.dataset.aim = '';"
+                + " target.scrollIntoView({block: 'center'}); window.guard ??= event => { if (!event.isTrusted || hasHit) return;"
+                + " hasHit = Boolean(event.target.closest('[data-aim]'));"
+                + " if (!hasHit) { event.preventDefault(); event.stopPropagation(); } };"
+                + " addEventListener('click', guard, true); return true; })(" + found + ")";
+        for (int tries = 0; true; tries++) {
+            assertThat(tries).as("clicks that missed %s", label).isLessThan(10);
+            await(aim);
+            browser.click("[data-aim]");
+            // The click may have replaced the document.
+            if (hasHit()) {
+                return;
+            }
+        }
+    }
+
+    private boolean hasHit() {
+        try {
+            return value("window.hasHit !== false").asBoolean();
+        } catch (IllegalStateException e) {
+            if (!String.valueOf(e.getMessage()).startsWith("Runtime.evaluate")) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     /** Waits until the main button of the dialog is enabled, and clicks it. */
@@ -150,9 +212,24 @@ final class ConsoleTab implements AutoCloseable {
             String key = each.replace("Ctrl+", "");
             int modifiers = key.equals(each) ? 0 : CONTROL;
             String text = modifiers != 0 ? "" : key.equals("Enter") ? "\r" : key.length() == 1 ? key : "";
-            int code = KEY_CODES.getOrDefault(key, Character.isLetter(key.charAt(0)) ? (int) key.toUpperCase(Locale.ROOT).charAt(0) : 0);
+            int code = KEY_CODES.getOrDefault(
+                    key,
+                    Character.isLetter(key.charAt(0))
+                            ? (int) key.toUpperCase(Locale.ROOT).charAt(0)
+                            : 0);
             for (String type : List.of("keyDown", "keyUp")) {
-                browser.call("Input.dispatchKeyEvent", "type", type, "key", key, "text", text, "modifiers", modifiers, "windowsVirtualKeyCode", code);
+                browser.call(
+                        "Input.dispatchKeyEvent",
+                        "type",
+                        type,
+                        "key",
+                        key,
+                        "text",
+                        text,
+                        "modifiers",
+                        modifiers,
+                        "windowsVirtualKeyCode",
+                        code);
             }
             settle();
         }
@@ -160,7 +237,8 @@ final class ConsoleTab implements AutoCloseable {
 
     /** Presses Tab until the focus is on the element with this text. */
     void tabTo(String label) {
-        String isThere = "[document.activeElement.ariaLabel, document.activeElement.innerText.trim()].includes(" + quoted(label) + ")";
+        String isThere = "[document.activeElement.ariaLabel, document.activeElement.innerText.trim()].includes("
+                + quoted(label) + ")";
         for (int presses = 0; !value(isThere).asBoolean(); presses++) {
             assertThat(presses).as("presses of Tab to reach %s", label).isLessThan(100);
             press("Tab");
@@ -179,24 +257,39 @@ final class ConsoleTab implements AutoCloseable {
                 value(new String(in.readAllBytes(), StandardCharsets.UTF_8) + ";0");
             }
         }
-        return list("axe.run({preload: false, resultTypes: ['violations']}).then(result => result.violations.flatMap(rule =>"
-                + " rule.nodes.map(node => `${rule.id} at ${node.target}: ${node.failureSummary}`)))");
+        return list(
+                "axe.run({preload: false, resultTypes: ['violations']}).then(result => result.violations.flatMap(rule =>"
+                        + " rule.nodes.map(node => `${rule.id} at ${node.target}: ${node.failureSummary}`)))");
     }
 
     /** Returns the elements that reach beyond the right edge of the screen, if the page can scroll sideways. */
     List<String> overflows() {
         settle();
-        return list("document.documentElement.scrollWidth <= innerWidth ? [] : ['page', ...[...document.querySelectorAll('body *')]"
-                + ".filter(each => each.getBoundingClientRect().right > innerWidth).slice(0, 5).map(each => each.outerHTML.slice(0, 80))]");
+        return list(
+                "document.documentElement.scrollWidth <= innerWidth ? [] : ['page', ...[...document.querySelectorAll('body *')]"
+                        + ".filter(each => each.getBoundingClientRect().right > innerWidth).slice(0, 5).map(each => each.outerHTML.slice(0, 80))]");
     }
 
     /** Saves a picture of the whole page, or of the screen if a dialog is open. */
     void photograph(Path file) throws IOException {
         settle();
-        JsonNode size = value("[innerWidth, document.querySelector('dialog[open]') ? innerHeight : document.documentElement.scrollHeight]");
-        Map<String, Integer> clip = Map.of("x", 0, "y", 0, "width", size.get(0).asInt(), "height", Math.min(3_000, size.get(1).asInt()), "scale", 1);
+        JsonNode size = value(
+                "[innerWidth, document.querySelector('dialog[open]') ? innerHeight : document.documentElement.scrollHeight]");
+        Map<String, Integer> clip = Map.of(
+                "x",
+                0,
+                "y",
+                0,
+                "width",
+                size.get(0).asInt(),
+                "height",
+                Math.min(3_000, size.get(1).asInt()),
+                "scale",
+                1);
         value("scrollTo(0, 0)");
-        String picture = browser.call("Page.captureScreenshot", "clip", clip, "captureBeyondViewport", true).path("data").asText();
+        String picture = browser.call("Page.captureScreenshot", "clip", clip, "captureBeyondViewport", true)
+                .path("data")
+                .asText();
         Files.write(file, Base64.getDecoder().decode(picture));
     }
 

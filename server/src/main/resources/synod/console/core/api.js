@@ -80,6 +80,7 @@ export const post = (path, query, body) => call('POST', path, {query, body});
 
 const encoded = path => path.split('/').map(encodeURIComponent).join('/');
 export const treePath = path => `api/v1/tree${encoded(path)}`;
+export const commandPath = name => `${document.documentElement.dataset.commands.slice(1)}/${name}`;
 export const historyPath = path => `api/v1/history${encoded(path)}`;
 
 /** Repeats a request while its answer has a cursor. Returns false if isWanted() has ended it early. */

@@ -6,6 +6,7 @@ import {useAction, useAnswer} from '../core/requests.js';
 import {announce, Dialog} from '../ui/dialog.js';
 import {Check, download, Field, Loaded, Notice} from '../ui/parts.js';
 import {Difference} from './difference.js';
+import {hasHiddenHash, HiddenHashes} from './hidden-hashes.js';
 import {encode} from './value.js';
 
 const MAX_LISTED = 1_000;
@@ -85,6 +86,8 @@ export function CopyDialog({znode: {path}, isMove, onChanged, onClose}) {
             label: 'New path', value: to, onChange: setTo,
             hint: isMove ? 'Its parent must exist. All znodes move in one step. Clients see deletes and creates.' : 'Its parent must exist. Ephemeral znodes are left out.',
         }),
+        h(Notice, 'The new znodes start again with version 0 and with their sequence numbers, so do not use this for a queue or a lock. ',
+            'A quota or a guard of the old path does not follow.'),
         h(Size, {answer: size, verb: isMove ? 'moves' : 'copies'}),
         h(Progress, {done, total: size.data?.znodes, text: `${action.isBusy ? '' : 'Stopped. '}${count(done)} copied.`}));
 }
@@ -107,12 +110,15 @@ export function AclDialog({znode: {path, acl, stat}, onChanged, onClose}) {
             onClose();
         }
     }
-    return h(Dialog, {title: `Access to ${path}`, submit: 'Change', canStop: isRecursive, isReady: wanted !== '' && (!isRecursive || Boolean(size.data)), action, onSubmit: change, onClose},
+    const isHidden = hasHiddenHash(wanted.split('\n'));
+    const isReady = wanted !== '' && !isHidden && (!isRecursive || Boolean(size.data));
+    return h(Dialog, {title: `Access to ${path}`, submit: 'Change', canStop: isRecursive, isReady, action, onSubmit: change, onClose},
         h(Field, {
             label: 'Access list', tag: 'textarea', rows: 4, value: text, onChange: setText,
             hint: 'One entry per line, such as world:anyone:r or digest:ann:HASH:cdrwa. The letters are create, delete, read, write and admin.',
         }),
         h(Difference, {from: encode(acl.join('\n')), to: encode(wanted)}),
+        isHidden && h(HiddenHashes),
         !/:[cdrw]*a[cdrw]*$/m.test(wanted) && h(Notice, {level: 'warning'}, 'No entry has the permission admin. Only the super user can change this list again.'),
         h(Check, {label: 'Also for all znodes below it', checked: isRecursive, onChange: setRecursive}),
         isRecursive && h(Size, {answer: size, verb: 'changes'}),

@@ -5,6 +5,7 @@ import {plural} from '../core/format.js';
 import {useAction, useAnswer} from '../core/requests.js';
 import {go, href} from '../core/route.js';
 import {Difference} from '../data/difference.js';
+import {hasHiddenHash, HiddenHashes} from '../data/hidden-hashes.js';
 import {bytesOf} from '../data/value.js';
 import {announce, Dialog} from '../ui/dialog.js';
 import {Badge, Card, Check, Empty, Failure, Field, Loaded, Notice, PathLink, Reload, SessionLink, Time} from '../ui/parts.js';
@@ -25,6 +26,7 @@ function PutBackDialog({change: {path, before, op}, onDone, onClose}) {
     const isGone = answer.error?.code === 'no_node';
     const current = answer.data;
     const isAcl = op === 'acl' && current;
+    const isHidden = Boolean(isAcl || isGone) && hasHiddenHash(before.acl);
     const body = bytesOf(before.value);
     async function putBack() {
         const none = body == null || null;
@@ -39,8 +41,10 @@ function PutBackDialog({change: {path, before, op}, onDone, onClose}) {
         onDone();
         onClose();
     }
-    return h(Dialog, {title: `Put back ${path}`, submit: 'Put back', isReady: Boolean(isGone || current), action, onSubmit: putBack, onClose},
+    const isReady = Boolean(isGone || current) && !isHidden;
+    return h(Dialog, {title: `Put back ${path}`, submit: 'Put back', isReady, action, onSubmit: putBack, onClose},
         isGone && h('p', 'The znode does not exist. This creates it as a persistent znode, with its old value and access list. Its parent must exist.'),
+        isHidden && h(HiddenHashes),
         !isGone && h(Failure, {error: answer.error}),
         isAcl ? h(Difference, {from: aclBytes(current), to: aclBytes(before)})
             : (isGone || current) && h(Difference, {from: current && bytesOf(current.value), to: body}));

@@ -24,7 +24,7 @@ function deadlocked(locks) {
     }));
 }
 
-function Lock({lock, guards, stuck}) {
+function Lock({lock, stuck}) {
     const age = use => use.since > 0 && ` (${span(live.value.now.timeMillis - use.since)})`;
     const rows = [...lock.holders.map(use => ({use})), ...lock.queue.map((use, i) => ({use, place: i + 1}))];
     const state = ({use, place}) => place
@@ -32,7 +32,7 @@ function Lock({lock, guards, stuck}) {
         : h(Badge, {level: use.lockDelay ? 'warning' : 'ok'}, use.lockDelay ? 'lock-delay' : 'holds');
     const remark = ({use, place}) => place
         ? `Waits for ${[...lock.holders, ...lock.queue.slice(0, Math.min(2, place - 1))].map(nameOf).join(', ')}${place > 3 ? ' and others' : ''}`
-        : use.lockDelay ? 'Its session has expired. The lock stays closed until the delay is over.' : `Session ${use.session}`;
+        : use.lockDelay ? `Its session has expired. The lock opens in about ${span(use.since + use.lockDelayMillis - live.value.now.timeMillis)}.` : `Session ${use.session}`;
     const columns = [
         ['Client', ({use}) => [h('b', nameOf(use)), ' ', h('span.muted', use.principals.join(', '))], 'main'],
         ['State', state],
@@ -42,8 +42,7 @@ function Lock({lock, guards, stuck}) {
     ];
     return h('div.lock',
         h('div.card-head', h('h3.mono', lock.path),
-            h('span.muted', `Generation ${count(lock.generation)}`, lock.fence != null && `, fence ${count(lock.fence)}`,
-                guards.length > 0 && `, guards ${guards.map(guard => guard.path).join(', ')}`)),
+            h('span.muted', `Generation ${count(lock.generation)}`, lock.fence != null && `, fence ${count(lock.fence)}`)),
         h(Table, {columns, rows, empty: 'This lock is free.'}));
 }
 
@@ -53,12 +52,12 @@ export function LocksPage({query: {match = '', after}}) {
     const filter = h('div.tools', h(Filter, {label: 'Path or client', value: match, onChange: text => adjust({match: text})}));
     return [
         !hasPort && h(Notice, 'This server has no port for the lock service. Set synod.locks.port to open one.'),
-        h(Card, {title: answer.data ? plural(answer.data.locks.length, 'lock') : 'Locks', tools: h(Reload, {answer})}, filter, h(Loaded, {answer}, ({locks, guards = [], next}) => {
+        h(Card, {title: answer.data ? plural(answer.data.locks.length, 'lock') : 'Locks', tools: h(Reload, {answer})}, filter, h(Loaded, {answer}, ({locks, next}) => {
             const stuck = deadlocked(locks);
             const shown = locks.filter(lock => [lock.path, ...[...lock.holders, ...lock.queue].map(nameOf)].some(text => text.includes(match)));
             return [
                 stuck.size > 0 && h(Notice, {level: 'critical'}, `${stuck.size} sessions wait for each other. End one of these clients.`),
-                shown.map(lock => h(Lock, {key: lock.path, lock, stuck, guards: guards.filter(guard => guard.lock === lock.path)})),
+                shown.map(lock => h(Lock, {key: lock.path, lock, stuck})),
                 shown.length === 0 && h(Empty, 'No client holds or wants such a lock. Locks of Curator are znodes: see the page Data.'),
                 next != null && h('div.tools', h('a.button', {href: href('locks', {match, after: next})}, 'Next page')),
             ];

@@ -1,6 +1,6 @@
 // Dialogs that change the members or the leader. Each shows the effect first.
 import {h, useRef, useState} from '../core/view.js';
-import {get, post} from '../core/api.js';
+import {commandPath, get, post} from '../core/api.js';
 import {capital} from '../core/format.js';
 import {useAction} from '../core/requests.js';
 import {announce, Dialog} from '../ui/dialog.js';
@@ -17,7 +17,7 @@ const FAILURES = {
     in_progress: 'Nothing has changed: an earlier change is not complete. Try again later.',
 };
 
-const laterMembers = () => new Promise(done => setTimeout(done, POLL_MILLIS)).then(() => get('commands/members'));
+const laterMembers = () => new Promise(done => setTimeout(done, POLL_MILLIS)).then(() => get(commandPath('members')));
 
 function Effect({before, after, warning, refusal}) {
     const rows = [
@@ -50,7 +50,7 @@ export function ChangeDialog({verb, server, members, onClose}) {
     const leaving = verb === 'remove' || verb === 'replace' ? server.id : null;
     const effect = (typed || !needsLine) && preview(members.servers, joining, leaving);
     async function change() {
-        let status = await post('commands/member_change',
+        let status = await post(commandPath('member_change'),
             {joining: joining && `server.${joining.id}=${joining.line}`, leaving, version, seconds: CATCH_UP_SECONDS});
         while (status.request === 'open') {
             status = await laterMembers();
@@ -75,7 +75,7 @@ export function ChangeDialog({verb, server, members, onClose}) {
 export function TransferDialog({server, members, onClose}) {
     const action = useAction();
     async function transfer() {
-        let status = await post('commands/member_transfer', {to: server.id});
+        let status = await post(commandPath('member_transfer'), {to: server.id});
         for (let polls = 0; status.leader !== server.id; polls++) {
             if (polls === TRANSFER_POLLS) {
                 throw new Error('The leader has not changed. Try again.');

@@ -1,5 +1,6 @@
 // This ensemble as a mirror of others, and as their source.
 import {h} from '../core/view.js';
+import {commandPath} from '../core/api.js';
 import {bytes, count, millis, NONE, plural, rate, sentence} from '../core/format.js';
 import {useAnswer} from '../core/requests.js';
 import {Chart} from '../ui/chart.js';
@@ -69,7 +70,7 @@ const Source = ({status}) => h(Card, {title: 'This ensemble as a source'},
     }));
 
 export function MirrorsPage() {
-    const answer = useAnswer('commands/mirrors', {}, EVERY_MILLIS);
+    const answer = useAnswer(commandPath('mirrors'), {}, EVERY_MILLIS);
     return h(Loaded, {answer}, status => [
         status.mirrors.map(mirror => h(Mirror, {key: mirror.name, mirror})),
         status.mirrors.length > 0

@@ -1,12 +1,12 @@
 // The disks of one server, its snapshots and its backups.
 import {h, useState} from '../core/view.js';
-import {send} from '../core/api.js';
+import {commandPath, send} from '../core/api.js';
 import {amount, bytes, capital, count, millis, percent} from '../core/format.js';
 import {live} from '../core/live.js';
 import {useAction} from '../core/requests.js';
 import {Chart} from '../ui/chart.js';
 import {announce, Dialog} from '../ui/dialog.js';
-import {Badge, Bar, Card, download, Facts, Table, Time} from '../ui/parts.js';
+import {Badge, Bar, Card, download, Facts, Time} from '../ui/parts.js';
 
 /** The command snapshot answers like that of ZooKeeper, with a status and no text. */
 const BACKUP_FAILURES = {
@@ -28,7 +28,7 @@ function Disk({disk}) {
 function BackupDialog({server, onClose}) {
     const action = useAction();
     async function save() {
-        const response = await send('POST', 'commands/snapshot', {signal: null}).catch(error => {
+        const response = await send('POST', commandPath('snapshot'), {signal: null}).catch(error => {
             throw error.status in BACKUP_FAILURES ? new Error(BACKUP_FAILURES[error.status]) : error;
         });
         if (!response.headers.has('last_zxid')) {
@@ -67,11 +67,6 @@ export function StoragePage({query}) {
                 backups
                     ? h(Facts, {rows: [['Last by this server', h(Time, {at: backups.lastMillis})], ['Failures', count(backups.failures)]]})
                     : h('p', 'This server takes no scheduled backups. Set synod.backup.dir to start them.'),
-                backups?.files && h(Table, {
-                    rows: backups.files,
-                    empty: 'The folder has no backup yet.',
-                    columns: [['File', file => file.name, 'main'], ['Taken', file => h(Time, {at: file.timeMillis})], ['Size', file => bytes(file.bytes), 'number']],
-                }),
                 h('p.muted', 'To check a backup, run bin/synod backup verify FILE.'))),
         isSaving && h(BackupDialog, {server, onClose: () => setSaving(false)}),
     ];

@@ -1,5 +1,6 @@
 // The load of one server, and the clients and paths that cause it.
 import {h} from '../core/view.js';
+import {commandPath} from '../core/api.js';
 import {amount, bytes, count, millis, percent, rate} from '../core/format.js';
 import {live} from '../core/live.js';
 import {useAnswer} from '../core/requests.js';
@@ -74,7 +75,7 @@ function Operations() {
 }
 
 function Limits() {
-    const limits = useAnswer('commands/flow', {}, LIMITS_MILLIS).data?.limits ?? [];
+    const limits = useAnswer(commandPath('flow'), {}, LIMITS_MILLIS).data?.limits ?? [];
     const columns = [
         ['Limit', limit => h('span.mono', limit.limit), 'main'],
         ['Allowed here', limit => rate(limit.share), 'number'],

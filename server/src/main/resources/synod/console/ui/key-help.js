@@ -4,7 +4,7 @@ import {bindings, hasLetterKeys, setLetterKeys} from '../core/keys.js';
 import {Dialog} from './dialog.js';
 import {Check} from './parts.js';
 
-const SYMBOLS = {ArrowUp: '↑', ArrowDown: '↓', ArrowLeft: '←', ArrowRight: '→', Escape: 'Esc'};
+const SYMBOLS = {ArrowUp: '↑', ArrowDown: '↓', ArrowLeft: '←', ArrowRight: '→', Escape: 'Esc', PageUp: 'PgUp', PageDown: 'PgDn'};
 
 export function KeyHelp({onClose}) {
     const [isOn, setOn] = useState(hasLetterKeys);

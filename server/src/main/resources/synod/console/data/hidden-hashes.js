@@ -1,0 +1,9 @@
+// Without the permission admin, a person sees x instead of the hash of a password. Written back, it would lock its owner out.
+import {h} from '../core/view.js';
+import {Notice} from '../ui/parts.js';
+
+export const hasHiddenHash = entries => entries.some(entry => /^digest:[^:]*:x:/.test(entry));
+
+export const HiddenHashes = () => h(Notice, {level: 'critical'},
+    'This access list has x instead of the hash of a password, because you lack the permission admin. It would lock that user out. ',
+    'Log in with the role admin, or with an identity that has this permission.');
