@@ -141,7 +141,7 @@ final class HistoryRoute {
                     ApiException.TOO_LARGE,
                     "too_large",
                     "the history needs a second copy of the tree: ask a server with a heap of at least "
-                            + (HEAP_PARTS * LogReplay.bytesOf(node.tree()) >> 20) + " MiB");
+                            + ((HEAP_PARTS * LogReplay.bytesOf(node.tree())) >> 20) + " MiB");
         }
         ChangeTracer.Scope scope = new ChangeTracer.Scope(
                 root,
