@@ -38,6 +38,7 @@ public final class BenchCommand {
             Usage: bin/synod bench compare [--quick] [OPTIONS] [SCENARIO|TRIAL...]
                    bin/synod bench grow [OPTIONS] [AXIS...]
                    bin/synod bench flow|top [OPTIONS] [get|set|mix]
+                   bin/synod bench pages [OPTIONS]
                    bin/synod bench locks [OPTIONS] [compare|fail-over]
                    bin/synod bench mirror [OPTIONS] lag|cost
                    bin/synod bench load [NAME=VALUE...]
@@ -85,6 +86,8 @@ public final class BenchCommand {
                       --rounds N         interleaved pairs (10)
                       Also --seconds, --warm-up, --payload, --java-options and --folder.
             top       The same for the samples and figures behind synod top, while it watches. The default rate is 20000.
+            pages     Measures the processor time of an idle server with and without ten open pages of the console.
+                      Options: --rounds, --seconds, --warm-up, --java-options and --folder.
             mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
                       slow, stopped or gone, and without one. They take about 3 minutes each.
                       --rate N           writes per second (20000)
@@ -141,7 +144,7 @@ public final class BenchCommand {
                 case "compare" -> compare(rest, out);
                 case "grow" -> grow(rest, out);
                 case "mirror" -> mirror(rest, out);
-                case "flow", "top" -> cost(words.isEmpty() ? "" : words.get(0), rest, out);
+                case "flow", "top", "pages" -> cost(words.isEmpty() ? "" : words.get(0), rest, out);
                 case "locks" -> locks(rest, out);
                 case "load" -> load(rest, out);
                 case "micro" -> micro(rest, out);
@@ -200,7 +203,9 @@ public final class BenchCommand {
                 List.of(LoadScenario.of(id).orElseThrow()),
                 options.count("--rounds", 10),
                 options.text("--java-options", "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch"));
-        if (feature.equals("top")) {
+        if (feature.equals("pages")) {
+            PagesCost.run(settings, out);
+        } else if (feature.equals("top")) {
             new TopCost(settings, options.count("--rate", 20_000)).run(out);
         } else {
             new FlowCost(settings, options.count("--rate", 0)).run(out);

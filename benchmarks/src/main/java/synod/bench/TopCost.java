@@ -23,6 +23,8 @@ import synod.bench.system.RunningEnsemble;
  * samples. The method is that of {@link FlowCost}: two new servers for each pair, and alternating slices at a fixed rate.
  */
 final class TopCost {
+    static final String LOGIN = "digest super:test";
+
     private static final long MILLIS = 1_000;
 
     /** The default interval of {@code synod top} is two slices. */
@@ -62,13 +64,8 @@ final class TopCost {
 
     private FlowCost.Pair measure(int round) throws IOException, InterruptedException {
         int port = RunningEnsemble.freePorts(1).get(0);
-        List<String> http = List.of(
-                "admin.enableServer=true",
-                "admin.serverAddress=127.0.0.1",
-                "admin.serverPort=" + port,
-                "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
         try (RunningEnsemble off = start(List.of());
-                RunningEnsemble on = start(http)) {
+                RunningEnsemble on = start(httpLines(port))) {
             List<RunningEnsemble> servers = List.of(off, on);
             long half = settings.warmUpSeconds() * MILLIS / 2;
             load(off, 0, half, 0);
@@ -95,6 +92,15 @@ final class TopCost {
         }
     }
 
+    /** Returns the settings for an HTTP port that accepts {@link #LOGIN}. */
+    static List<String> httpLines(int port) {
+        return List.of(
+                "admin.enableServer=true",
+                "admin.serverAddress=127.0.0.1",
+                "admin.serverPort=" + port,
+                "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
+    }
+
     private RunningEnsemble start(List<String> lines) throws IOException, InterruptedException {
         return RunningEnsemble.start(settings.contenders().get(0), 1, settings.folder(), settings.javaOptions(), lines);
     }
@@ -110,7 +116,7 @@ final class TopCost {
                 URLConnection connection = URI.create("http://127.0.0.1:" + port + "/api/v1/" + route)
                         .toURL()
                         .openConnection();
-                connection.setRequestProperty("Authorization", "digest super:test");
+                connection.setRequestProperty("Authorization", LOGIN);
                 try (InputStream answer = connection.getInputStream()) {
                     answer.transferTo(OutputStream.nullOutputStream());
                 }
