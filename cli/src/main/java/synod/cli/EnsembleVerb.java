@@ -246,9 +246,8 @@ final class EnsembleVerb implements Callable<Integer> {
         text.append("synod.locks.port=")
                 .append(basePort + LOCK_DISTANCE + number - 1)
                 .append('\n');
-        text.append(IntStream.rangeClosed(1, servers)
-                .mapToObj(other -> other + ":" + (basePort + LOCK_DISTANCE + other - 1))
-                .collect(Collectors.joining(",", "synod.locks.serverPorts=", "\n")));
+        text.append(ports("synod.locks.serverPorts", LOCK_DISTANCE));
+        text.append(ports("synod.admin.serverPorts", ADMIN_DISTANCE));
         if (servers == 1) {
             text.append("standaloneEnabled=false\n");
         }
@@ -261,6 +260,13 @@ final class EnsembleVerb implements Callable<Integer> {
             text.append(line).append('\n');
         }
         return text.toString();
+    }
+
+    /** Returns a line with one port of each server. */
+    private String ports(String key, int distance) {
+        return IntStream.rangeClosed(1, servers)
+                .mapToObj(number -> number + ":" + (basePort + distance + number - 1))
+                .collect(Collectors.joining(",", key + "=", "\n"));
     }
 
     private void copyLog(int number, Process process, CountDownLatch ready, PrintWriter out) {

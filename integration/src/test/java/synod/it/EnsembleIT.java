@@ -7,6 +7,10 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +84,33 @@ class EnsembleIT {
             Map<String, String> summary = summary(lines);
             Commands commands = new Commands(folder, String.valueOf(summary.get("connect string")));
             assertThat(commands.run("", "status").code()).isZero();
+
+            // The link logs in at server 1, which passes the login on to server 2.
+            URI link = URI.create(String.valueOf(summary.get("web console")));
+            HttpClient http = HttpClient.newHttpClient();
+            HttpResponse<String> login = http.send(
+                    HttpRequest.newBuilder(link.resolve("/api/v1/login"))
+                            .POST(HttpRequest.BodyPublishers.noBody())
+                            .header("Origin", "http://" + link.getAuthority())
+                            .header(
+                                    "Authorization",
+                                    "Link " + link.getFragment().replace("/login?code=", ""))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> other = http.send(
+                    HttpRequest.newBuilder(link.resolve("/api/v1/settings?member=2"))
+                            .header(
+                                    "Cookie",
+                                    login.headers()
+                                            .firstValue("set-cookie")
+                                            .orElseThrow()
+                                            .split(";", -1)[0])
+                            .header(
+                                    "X-Synod-Key",
+                                    login.headers().firstValue("x-synod-key").orElseThrow())
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+            assertThat(other.body()).contains(folder.resolve("e").resolve("2").toString());
 
             String kill = String.valueOf(summary.get("kill server 3"));
             assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();
