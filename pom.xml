@@ -27,6 +27,7 @@
     <module>transactions</module>
     <module>replica</module>
     <module>simulator</module>
+    <module>playground</module>
     <module>lock-client</module>
     <module>jta</module>
     <module>server</module>
@@ -48,6 +49,7 @@
     <bouncycastle.version>1.86</bouncycastle.version>
     <awaitility.version>4.3.0</awaitility.version>
     <commons-compress.version>1.27.1</commons-compress.version>
+    <commonmark.version>0.24.0</commonmark.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
@@ -74,6 +76,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.3</snakeyaml.version>
     <uplot.version>1.6.30</uplot.version>
+    <teavm.version>0.16.0</teavm.version>
     <zookeeper.version>3.9.5</zookeeper.version>
 
     <!-- The transaction manager, and the resources and frameworks of its tests. -->
@@ -230,6 +233,11 @@
       <dependency>
         <groupId>synod</groupId>
         <artifactId>simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>synod</groupId>
+        <artifactId>playground</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -33,6 +33,11 @@
       <groupId>synod</groupId>
       <artifactId>simulator</artifactId>
     </dependency>
+    <!-- Only for its files below synod/site. -->
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>playground</artifactId>
+    </dependency>
     <dependency>
       <groupId>synod</groupId>
       <artifactId>transactions</artifactId>

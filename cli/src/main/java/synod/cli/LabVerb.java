@@ -1,11 +1,13 @@
 package synod.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +46,8 @@ import synod.lab.trace.Trace;
             "  synod lab paxos-basic --format text              the same as text",
             "  synod lab --random --seed 7 --protocol paxos-commit",
             "  synod lab 2pc-abort --source > mine.lab          a scenario to edit",
-            "  synod lab mine.lab --out mine.svg"
+            "  synod lab mine.lab --out mine.svg",
+            "  synod lab --site learn                           the site with the playground"
         })
 final class LabVerb implements Callable<Integer> {
     /** Completion of the scenario. */
@@ -105,8 +108,19 @@ final class LabVerb implements Callable<Integer> {
     @Option(names = "--source", description = "Prints the scenario and does not run it.")
     private boolean isSource;
 
+    @Option(
+            names = "--site",
+            paramLabel = "FOLDER",
+            description = "Writes a static site with the playground, the pages about the protocols and all scenarios."
+                    + " It needs no server and no network.")
+    private @Nullable Path site;
+
     @Override
     public Integer call() {
+        if (site != null) {
+            writeSite(site);
+            return CommandLine.ExitCode.OK;
+        }
         if (name == null && !isRandom) {
             list(System.out);
             return CommandLine.ExitCode.OK;
@@ -127,6 +141,38 @@ final class LabVerb implements Callable<Integer> {
         }
         write(trace, formatOf());
         return trace.isAsExpected() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private void writeSite(Path folder) {
+        if (name != null || isRandom || isSource || protocol != null || format != null || out != null || seed != 0) {
+            throw new UserErrorException("--site writes all scenarios: use it without a scenario and other options");
+        }
+        try {
+            List<String> files = new String(siteFile("files.txt"), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+            // Another site in the folder would lose its first page.
+            if (Files.exists(folder.resolve("index.html")) && !Files.exists(folder.resolve("engine.js"))) {
+                throw new UserErrorException(folder + " contains another index.html: choose an empty folder");
+            }
+            for (String file : files) {
+                Path target = folder.resolve(file);
+                Files.createDirectories(target.toAbsolutePath().getParent());
+                Files.write(target, siteFile(file));
+            }
+            System.err.println("synod: wrote " + files.size() + " files; open " + folder.resolve("index.html"));
+        } catch (IOException e) {
+            throw new UserErrorException("cannot write the site to " + folder + ": " + e);
+        }
+    }
+
+    private static byte[] siteFile(String file) throws IOException {
+        try (InputStream stream = LabVerb.class.getResourceAsStream("/synod/site/" + file)) {
+            if (stream == null) {
+                throw new UserErrorException("this build has no site: build it with mvn package");
+            }
+            return stream.readAllBytes();
+        }
     }
 
     private static void list(PrintStream to) {

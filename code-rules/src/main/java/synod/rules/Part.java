@@ -28,6 +28,8 @@ public enum Part {
     SIMULATOR(
             List.of("synod.sim", "synod.check", "synod.lab"),
             Set.of("KERNEL", "CONSENSUS", "COORDINATION", "STORAGE", "WIRE", "REPLICA", "TRANSACTIONS", "RESILIENCE")),
+    /** The playground and the build of the site. Other parts use only the finished files. */
+    PLAYGROUND(List.of("synod.playground"), Set.of("SIMULATOR")),
     /** Protection of callers. It needs no other part, so that any application can use it. */
     RESILIENCE(List.of("synod.resilience"), Set.of()),
     /** Classes that protoc generates from the schema of the lock service. */

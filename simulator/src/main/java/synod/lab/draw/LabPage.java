@@ -13,24 +13,48 @@ import synod.lab.trace.Trace.Verdict;
 public final class LabPage {
     private LabPage() {}
 
-    /** Returns the page. */
+    /** Returns the page as one file. */
     public static String of(Trace trace) {
+        // The page loads nothing. The policy makes the browser enforce it.
+        String head = "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "
+                + "style-src 'unsafe-inline'; script-src 'unsafe-inline'\">\n<style>\n" + styleSheet() + "</style>\n";
+        return page(trace, head, "", "<script>\n" + script() + "</script>\n");
+    }
+
+    /**
+     * Returns the page for a site. It loads {@link #styleSheet} from {@code lab.css} and {@link #script} from {@code lab.js}.
+     *
+     * @param navigation HTML for the top of the page
+     */
+    public static String linked(Trace trace, String navigation) {
+        String head = "<link rel=\"icon\" href=\"../icon.svg\">\n<link rel=\"stylesheet\" href=\"lab.css\">\n";
+        return page(trace, head, navigation, "<script src=\"lab.js\"></script>\n");
+    }
+
+    /** Returns the style sheet of a page. */
+    public static String styleSheet() {
+        return Style.PICTURE + Style.PAGE;
+    }
+
+    /** Returns the script of a page. */
+    public static String script() {
+        return Style.SCRIPT;
+    }
+
+    private static String page(Trace trace, String head, String navigation, String script) {
         StringBuilder out = new StringBuilder();
         out.append("<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n");
         out.append("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n");
         out.append("<meta name=\"color-scheme\" content=\"light dark\">\n");
-        // The page loads nothing. The policy makes the browser enforce it.
-        out.append("<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; ");
-        out.append("style-src 'unsafe-inline'; script-src 'unsafe-inline'\">\n");
         out.append("<title>").append(Markup.xml(trace.title())).append("</title>\n");
-        out.append("<style>\n").append(Style.PICTURE).append(Style.PAGE).append("</style>\n</head>\n<body>\n");
+        out.append(head).append("</head>\n<body>\n").append(navigation);
         Chart chart = Chart.of(trace);
         out.append("<main>\n");
         header(out, trace);
         out.append(Legend.of(trace, chart.arrows())).append("</header>\n");
         // On a narrow screen the picture shrinks only as far as its text stays readable.
         int least = chart.layout().width() * 85 / 100;
-        out.append("<figure tabindex=\"0\" aria-label=\"Picture of the run; it scrolls\" style=\"--least: ");
+        out.append("<figure tabindex=\"0\" aria-label=\"Picture of the run; it scrolls\" data-least=\"");
         out.append(least).append("px\">\n");
         out.append(Picture.part(trace, chart)).append("</figure>\n");
         panel(out, trace);
@@ -42,7 +66,7 @@ public final class LabPage {
             out.append("<p class=\"soft\">").append(Markup.xml(remark)).append("</p>\n");
         }
         out.append("</section>\n<script type=\"application/json\" id=\"run\">").append(data(trace));
-        out.append("</script>\n<script>\n").append(Style.SCRIPT).append("</script>\n</body>\n</html>\n");
+        out.append("</script>\n").append(script).append("</body>\n</html>\n");
         return out.toString();
     }
 

@@ -1,11 +1,11 @@
 package synod.lab.draw;
 
 /** Escapes text for XML, HTML and JSON. */
-final class Markup {
+public final class Markup {
     private Markup() {}
 
     /** Escapes the text of an element or of an attribute in double quotes. */
-    static String xml(String text) {
+    public static String xml(String text) {
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -23,7 +23,7 @@ final class Markup {
     }
 
     /** Returns a JSON string with its quotes. It is also safe inside a script element. */
-    static String json(String text) {
+    public static String json(String text) {
         StringBuilder out = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -13,6 +13,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Finding;
@@ -30,6 +31,7 @@ import synod.wire.peer.PeerMessage;
 /** The lock service on complete replicas. The scenario names the clients and a resource, and the other processes are servers. */
 final class ChubbyRun extends CoreRun<ChubbyProcess, ChubbyMessage.Input, ChubbyMessage, JournalRecord, String> {
     private static final int TICK_MILLIS = 2_000;
+    private static final String NO_LOCK = "holds nothing";
 
     /** The messages that the picture shows. */
     private static final List<String> KINDS = List.of(
@@ -220,6 +222,70 @@ final class ChubbyRun extends CoreRun<ChubbyProcess, ChubbyMessage.Input, Chubby
     @Override
     List<String> view(int node) {
         return core(node).facts();
+    }
+
+    @Override
+    String role(int node) {
+        return node == resource ? "resource" : clients.contains(node) ? "client" : "server";
+    }
+
+    @Override
+    List<String> summary(int node) {
+        List<String> facts = view(node);
+        if (!clients.contains(node)) {
+            return node == resource ? List.of(facts.get(0).replace("ed ", "ed token ")) : facts.subList(0, 2);
+        }
+        String lock = facts.contains(NO_LOCK)
+                ? facts.contains("waits") ? "waits" : "has no lock"
+                : facts.get(2).replace("holds", "has lock, token");
+        return List.of(facts.get(0).equals("new") ? "no session" : "session " + facts.get(0), lock);
+    }
+
+    @Override
+    List<Move> requests(int node) {
+        List<Move> moves = new ArrayList<>();
+        String name = names.get(node);
+        List<String> facts = view(node);
+        boolean isIdle = clients.contains(node) && facts.contains("idle") && !facts.contains("expired");
+        if (clients.contains(node) && !facts.contains(NO_LOCK) && resource >= 0) {
+            moves.add(new Move("Write to " + names.get(resource), "use " + name, true));
+        }
+        if (isIdle) {
+            moves.add(
+                    facts.contains(NO_LOCK)
+                            ? new Move("Acquire the lock", "acquire " + name, true)
+                            : new Move("Release the lock", "release " + name));
+        }
+        return moves;
+    }
+
+    @Override
+    List<String> facts() {
+        List<String> believers = clients.stream()
+                .filter(node -> isUp(node) && !view(node).contains(NO_LOCK))
+                .map(names::get)
+                .toList();
+        return List.of(
+                switch (believers.size()) {
+                    case 0 -> "No client has the lock.";
+                    case 1 -> believers.get(0) + " believes that it has the lock.";
+                    default -> String.join(" and ", believers) + " each believe that they have the lock.";
+                });
+    }
+
+    @Override
+    boolean hasDisk(int node) {
+        return servers.contains(id(node));
+    }
+
+    @Override
+    boolean canLie() {
+        return false;
+    }
+
+    @Override
+    boolean allowsCopy(Flight flight) {
+        return flight.to() == resource || (hasDisk(flight.from()) && hasDisk(flight.to()));
     }
 
     @Override

@@ -1,7 +1,8 @@
 package synod.lab.play;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import synod.commit.Outcome;
 import synod.commit.Vote;
@@ -72,7 +73,7 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
 
     static CommitMessageText<synod.commit.twophase.Message> twoPhase() {
         return new CommitMessageText<>(
-                names(synod.commit.twophase.Message.class), CommitMessageText::detail, CommitMessageText::tone);
+                names(synod.commit.twophase.Message.Kind.values()), CommitMessageText::detail, CommitMessageText::tone);
     }
 
     private static String detail(synod.commit.twophase.Message message) {
@@ -96,7 +97,9 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
 
     static CommitMessageText<synod.commit.threephase.Message> threePhase() {
         return new CommitMessageText<>(
-                names(synod.commit.threephase.Message.class), CommitMessageText::detail, CommitMessageText::tone);
+                names(synod.commit.threephase.Message.Kind.values()),
+                CommitMessageText::detail,
+                CommitMessageText::tone);
     }
 
     private static String detail(synod.commit.threephase.Message message) {
@@ -107,7 +110,7 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
                 ((synod.commit.threephase.Message.Standing) message)
                         .phase()
                         .name()
-                        .toLowerCase(java.util.Locale.ROOT)
+                        .toLowerCase(Locale.ROOT)
                         .replace('_', '-');
             case PREPARE, PRE_COMMIT, PRE_ABORT, ACKNOWLEDGED, INQUIRE, REFUSED, ASK -> "";
         };
@@ -126,7 +129,9 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
     /** Messages of a ballot above 0 have the colour of the ballot. */
     static CommitMessageText<synod.commit.paxos.Message> paxosCommit(Recorder recorder) {
         return new CommitMessageText<>(
-                names(synod.commit.paxos.Message.class), CommitMessageText::detail, message -> tone(message, recorder));
+                names(synod.commit.paxos.Message.Kind.values()),
+                CommitMessageText::detail,
+                message -> tone(message, recorder));
     }
 
     private static String detail(synod.commit.paxos.Message message) {
@@ -169,9 +174,15 @@ record CommitMessageText<M>(List<String> kinds, Function<M, String> details, Fun
     }
 
     /** Returns the names of all messages of a protocol. */
-    private static List<String> names(Class<?> messages) {
-        return Arrays.stream(messages.getPermittedSubclasses())
-                .map(Class::getSimpleName)
-                .toList();
+    private static List<String> names(Enum<?>[] kinds) {
+        List<String> names = new ArrayList<>();
+        for (Enum<?> kind : kinds) {
+            StringBuilder name = new StringBuilder();
+            for (String word : kind.name().split("_", -1)) {
+                name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+            }
+            names.add(name.toString());
+        }
+        return names;
     }
 }

@@ -20,6 +20,7 @@ import synod.commit.twophase.Presumption;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Finding;
@@ -49,6 +50,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
     private final Set<NodeId> silent = new LinkedHashSet<>();
     private final TreeMap<Long, CommitCluster.Envelope<M>> envelopes = new TreeMap<>();
     private final List<String> states = new ArrayList<>();
+    private final PlayableProtocol played;
     private boolean hasBegun;
     private boolean wasDisturbed;
 
@@ -116,6 +118,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
             Protocol<M, R> protocol, CommitMessageText<M> words, Scenario scenario, Recorder recorder, long seed) {
         super(recorder, seed);
         this.words = words;
+        this.played = scenario.protocol();
         names.forEach(name -> states.add(""));
         for (Line line : scenario.settings()) {
             set(line);
@@ -194,7 +197,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
     @Override
     public void crashed(NodeId node) {
         wasDisturbed = true;
-        recorder.event(Kind.CRASHED, index(node), "crash", "", Tone.PLAIN);
+        hasCrashed(index(node));
         states.set(index(node), "");
     }
 
@@ -218,6 +221,26 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
     @Override
     void loseDisk(Line line, int node) {
         throw line.wrong("lose-disk does not apply to commit protocols: use paxos or multipaxos");
+    }
+
+    @Override
+    int journalSize(int node) {
+        return cluster.journal(id(node)).size();
+    }
+
+    @Override
+    void cutJournal(int node, int size) {
+        cluster.cutJournal(id(node), size);
+    }
+
+    @Override
+    public boolean delaysFsync(NodeId node) {
+        return startsSlowFsync(index(node));
+    }
+
+    @Override
+    void completeFsync(int node) {
+        guarded(node, () -> cluster.completeFsync(id(node)));
     }
 
     @Override
@@ -388,6 +411,11 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
             return new Expectation(
                     () -> outcomes().equals(what.equals("none") ? "" : what), () -> "outcomes: " + outcomes());
         }
+        if (expected.equals(List.of("all", "decided"))) {
+            return new Expectation(
+                    () -> members.stream().allMatch(member -> cluster.checker().outcome(transaction, member) != null),
+                    this::waiting);
+        }
         if (expected.get(0).equals("sent")) {
             return new Expectation(
                     () -> what.equals(String.valueOf(cluster.messageCount())),
@@ -441,6 +469,58 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
         }
         lines.add("fsyncs: " + cluster.forced(id(node)));
         return lines;
+    }
+
+    @Override
+    String role(int node) {
+        boolean isPaxos = played == PlayableProtocol.PAXOS_COMMIT;
+        if (node == 0) {
+            return isPaxos ? "leader" : "coordinator";
+        }
+        return members.contains(id(node)) ? "participant" : isPaxos ? "acceptor" : "process";
+    }
+
+    @Override
+    List<String> summary(int node) {
+        List<String> lines = new ArrayList<>();
+        for (String line : view(node)) {
+            String[] clauses = line.substring(line.indexOf(':') + 1).strip().split(", ", -1);
+            if (line.startsWith("acceptor")) {
+                for (String clause : clauses) {
+                    if (clause.contains(" at ")) {
+                        lines.add(clause.substring(0, clause.indexOf(" at ")));
+                    }
+                }
+            } else if (!line.startsWith("fsyncs")) {
+                // The numbers of ballots are too long for a summary.
+                String state = clauses[0].contains(".") ? "leads a ballot" : clauses[0];
+                lines.add(state.toLowerCase(Locale.ROOT));
+            }
+        }
+        return lines.isEmpty() ? List.of("idle") : lines;
+    }
+
+    @Override
+    List<Move> requests(int node) {
+        List<Move> moves = new ArrayList<>(timeout(node));
+        if (node == 0 && !hasBegun) {
+            moves.add(new Move("Begin the commit", "begin", true));
+        }
+        if (played == PlayableProtocol.THREE_PHASE_SKEEN) {
+            moves.add(new Move("Report as crashed", "suspect " + names.get(node)));
+            moves.add(new Move("Report as running", "trust " + names.get(node)));
+        }
+        return moves;
+    }
+
+    @Override
+    List<String> facts() {
+        return List.of(
+                switch (outcomes()) {
+                    case "" -> "No participant has an outcome.";
+                    case "committed", "aborted" -> "The transaction is " + outcomes() + ".";
+                    default -> "The transaction is both committed and aborted.";
+                });
     }
 
     @Override

@@ -13,6 +13,7 @@ import synod.kernel.Effects;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Kind;
@@ -21,7 +22,7 @@ import synod.sim.Effect;
 import synod.sim.EffectList;
 
 /**
- * Processes with one core and a journal in memory each. An fsync takes no time. A crash loses the records without an fsync.
+ * Processes with one core and a journal in memory each. An fsync takes no time, unless the disk is slow. A crash loses the records without an fsync.
  *
  * @param <C> the cores
  * @param <E> their events
@@ -42,6 +43,9 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
         final List<R> pending = new ArrayList<>();
         final ArrayDeque<E> inbox = new ArrayDeque<>();
 
+        /** Remaining effects of the current step. They wait while a slow disk works. */
+        final ArrayDeque<Effect<M, R, V>> effects = new ArrayDeque<>();
+
         @Nullable
         C core;
 
@@ -57,6 +61,7 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
     private final TreeMap<Long, M> messages = new TreeMap<>();
     private final List<Flight> lost = new ArrayList<>();
     private long sent;
+    private int commands;
 
     CoreRun(Recorder recorder, long seed) {
         super(recorder, seed);
@@ -191,9 +196,10 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
         if (actor.core != null) {
             actor.core = null;
             actor.inbox.clear();
+            actor.effects.clear();
             actor.pending.clear();
             actor.isPaused = false;
-            recorder.event(Kind.CRASHED, node, "crash", "", Tone.PLAIN);
+            hasCrashed(node);
             ended(node);
         }
     }
@@ -212,7 +218,30 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
     void loseDisk(Line line, int node) {
         crash(node);
         actors.get(node).durable.clear();
-        recorder.event(Kind.DISK_LOST, node, "disk lost", "", Tone.PLAIN);
+        hasLostDisk(node);
+    }
+
+    @Override
+    final int journalSize(int node) {
+        return actors.get(node).durable.size();
+    }
+
+    @Override
+    void cutJournal(int node, int size) {
+        List<R> durable = actors.get(node).durable;
+        durable.subList(size, durable.size()).clear();
+    }
+
+    @Override
+    final void completeFsync(int node) {
+        Actor actor = actors.get(node);
+        actor.isSettling = true;
+        guarded(node, () -> {
+            force(actor);
+            perform(actor);
+        });
+        actor.isSettling = false;
+        settle(actor);
     }
 
     @Override
@@ -256,7 +285,7 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
             return;
         }
         actor.isSettling = true;
-        while (actor.core != null && !actor.isPaused && !actor.inbox.isEmpty()) {
+        while (actor.core != null && !actor.isPaused && !isSyncing(actor.node) && !actor.inbox.isEmpty()) {
             E event = actor.inbox.remove();
             guarded(actor.node, () -> step(actor, core(actor.node), event));
         }
@@ -266,12 +295,26 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
     private void step(Actor actor, C core, E event) {
         EffectList<M, R, V> out = new EffectList<>();
         core.step(now(), event, out);
+        actor.effects.addAll(out.effects());
+        perform(actor);
+    }
+
+    private void perform(Actor actor) {
         Performer performer = new Performer(actor);
-        for (Effect<M, R, V> effect : out.effects()) {
-            effect.replay(performer);
+        while (!actor.effects.isEmpty()) {
+            if (actor.effects.peek() instanceof Effect.Send<M, R, V> send && !send.isAhead() && waitsForDisk(actor)) {
+                return;
+            }
+            actor.effects.remove().replay(performer);
         }
         // The disk writes the remaining records too, although no message waits for them.
-        force(actor);
+        if (!waitsForDisk(actor)) {
+            force(actor);
+        }
+    }
+
+    private boolean waitsForDisk(Actor actor) {
+        return !actor.pending.isEmpty() && startsSlowFsync(actor.node);
     }
 
     /** Carries out the effects of one core. */
@@ -338,7 +381,22 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
         }
         int node = node(line, line.rest().get(0));
         String command = line.rest().get(1);
+        commands++;
         recorder.event(Kind.ASKED, node, command, "", Tone.PLAIN);
         handle(node, proposal.apply(Bytes.wrap(command.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    static String leaderSentence(List<String> leaders) {
+        return switch (leaders.size()) {
+            case 0 -> "No server leads.";
+            case 1 -> leaders.get(0) + " leads.";
+            default -> String.join(" and ", leaders) + " each believe that they lead.";
+        };
+    }
+
+    /** Returns the move that proposes a new command for a replicated log. */
+    final Move nextCommand(int node, boolean isLeader) {
+        String command = "x=" + (commands + 1);
+        return new Move("Write " + command, "propose " + names.get(node) + " " + command, isLeader);
     }
 }

@@ -12,6 +12,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Finding;
@@ -46,6 +47,11 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         String state = NO_STATE;
         String answer = "silent";
         boolean wasLeading;
+
+        /** The last slot with a value on the disk, and that value. */
+        long storedSlot;
+
+        String stored = NO_STATE;
 
         /** Reads without a reply, by token. */
         final TreeMap<Long, Read> open = new TreeMap<>();
@@ -95,11 +101,25 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         }
         all.addAll(journal);
         servers.set(node, new Server());
+        stored(node, journal);
         return MultiPaxos.restore(
                 id(node),
                 settings,
                 new Restored(configuration, 0, null, all, Damage.NONE, all.isEmpty(), coin()),
                 now());
+    }
+
+    @Override
+    void cutJournal(int node, int size) {
+        super.cutJournal(node, size);
+        // The disk keeps the identity, so the server cannot notice the loss.
+        isFounded.set(node, true);
+    }
+
+    @Override
+    void loseDisk(Line line, int node) {
+        super.loseDisk(line, node);
+        isFounded.set(node, false);
     }
 
     @Override
@@ -283,7 +303,13 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
 
     @Override
     void stored(int node, List<Record> records) {
-        // The checks do not need the records. The simulator checks them.
+        Server server = servers.get(node);
+        for (Record each : records) {
+            if (each instanceof Record.Accepted accepted && accepted.slot() >= server.storedSlot) {
+                server.storedSlot = accepted.slot();
+                server.stored = accepted.slot() + ":" + text(accepted.value());
+            }
+        }
     }
 
     @Override
@@ -437,6 +463,14 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
                 && expected.get(1).equals("leader")) {
             return new Expectation(() -> leaders().isEmpty(), () -> "leading: " + leaders());
         }
+        if (expected.equals(List.of("two", "leaders"))) {
+            return new Expectation(
+                    () -> leaders().stream()
+                                    .filter(name -> !isPaused(names.indexOf(name)))
+                                    .count()
+                            > 1,
+                    () -> "leading: " + leaders());
+        }
         if (expected.size() < 2) {
             return null;
         }
@@ -501,6 +535,33 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
             lines.add("waiting reads: " + server.open.size());
         }
         return lines;
+    }
+
+    @Override
+    List<String> summary(int node) {
+        Server server = servers.get(node);
+        NodeId leader = core(node).leader();
+        Value applied = log.get(server.slot);
+        return List.of(
+                isEstablished(node)
+                        ? "leads with " + word(core(node).ballot())
+                        : leader == null || index(leader) == node ? "has no leader" : "follows " + leader,
+                "stored " + server.stored,
+                "applied " + (applied == null ? NO_STATE : server.slot + ":" + text(applied)));
+    }
+
+    @Override
+    List<Move> requests(int node) {
+        String read = "read " + names.get(node);
+        return List.of(
+                nextCommand(node, isEstablished(node)),
+                new Move("Local read", read + " local"),
+                new Move("Lease read", read + " lease"));
+    }
+
+    @Override
+    List<String> facts() {
+        return List.of(leaderSentence(leaders()));
     }
 
     @Override

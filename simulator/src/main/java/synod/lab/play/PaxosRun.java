@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Finding;
@@ -45,6 +47,9 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
     private final List<AcceptorState> accepting = new ArrayList<>();
     private final List<ProposerState> proposing = new ArrayList<>();
     private final List<String> learnt = new ArrayList<>();
+
+    /** Value that each running proposer was asked to propose. */
+    private final TreeMap<Integer, String> wanted = new TreeMap<>();
 
     PaxosRun(Scenario scenario, Recorder recorder, long seed) {
         super(recorder, seed);
@@ -152,6 +157,9 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         Bytes value = Bytes.wrap(line.rest().get(1).getBytes(StandardCharsets.UTF_8));
         facts.add(new Fact.Requested(id(node), value));
         recorder.event(Kind.ASKED, node, "propose " + line.rest().get(1), "", Tone.PLAIN);
+        if (isUp(node)) {
+            wanted.putIfAbsent(node, text(value));
+        }
         handle(node, new Event.Propose(value));
         return true;
     }
@@ -213,6 +221,7 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
     @Override
     void ended(int node) {
         learnt.set(node, "");
+        wanted.remove(node);
     }
 
     @Override
@@ -238,6 +247,9 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
                 && expected.get(1).equals("learnt")) {
             return new Expectation(() -> learnt.stream().allMatch(String::isEmpty), () -> "learnt: " + learnt);
         }
+        if (expected.size() == 2 && expected.get(0).equals("chosen")) {
+            return new Expectation(() -> chosen().contains(expected.get(1)), () -> "chosen: " + chosen());
+        }
         if (expected.size() != 3) {
             return null;
         }
@@ -249,6 +261,11 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
                 new Expectation(() -> acceptedBy(node).equals(value), () -> "accepted: " + acceptedBy(node));
             default -> null;
         };
+    }
+
+    private List<String> chosen() {
+        return new DecreeChecker(members.acceptors().size(), facts)
+                .chosen().values().stream().map(PaxosRun::text).distinct().toList();
     }
 
     private String acceptedBy(int node) {
@@ -273,6 +290,52 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
                     + (learnt.get(node).isEmpty() ? "no chosen value known" : learnt.get(node) + " is chosen"));
         }
         return lines;
+    }
+
+    @Override
+    String role(int node) {
+        boolean proposes = members.proposers().contains(id(node));
+        return !proposes ? "acceptor" : members.acceptors().contains(id(node)) ? "process" : "proposer";
+    }
+
+    @Override
+    List<String> summary(int node) {
+        List<String> lines = new ArrayList<>();
+        if (members.acceptors().contains(id(node))) {
+            Proposal accepted = accepting.get(node).accepted();
+            lines.add("promised " + word(accepting.get(node).promised()));
+            lines.add("accepted " + (accepted == null ? "nothing" : text(accepted)));
+        } else {
+            long round = proposing.get(node).round();
+            lines.add(wanted.containsKey(node) ? "wants " + wanted.get(node) : "idle");
+            if (wanted.containsKey(node) && round > 0) {
+                lines.add("ballot " + round + "." + names.get(node));
+            }
+        }
+        if (!learnt.get(node).isEmpty()) {
+            lines.add("knows: " + learnt.get(node) + " chosen");
+        }
+        return lines;
+    }
+
+    @Override
+    List<Move> requests(int node) {
+        List<Move> moves = new ArrayList<>(timeout(node));
+        int place = members.proposers().indexOf(id(node));
+        if (place >= 0 && !wanted.containsKey(node) && learnt.get(node).isEmpty()) {
+            char value = "XYZUVWRST".charAt(place);
+            moves.add(new Move("Propose " + value, "propose " + names.get(node) + " " + value, true));
+        }
+        return moves;
+    }
+
+    @Override
+    List<String> facts() {
+        List<String> chosen = chosen();
+        return List.of(
+                chosen.isEmpty()
+                        ? "No value is chosen yet."
+                        : String.join(" and ", chosen) + (chosen.size() == 1 ? " is chosen." : " are both chosen."));
     }
 
     @Override

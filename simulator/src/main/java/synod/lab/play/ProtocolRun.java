@@ -2,6 +2,7 @@ package synod.lab.play;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
+import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Finding;
@@ -40,6 +42,42 @@ abstract class ProtocolRun {
 
     /** Expectation of a scenario, with a description of the actual result. */
     record Expectation(BooleanSupplier isTrue, java.util.function.Supplier<String> found) {}
+
+    /** Behaviour of a disk. */
+    enum DiskMode {
+        /** An fsync takes no time. */
+        NORMAL,
+        /** An fsync takes {@link #SLOW_FSYNC_MILLIS}, and the process does nothing else meanwhile. */
+        SLOW,
+        /** An fsync reports success, but a crash loses the records. */
+        LYING;
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        static @Nullable DiskMode of(String word) {
+            for (DiskMode mode : values()) {
+                if (mode.word().equals(word)) {
+                    return mode;
+                }
+            }
+            return null;
+        }
+    }
+
+    private static final long SLOW_FSYNC_MILLIS = 100;
+
+    private final TreeMap<Integer, DiskMode> disks = new TreeMap<>();
+
+    /** End of the running fsync of each slow disk. */
+    private final TreeMap<Integer, Long> fsyncEnds = new TreeMap<>();
+
+    /** Number of really durable records on each lying disk. */
+    private final TreeMap<Integer, Integer> reallyDurable = new TreeMap<>();
+
+    /** Last message for each pair of receiver and sender. Its due time is the time of its arrival. */
+    private final TreeMap<Integer, Flight> arrivals = new TreeMap<>();
 
     final Recorder recorder;
     final List<String> names;
@@ -116,6 +154,132 @@ abstract class ProtocolRun {
     /** Checks the rules that concern several processes. */
     void check() {}
 
+    /** Returns the number of records that the process believes to be durable. */
+    abstract int journalSize(int node);
+
+    /** Removes all but the first records from the disk of a process that is down. */
+    abstract void cutJournal(int node, int size);
+
+    /** Completes the fsync that {@link #startsSlowFsync} has delayed, and continues the process. */
+    abstract void completeFsync(int node);
+
+    // ---- the playground
+
+    /** Returns the role of a process, in one word. */
+    String role(int node) {
+        return "server";
+    }
+
+    /** Returns the state of a running process in at most three lines of about 18 characters. */
+    List<String> summary(int node) {
+        return view(node);
+    }
+
+    /** Returns the actions of this protocol that are possible at a running process. */
+    abstract List<Move> requests(int node);
+
+    /** Returns sentences about the whole system. */
+    List<String> facts() {
+        return List.of();
+    }
+
+    boolean hasDisk(int node) {
+        return true;
+    }
+
+    /** Returns true if {@link #cutJournal} can remove records. */
+    boolean canLie() {
+        return true;
+    }
+
+    /** Returns false for a message that its real transport never repeats. */
+    boolean allowsCopy(Flight flight) {
+        return true;
+    }
+
+    /** Returns the move that fires the timer of a process, if one is set. */
+    final List<Move> timeout(int node) {
+        return deadline(node) == Long.MAX_VALUE || isSyncing(node)
+                ? List.of()
+                : List.of(new Move("Time out now", "timer " + names.get(node)));
+    }
+
+    final @Nullable Flight lastArrival(int receiver, int sender) {
+        return arrivals.get(receiver * names.size() + sender);
+    }
+
+    // ---- disks
+
+    final DiskMode disk(int node) {
+        return disks.getOrDefault(node, DiskMode.NORMAL);
+    }
+
+    final void setDisk(int node, DiskMode mode) {
+        disks.put(node, mode);
+        if (mode == DiskMode.LYING) {
+            reallyDurable.putIfAbsent(node, journalSize(node));
+        } else {
+            reallyDurable.remove(node);
+        }
+        String effect = switch (mode) {
+            case NORMAL -> "";
+            case SLOW -> "each fsync takes " + SLOW_FSYNC_MILLIS + " ms";
+            case LYING -> "a crash will lose all that it stores from now on";
+        };
+        recorder.event(Kind.NOTE, node, mode.word() + " disk", effect, Tone.PLAIN);
+    }
+
+    /** Returns true if the process must now wait for its disk. */
+    final boolean startsSlowFsync(int node) {
+        if (disk(node) != DiskMode.SLOW) {
+            return false;
+        }
+        fsyncEnds.put(node, now + SLOW_FSYNC_MILLIS * ScenarioRunner.MILLISECOND);
+        recorder.event(Kind.NOTE, node, "waits for its disk", "", Tone.PLAIN);
+        return true;
+    }
+
+    final boolean isSyncing(int node) {
+        return fsyncEnds.containsKey(node);
+    }
+
+    final void endSlowFsync(int node) {
+        fsyncEnds.remove(node);
+        completeFsync(node);
+    }
+
+    /** Returns the time at which the fsync of a process ends, or else its {@link #deadline}. */
+    final long due(int node) {
+        Long end = fsyncEnds.get(node);
+        return end == null ? deadline(node) : end;
+    }
+
+    /** Crashes a process together with the cache of its disk. */
+    final void losePower(int node) {
+        crash(node);
+        Integer durable = reallyDurable.get(node);
+        int lost = durable == null ? 0 : journalSize(node) - durable;
+        if (lost > 0) {
+            cutJournal(node, journalSize(node) - lost);
+            String text = "the lying disk had not stored " + (lost == 1 ? "it" : "them");
+            recorder.event(Kind.NOTE, node, "loses " + lost + (lost == 1 ? " record" : " records"), text, Tone.ABORTED);
+        }
+    }
+
+    /** Records the crash of a process. */
+    final void hasCrashed(int node) {
+        fsyncEnds.remove(node);
+        arrivals.keySet().removeIf(pair -> pair / names.size() == node);
+        recorder.event(Kind.CRASHED, node, "crash", "", Tone.PLAIN);
+    }
+
+    /** Records that a disk is new and empty. */
+    final void hasLostDisk(int node) {
+        disks.remove(node);
+        reallyDurable.remove(node);
+        recorder.event(Kind.DISK_LOST, node, "disk lost", "", Tone.PLAIN);
+    }
+
     // ---- time and messages
 
     final long now() {
@@ -155,6 +319,17 @@ abstract class ProtocolRun {
         if (!again) {
             flights.remove(flight.number);
         }
+        arrivals.put(
+                flight.to * names.size() + flight.from,
+                new Flight(
+                        flight.number,
+                        flight.from,
+                        flight.to,
+                        flight.name,
+                        flight.text,
+                        flight.tone,
+                        flight.isShown,
+                        now));
         tell(again ? Kind.DUPLICATED : Kind.DELIVERED, flight, flight.text);
     }
 
@@ -171,13 +346,30 @@ abstract class ProtocolRun {
 
     /** Replaces the numbers of processes by their names. */
     final String named(String text) {
-        String short_ = TRANSACTION.matcher(text).replaceAll("T");
-        return NODE.matcher(short_).replaceAll(found -> Matcher.quoteReplacement(name(found)));
+        if (!hasNumber(text)) {
+            return text;
+        }
+        String rest = TRANSACTION.matcher(text).replaceAll("T");
+        Matcher found = NODE.matcher(rest);
+        StringBuilder out = new StringBuilder();
+        int end = 0;
+        while (found.find()) {
+            int number = Integer.parseInt(found.group(1));
+            out.append(rest, end, found.start());
+            out.append(number >= 1 && number <= names.size() ? names.get(number - 1) : found.group());
+            end = found.end();
+        }
+        return out.append(rest.substring(end)).toString();
     }
 
-    private String name(java.util.regex.MatchResult found) {
-        int number = Integer.parseInt(found.group(1));
-        return number >= 1 && number <= names.size() ? names.get(number - 1) : found.group();
+    /** Returns true if a digit follows an n. Most texts have none, and regular expressions are slow in a browser. */
+    private static boolean hasNumber(String text) {
+        for (int at = text.indexOf('n'); at >= 0 && at + 1 < text.length(); at = text.indexOf('n', at + 1)) {
+            if (Character.isDigit(text.charAt(at + 1))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static NodeId id(int node) {

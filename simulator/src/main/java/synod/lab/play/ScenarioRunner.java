@@ -1,13 +1,17 @@
 package synod.lab.play;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import synod.lab.play.ProtocolRun.DiskMode;
 import synod.lab.play.ProtocolRun.Expectation;
 import synod.lab.play.ProtocolRun.Flight;
 import synod.lab.play.Scenario.Line;
@@ -15,6 +19,7 @@ import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace;
 import synod.lab.trace.Trace.Check;
 import synod.lab.trace.Trace.Kind;
+import synod.lab.trace.Trace.Step;
 import synod.lab.trace.Trace.Tone;
 
 /** Executes the lines of a scenario. */
@@ -25,13 +30,16 @@ public final class ScenarioRunner {
     static final long LATENCY_MILLIS = 5;
 
     /** Reserved words, which cannot be names of processes. */
-    static final TreeSet<String> WORDS =
-            new TreeSet<>(List.of("all", "from", "to", "until", "no", "nothing", "broken", "outcome", "by", "sent"));
+    static final TreeSet<String> WORDS = new TreeSet<>(
+            List.of("all", "from", "to", "until", "no", "nothing", "broken", "outcome", "by", "sent", "nth"));
+
+    private static final List<String> FAULTS =
+            List.of("drop", "hold", "unhold", "crash", "restart", "lose-disk", "disk", "resume", "heal");
 
     private static final Pattern TIME = Pattern.compile("(\\d{1,6})(ms|s)");
 
     /** Maximum number of steps in one line. A picture with more would be unreadable. */
-    private static final int MAX_STEPS = 2000;
+    static final int MAX_STEPS = 2000;
 
     private final Scenario scenario;
     private final boolean isLenient;
@@ -41,6 +49,13 @@ public final class ScenarioRunner {
 
     /** Side of the partition for each process; empty while there is no partition. */
     private List<Integer> sides = List.of();
+
+    /** Numbers of the messages that do not arrive by themselves. */
+    private final TreeSet<Long> held = new TreeSet<>();
+
+    private long lastFaultNanos;
+    private int dropped;
+    private Consumer<@Nullable Step> observer = step -> {};
 
     /**
      * Creates the processes of a scenario.
@@ -93,13 +108,38 @@ public final class ScenarioRunner {
         return run;
     }
 
+    /** Reports each further step, or null if it is not drawn. */
+    void observe(Consumer<@Nullable Step> steps) {
+        observer = steps;
+    }
+
+    boolean isHiding() {
+        return recorder.isHiding();
+    }
+
+    boolean isHeld(Flight flight) {
+        return held.contains(flight.number());
+    }
+
+    /** Returns the side of a process in a partition. The side that the line names last has the number 0. */
+    int side(int node) {
+        return sides.isEmpty() ? 0 : Collections.max(sides) - sides.get(node);
+    }
+
     /** Executes one line. */
     void execute(Line line) {
+        if (FAULTS.contains(line.verb())) {
+            lastFaultNanos = run.now();
+        }
         switch (line.verb()) {
             case "deliver" -> deliver(line, false);
             case "duplicate" -> deliver(line, true);
             case "drop" -> drop(line);
-            case "crash" -> eachNode(line, "crashes", run::crash);
+            case "hold" -> hold(line, true);
+            case "unhold" -> hold(line, false);
+            case "disk" -> disk(line);
+            case "step" -> steps(line);
+            case "crash" -> eachNode(line, "crashes", run::losePower);
             case "restart" -> eachNode(line, "restarts", run::restart);
             case "lose-disk" -> eachNode(line, "loses its disk", node -> run.loseDisk(line, node));
             case "pause" -> eachNode(line, "pauses", run::pause);
@@ -120,11 +160,11 @@ public final class ScenarioRunner {
         boolean[] isKnown = {false};
         step(line.text(), () -> isKnown[0] = run.act(line));
         if (!isKnown[0] && !isLenient) {
-            throw line.wrong(
-                    "\"" + line.verb() + "\" is unknown here: expected deliver, duplicate, drop, crash, restart,"
-                            + " lose-disk, pause, resume, timer, run, partition, heal, note, hide, show, expect,"
-                            + " or an action of "
-                            + scenario.protocol().word());
+            throw line.wrong("\"" + line.verb()
+                    + "\" is unknown here: expected deliver, duplicate, drop, hold, unhold, crash, restart,"
+                    + " lose-disk, disk, pause, resume, timer, step, run, partition, heal, note, hide, show, expect,"
+                    + " or an action of "
+                    + scenario.protocol().word());
         }
     }
 
@@ -134,7 +174,7 @@ public final class ScenarioRunner {
         action.run();
         loseAcrossPartition();
         run.check();
-        recorder.end(run.views());
+        observer.accept(recorder.end(run::views));
     }
 
     private void note(Line line) {
@@ -177,75 +217,50 @@ public final class ScenarioRunner {
     }
 
     private void timer(int node) {
-        long deadline = run.deadline(node);
+        long deadline = run.due(node);
         if (run.isUp(node) && !run.isPaused(node) && deadline < Long.MAX_VALUE) {
             run.moveTo(deadline);
             fire(node);
         }
     }
 
+    private void disk(Line line) {
+        DiskMode mode = line.rest().size() == 2 ? DiskMode.of(line.rest().get(1)) : null;
+        if (mode == null) {
+            throw line.wrong("expected a process and slow, lying or normal, as in \"disk A slow\"");
+        }
+        int node = run.node(line, line.rest().get(0));
+        if (mode == DiskMode.LYING && !run.canLie()) {
+            throw line.wrong(
+                    "a lying disk does not apply to " + scenario.protocol().word());
+        }
+        step("the disk of " + run.names.get(node) + " is " + mode.word() + " now", () -> run.setDisk(node, mode));
+    }
+
     private void fire(int node) {
+        if (run.isSyncing(node)) {
+            run.endSlowFsync(node);
+            return;
+        }
         recorder.event(Kind.TIMER, node, "timer", "its deadline came", Tone.PLAIN);
         run.fire(node, run.coin());
     }
 
     // ---- messages
 
-    /** Filter for the messages of a line. */
-    private record Choice(int max, @Nullable String kind, List<Integer> from, List<Integer> to) {
-        boolean has(Flight flight) {
-            return (kind == null || kind.equals(flight.name()))
-                    && (from.isEmpty() || from.contains(flight.from()))
-                    && (to.isEmpty() || to.contains(flight.to()));
-        }
-    }
-
-    /** Parses {@code [N] KIND|all [from A B] [to C D]}. Returns null if this protocol has no such messages. */
-    private @Nullable Choice choice(Line line) {
-        List<String> words = line.rest();
-        int at = 0;
-        int max = MAX_STEPS;
-        if (at < words.size() && words.get(at).matches("\\d{1,4}")) {
-            max = Integer.parseInt(words.get(at));
-            at++;
-        }
-        if (at == words.size()) {
-            throw line.wrong("expected \"all\" or one of " + String.join(", ", run.kinds()));
-        }
-        String kind = words.get(at);
-        at++;
-        if (!kind.equals("all") && !run.kinds().contains(kind)) {
-            if (isLenient) {
-                return null;
-            }
-            throw line.wrong(
-                    "expected \"all\" or one of " + String.join(", ", run.kinds()) + ", found \"" + kind + "\"");
-        }
-        List<Integer> from = new ArrayList<>();
-        List<Integer> to = new ArrayList<>();
-        List<Integer> into = null;
-        for (String word : words.subList(at, words.size())) {
-            if (word.equals("from") || word.equals("to")) {
-                into = word.equals("from") ? from : to;
-            } else if (into == null) {
-                throw line.wrong("expected \"from\" or \"to\", found \"" + word + "\"");
-            } else {
-                into.add(run.node(line, word));
-            }
-        }
-        return new Choice(max, kind.equals("all") ? null : kind, from, to);
-    }
-
     private void deliver(Line line, boolean again) {
-        Choice choice = choice(line);
+        MessageChoice choice = MessageChoice.parse(line, run, isLenient);
         if (choice == null) {
             return;
         }
         int delivered = 0;
-        for (Flight next = next(choice); next != null && delivered < choice.max; next = next(choice)) {
+        for (Flight next = next(choice::has); next != null && delivered < choice.max(); next = next(choice::has)) {
             Flight flight = next;
             if (again && run.isOrdered(flight)) {
                 throw line.wrong(flight.name() + " belongs to a connection, which makes no copies");
+            }
+            if (isHeld(flight)) {
+                lastFaultNanos = run.now();
             }
             run.moveTo(flight.dueNanos());
             arrive(flight, again);
@@ -288,29 +303,57 @@ public final class ScenarioRunner {
     }
 
     /** Returns the next matching message that can arrive, or null. */
-    private @Nullable Flight next(Choice choice) {
+    private @Nullable Flight next(Predicate<Flight> choice) {
         return run.inTransit().stream()
-                .filter(flight -> choice.has(flight) && !run.isPaused(flight.to()) && !run.isWaiting(flight))
+                .filter(flight -> choice.test(flight)
+                        && !run.isPaused(flight.to())
+                        && !run.isSyncing(flight.to())
+                        && !run.isWaiting(flight))
                 .min(Comparator.comparingLong(Flight::dueNanos).thenComparingLong(Flight::number))
                 .orElse(null);
     }
 
-    private void drop(Line line) {
-        Choice choice = choice(line);
-        if (choice == null) {
-            return;
-        }
-        List<Flight> lost =
-                run.inTransit().stream().filter(choice::has).limit(choice.max).toList();
-        if (lost.isEmpty() && !isLenient) {
+    /** Returns the messages in transit that a line names. */
+    private List<Flight> matching(Line line) {
+        MessageChoice choice = MessageChoice.parse(line, run, isLenient);
+        List<Flight> found = choice == null
+                ? List.of()
+                : run.inTransit().stream()
+                        .filter(choice::has)
+                        .limit(choice.max())
+                        .toList();
+        if (found.isEmpty() && !isLenient) {
             throw line.wrong("no such message; in transit: " + inTransit());
         }
-        for (Flight flight : lost) {
+        return found;
+    }
+
+    private void drop(Line line) {
+        for (Flight flight : matching(line)) {
             step(flight.name() + " to " + run.names.get(flight.to()) + " is lost", () -> {
+                dropped++;
                 run.lose(flight);
                 run.gone(flight, "lost");
             });
         }
+    }
+
+    private void hold(Line line, boolean isHeld) {
+        List<Flight> chosen = matching(line);
+        if (chosen.isEmpty()) {
+            return;
+        }
+        String what = isHeld ? " is held" : " is let go";
+        step(chosen.get(0).name() + " to " + run.names.get(chosen.get(0).to()) + what, () -> {
+            for (Flight flight : chosen) {
+                held.remove(flight.number());
+                if (isHeld) {
+                    held.add(flight.number());
+                }
+                String name = flight.name() + " to " + run.names.get(flight.to()) + what;
+                recorder.event(Kind.NOTE, flight.from(), -1, flight.number(), name, "", Tone.PLAIN);
+            }
+        });
     }
 
     // ---- the network
@@ -385,11 +428,7 @@ public final class ScenarioRunner {
         }
         int steps = 0;
         while (end == null || !end.isTrue().getAsBoolean()) {
-            Flight flight = next(new Choice(1, null, List.of(), List.of()));
-            int timer = nextTimer();
-            long due = flight == null ? Long.MAX_VALUE : flight.dueNanos();
-            long deadline = timer < 0 ? Long.MAX_VALUE : Math.max(run.deadline(timer), run.now());
-            if (Math.min(due, deadline) > until) {
+            if (nextDue() > until) {
                 run.moveTo(until);
                 return;
             }
@@ -397,13 +436,46 @@ public final class ScenarioRunner {
             if (steps > MAX_STEPS) {
                 throw line.wrong("more than " + MAX_STEPS + " steps in this time: use a shorter time");
             }
-            if (flight != null && due <= deadline) {
-                run.moveTo(due);
-                arrive(flight, false);
-            } else {
-                run.moveTo(deadline);
-                step(run.names.get(timer) + "'s timer expires", () -> fire(timer));
-            }
+            stepOnce();
+        }
+    }
+
+    private void steps(Line line) {
+        String count = line.rest().isEmpty() ? "1" : String.join(" ", line.rest());
+        if (!MessageChoice.isCount(count) || Integer.parseInt(count) > MAX_STEPS) {
+            throw line.wrong("expected a number of steps up to " + MAX_STEPS + ", found \"" + count + "\"");
+        }
+        for (int left = Integer.parseInt(count); left > 0 && isAnythingDue(); left--) {
+            stepOnce();
+        }
+    }
+
+    boolean isAnythingDue() {
+        return nextDue() < Long.MAX_VALUE;
+    }
+
+    /** Returns the time of the next arrival or timer. */
+    private long nextDue() {
+        Flight flight = next(each -> !isHeld(each));
+        return Math.min(flight == null ? Long.MAX_VALUE : flight.dueNanos(), deadline(nextTimer()));
+    }
+
+    private long deadline(int timer) {
+        return timer < 0 ? Long.MAX_VALUE : Math.max(run.due(timer), run.now());
+    }
+
+    /** Delivers the next message or fires the next timer. One of them must be due. */
+    void stepOnce() {
+        Flight flight = next(each -> !isHeld(each));
+        int timer = nextTimer();
+        if (flight != null && flight.dueNanos() <= deadline(timer)) {
+            run.moveTo(flight.dueNanos());
+            arrive(flight, false);
+        } else {
+            run.moveTo(deadline(timer));
+            step(
+                    run.names.get(timer) + (run.isSyncing(timer) ? "'s fsync ends" : "'s timer expires"),
+                    () -> fire(timer));
         }
     }
 
@@ -411,7 +483,7 @@ public final class ScenarioRunner {
         int first = -1;
         for (int node = 0; node < run.names.size(); node++) {
             boolean runs = run.isUp(node) && !run.isPaused(node);
-            if (runs && run.deadline(node) < (first < 0 ? Long.MAX_VALUE : run.deadline(first))) {
+            if (runs && run.due(node) < (first < 0 ? Long.MAX_VALUE : run.due(first))) {
                 first = node;
             }
         }
@@ -438,8 +510,13 @@ public final class ScenarioRunner {
                 run.named(expectation.found().get())));
     }
 
+    /** Evaluates a condition, which is an expectation without the word {@code expect}. */
+    boolean isTrue(Line condition) {
+        return expectation(condition, condition.words()).isTrue().getAsBoolean();
+    }
+
     private Expectation expectation(Line line, List<String> words) {
-        Expectation common = common(words);
+        Expectation common = common(line, words);
         Expectation found = common == null ? run.expectation(line, words) : common;
         if (found == null) {
             if (isLenient) {
@@ -453,13 +530,23 @@ public final class ScenarioRunner {
         return found;
     }
 
-    /** Parses {@code nothing broken}, {@code broken ID} and {@code NODE down}. Returns null for all others. */
-    private @Nullable Expectation common(List<String> words) {
+    /** Parses the expectations of all protocols. Returns null for all others. */
+    private @Nullable Expectation common(Line line, List<String> words) {
         if (words.size() != 2) {
             return null;
         }
         if (words.equals(List.of("nothing", "broken"))) {
             return new Expectation(() -> run.brokenRules().isEmpty(), () -> "broken: " + run.brokenRules());
+        }
+        if (words.equals(List.of("nothing", "in-transit"))) {
+            return new Expectation(() -> run.inTransit().stream().noneMatch(Flight::isShown), this::inTransit);
+        }
+        if (words.get(0).equals("dropped") && MessageChoice.isCount(words.get(1))) {
+            return new Expectation(() -> dropped >= Integer.parseInt(words.get(1)), () -> dropped + " dropped");
+        }
+        if (words.get(0).equals("calm") && !run.names.contains("calm")) {
+            long nanos = nanos(line, words.get(1));
+            return new Expectation(() -> calmNanos() >= nanos, () -> "calm for " + calmNanos() / MILLISECOND + " ms");
         }
         if (words.get(0).equals("broken")) {
             String id = words.get(1).toUpperCase(Locale.ROOT);
@@ -472,5 +559,14 @@ public final class ScenarioRunner {
             return new Expectation(() -> !run.isUp(node), () -> run.isUp(node) ? "up" : "down");
         }
         return null;
+    }
+
+    /** Returns the time since the last fault. A process that stays down is no new fault. */
+    private long calmNanos() {
+        boolean isDisturbed = !sides.isEmpty() || run.inTransit().stream().anyMatch(this::isHeld);
+        for (int node = 0; node < run.names.size(); node++) {
+            isDisturbed |= run.isPaused(node);
+        }
+        return isDisturbed ? 0 : run.now() - lastFaultNanos;
     }
 }

@@ -15,6 +15,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Finding;
@@ -272,6 +273,22 @@ final class ShippingRun
     @Override
     List<String> view(int node) {
         return core(node).facts();
+    }
+
+    @Override
+    String role(int node) {
+        return mirror.contains(id(node)) ? "mirror" : "source";
+    }
+
+    @Override
+    List<Move> requests(int node) {
+        // The playground shows the scenarios of log shipping, and offers only faults for them.
+        return List.of();
+    }
+
+    @Override
+    boolean canLie() {
+        return false;
     }
 
     @Override

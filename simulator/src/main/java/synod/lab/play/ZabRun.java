@@ -12,6 +12,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lab.play.Moment.Move;
 import synod.lab.play.Scenario.Line;
 import synod.lab.trace.Recorder;
 import synod.lab.trace.Trace.Finding;
@@ -363,6 +364,27 @@ final class ZabRun extends CoreRun<Zab, Event, Message, Record, Transaction> {
                 core.isEstablished() ? "leads" : role,
                 "epoch " + core.epoch() + ", promised " + core.acceptedEpoch(),
                 "logged " + Zxid.text(core.lastLogged()) + ", applied " + state(node));
+    }
+
+    @Override
+    List<String> summary(int node) {
+        Zab core = core(node);
+        return List.of(
+                core.isEstablished()
+                        ? "leads epoch " + core.epoch()
+                        : view(node).get(0),
+                "logged " + Zxid.text(core.lastLogged()),
+                "applied " + state(node));
+    }
+
+    @Override
+    List<Move> requests(int node) {
+        return List.of(nextCommand(node, core(node).isEstablished()));
+    }
+
+    @Override
+    List<String> facts() {
+        return List.of(leaderSentence(leaders()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.lab.trace.Trace.Check;
 import synod.lab.trace.Trace.Event;
@@ -62,14 +63,26 @@ public final class Recorder {
         event(kind, node, -1, 0, name, text, tone);
     }
 
-    /** Ends the step, with the new state of each process. Omits the step if it only has timers without an effect. */
-    public void end(List<List<String>> states) {
+    /**
+     * Ends the step, with the new state of each process. Omits the step if it only has timers without an effect.
+     *
+     * @return the step, or null if it is omitted
+     */
+    public @Nullable Step end(Supplier<List<List<String>>> states) {
+        Step step = null;
         if (hiddenSteps != null) {
             events.forEach(hiddenSteps::add);
         } else if (events.stream().anyMatch(event -> event.kind() != Kind.TIMER)) {
-            steps.add(new Step(nanos, caption, events, states));
+            step = new Step(nanos, caption, events, states.get());
+            steps.add(step);
         }
         events.clear();
+        return step;
+    }
+
+    /** Returns true between {@link #hideSteps} and {@link #showSteps}. */
+    public boolean isHiding() {
+        return hiddenSteps != null;
     }
 
     /** Omits all steps until {@link #showSteps}. */

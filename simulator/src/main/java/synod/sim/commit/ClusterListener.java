@@ -23,6 +23,11 @@ public interface ClusterListener {
     /** A process wrote a record, which is not durable yet. */
     default void persisted(NodeId node, String record) {}
 
+    /** Returns true if the fsync that a process needs now ends only with {@link CommitCluster#completeFsync}. */
+    default boolean delaysFsync(NodeId node) {
+        return false;
+    }
+
     /** An fsync made all records of a process durable. */
     default void forced(NodeId node) {}
 

@@ -52,6 +52,10 @@ public final class CommitCluster<M, R> {
         final ArrayDeque<Event<M>> inbox = new ArrayDeque<>();
         final TreeSet<TransactionId> locked = new TreeSet<>();
         Protocol.@Nullable SimulatedProcess<M, R> process;
+
+        /** Effects that wait for a slow fsync. */
+        List<Effect<M, R, CommitAction>> delayed = List.of();
+
         boolean isPaused;
         long incarnation;
         long clock;
@@ -349,6 +353,7 @@ public final class CommitCluster<M, R> {
         }
         host.durable.addAll(host.pending.subList(0, Math.min(survivors, host.pending.size())));
         host.pending.clear();
+        host.delayed = List.of();
         host.inbox.clear();
         host.locked.clear();
         host.process = null;
@@ -359,6 +364,22 @@ public final class CommitCluster<M, R> {
     /** Returns the number of records of {@code node} that are not durable. */
     public int pending(NodeId node) {
         return host(node).pending.size();
+    }
+
+    /** Removes all but the first records of a crashed process, as a disk does that has lied about its fsyncs. */
+    public void cutJournal(NodeId node, int size) {
+        List<R> durable = host(node).durable;
+        durable.subList(size, durable.size()).clear();
+    }
+
+    /** Ends an fsync that the listener has delayed, and continues the process. */
+    public void completeFsync(NodeId node) {
+        Host host = host(node);
+        List<Effect<M, R, CommitAction>> rest = host.delayed;
+        host.delayed = List.of();
+        host.fsync();
+        performAll(host, rest);
+        handleWaiting(host);
     }
 
     /** Restarts a crashed process from its disk. */
@@ -419,23 +440,34 @@ public final class CommitCluster<M, R> {
     }
 
     private void handleWaiting(Host host) {
-        while (host.process != null && !host.isPaused && !host.inbox.isEmpty()) {
+        while (host.process != null && !host.isPaused && host.delayed.isEmpty() && !host.inbox.isEmpty()) {
             EffectList<M, R, CommitAction> out = new EffectList<>();
             host.process.core().step(host.clock, host.inbox.remove(), out);
-            for (Effect<M, R, CommitAction> effect : out.effects()) {
-                effects++;
-                if (crashesAt.remove(effects)) {
-                    if (crashesAll) {
-                        hosts.values().forEach(each -> crash(each, 0));
-                    } else {
-                        crash(host, 0);
-                    }
-                    return;
-                }
-                perform(host, effect);
-            }
-            listener.stepped(host.id, view(host.id));
+            performAll(host, out.effects());
         }
+    }
+
+    private void performAll(Host host, List<Effect<M, R, CommitAction>> all) {
+        for (int i = 0; i < all.size(); i++) {
+            Effect<M, R, CommitAction> effect = all.get(i);
+            boolean needsFsync = effect instanceof Effect.Deliver
+                    || (effect instanceof Effect.Send<M, R, CommitAction> send && !send.isAhead());
+            if (needsFsync && !host.pending.isEmpty() && listener.delaysFsync(host.id)) {
+                host.delayed = all.subList(i, all.size());
+                return;
+            }
+            effects++;
+            if (crashesAt.remove(effects)) {
+                if (crashesAll) {
+                    hosts.values().forEach(each -> crash(each, 0));
+                } else {
+                    crash(host, 0);
+                }
+                return;
+            }
+            perform(host, effect);
+        }
+        listener.stepped(host.id, view(host.id));
     }
 
     private void perform(Host host, Effect<M, R, CommitAction> effect) {

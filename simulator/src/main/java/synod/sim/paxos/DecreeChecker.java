@@ -94,7 +94,8 @@ public final class DecreeChecker {
         return null;
     }
 
-    private NavigableMap<Ballot, Bytes> chosen() {
+    /** Returns the values that a majority has accepted, by ballot. */
+    public NavigableMap<Ballot, Bytes> chosen() {
         TreeMap<Ballot, Bytes> chosen = new TreeMap<>();
         votes.forEach((ballot, byAcceptor) -> {
             for (Bytes value : new LinkedHashSet<>(byAcceptor.values())) {

@@ -8,6 +8,7 @@
   const caption = document.getElementById("caption");
   const states = document.getElementById("states");
   const picture = document.querySelector("figure svg");
+  picture.parentNode.style.setProperty("--least", picture.parentNode.dataset.least);
   const rows = Array.from(picture.querySelectorAll(".row"));
   const parts = Array.from(picture.querySelectorAll("[data-step]:not(.row)"));
   const stillness = matchMedia("(prefers-reduced-motion: reduce)");

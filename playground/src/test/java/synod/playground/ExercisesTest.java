@@ -1,0 +1,162 @@
+package synod.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import synod.lab.Lab;
+import synod.lab.play.LiveRun;
+import synod.lab.play.Moment;
+import synod.lab.play.Moment.Move;
+import synod.lab.play.Scenario;
+import synod.lab.trace.Trace.Finding;
+
+/** Plays the exercises on the JVM. */
+class ExercisesTest {
+    private static final int MAX_PLAY = 300;
+    private static final int WALKS = Integer.getInteger("synod.seeds", 100) / 25;
+
+    static Stream<String> challenges() {
+        return Exercises.ofKind("challenge").stream().map(Exercise::name);
+    }
+
+    static Stream<String> free() {
+        return Exercises.ofKind("free").stream().map(Exercise::name);
+    }
+
+    private static Exercise exercise(String name) {
+        return Exercises.all().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static LiveRun open(Exercise exercise) {
+        List<String> conditions = Stream.concat(exercise.goals().stream(), exercise.misses().stream())
+                .map(Exercise.Condition::expectation)
+                .toList();
+        return new LiveRun(Scenario.parse(exercise.scenario()), 0, conditions);
+    }
+
+    private static Moment last(LiveRun run) {
+        return run.moment(run.size() - 1);
+    }
+
+    private static boolean isWon(Exercise exercise, Moment moment) {
+        return !moment.conditions().subList(0, exercise.goals().size()).contains(false);
+    }
+
+    private static List<String> offered(Exercise exercise, Moment moment) {
+        List<Move> moves = new ArrayList<>();
+        moment.processes().forEach(party -> moves.addAll(party.moves()));
+        moment.messages().forEach(message -> moves.addAll(message.moves()));
+        return Stream.concat(moves.stream().map(Move::line), Stream.of("run 1s"))
+                .filter(line -> !exercise.without().contains(line.split(" ", 2)[0]))
+                .toList();
+    }
+
+    private static void play(Exercise exercise, LiveRun run) {
+        int steps = 0;
+        while (steps < MAX_PLAY && !isWon(exercise, last(run)) && run.step()) {
+            steps++;
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("challenges")
+    void theSolutionUsesOfferedMovesAndWinsWithTheLastOne(String name) {
+        Exercise exercise = exercise(name);
+        LiveRun run = open(exercise);
+        for (String line : exercise.solution()) {
+            assertThat(isWon(exercise, last(run))).as("won before %s", line).isFalse();
+            if (line.equals("play")) {
+                play(exercise, run);
+            } else {
+                assertThat(offered(exercise, last(run))).contains(line);
+                run.move(line);
+            }
+            List<Boolean> conditions = last(run).conditions();
+            assertThat(conditions.subList(exercise.goals().size(), conditions.size()))
+                    .doesNotContain(true);
+        }
+        assertThat(isWon(exercise, last(run))).as(run.source(run.size() - 1)).isTrue();
+        assertThat(exercise.hints()).hasSizeGreaterThan(1);
+        assertThat(exercise.lesson()).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("challenges")
+    void playAloneDoesNotWin(String name) {
+        Exercise exercise = exercise(name);
+        LiveRun run = open(exercise);
+        play(exercise, run);
+        assertThat(isWon(exercise, last(run))).isFalse();
+    }
+
+    @Test
+    void paxosDoesNotDisagreeIfTheSameDiskIsHonest() {
+        Exercise exercise = exercise("split-paxos");
+        LiveRun run = open(exercise);
+        for (String line : exercise.solution()) {
+            if (line.equals("play")) {
+                play(exercise, run);
+            } else if (!line.endsWith("lying")) {
+                run.move(line);
+            }
+        }
+        assertThat(last(run).facts()).containsExactly("X is chosen.");
+    }
+
+    @Test
+    void theTourEndsAsItsTextSaysAndTakesTwoMinutes() {
+        Scenario tour = Scenario.parse(exercise("tour").scenario());
+        assertThat(Lab.play(tour, null, 0).isAsExpected()).isTrue();
+        int words = tour.lines().stream()
+                .filter(line -> line.verb().equals("note"))
+                .mapToInt(line -> line.rest().size())
+                .sum();
+        assertThat(words).as("words to read").isLessThan(400);
+    }
+
+    /** Each offered move can be played, the saved scenario repeats the run, and only a lying disk breaks a safe protocol. */
+    @ParameterizedTest
+    @MethodSource("free")
+    void randomMovesCanBePlayedAndSaved(String name) {
+        Exercise exercise = exercise(name);
+        for (int seed = 1; seed <= WALKS; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            boolean mayLie = seed % 4 == 0;
+            LiveRun run = open(exercise);
+            for (int moves = 0; moves < 60; moves++) {
+                List<String> lines = offered(exercise, last(run)).stream()
+                        .filter(line -> mayLie || !line.endsWith("lying"))
+                        .toList();
+                for (int steps = random.nextInt(4); steps > 0 && moves % 2 == 0; steps--) {
+                    run.step();
+                }
+                if (moves % 2 == 1) {
+                    String line = lines.get(random.nextInt(lines.size()));
+                    try {
+                        run.move(line);
+                    } catch (RuntimeException e) {
+                        throw new AssertionError(run.source(run.size() - 1) + line, e);
+                    }
+                } else if (random.nextInt(15) == 0) {
+                    run.backTo(Math.max(0, run.size() - 1 - random.nextInt(5)));
+                }
+            }
+            String source = run.source(run.size() - 1);
+            LiveRun again = new LiveRun(Scenario.parse(source), 0, List.of());
+            assertThat(again.size()).as(source).isEqualTo(run.size());
+            assertThat(last(again)).as(source).isEqualTo(last(run));
+            if (!mayLie && !List.of("3pc-textbook", "3pc-skeen").contains(name)) {
+                assertThat(last(run).verdicts()).as(source).noneMatch(rule -> rule.finding() == Finding.BROKEN);
+            }
+        }
+    }
+}
