@@ -13,6 +13,7 @@ import synod.lab.Lab;
 import synod.lab.play.LiveRun;
 import synod.lab.play.Moment;
 import synod.lab.play.Moment.Move;
+import synod.lab.play.RunFactory;
 import synod.lab.play.Scenario;
 import synod.lab.trace.Trace.Finding;
 
@@ -40,7 +41,12 @@ class ExercisesTest {
         List<String> conditions = Stream.concat(exercise.goals().stream(), exercise.misses().stream())
                 .map(Exercise.Condition::expectation)
                 .toList();
-        return new LiveRun(Scenario.parse(exercise.scenario()), 0, conditions);
+        return open(exercise.scenario(), conditions);
+    }
+
+    private static LiveRun open(String text, List<String> conditions) {
+        Scenario scenario = Scenario.parse(text);
+        return new LiveRun(scenario, 0, conditions, RunFactory.of(scenario.protocol()));
     }
 
     private static Moment last(LiveRun run) {
@@ -151,9 +157,10 @@ class ExercisesTest {
                 }
             }
             String source = run.source(run.size() - 1);
-            LiveRun again = new LiveRun(Scenario.parse(source), 0, List.of());
-            assertThat(again.size()).as(source).isEqualTo(run.size());
-            assertThat(last(again)).as(source).isEqualTo(last(run));
+            LiveRun again = open(source, List.of());
+            for (int index = 0; index < run.size(); index++) {
+                assertThat(again.moment(index)).as("%d of %s", index, source).isEqualTo(run.moment(index));
+            }
             if (!mayLie && !List.of("3pc-textbook", "3pc-skeen").contains(name)) {
                 assertThat(last(run).verdicts()).as(source).noneMatch(rule -> rule.finding() == Finding.BROKEN);
             }

@@ -21,13 +21,15 @@ public final class SiteBuild {
 
     private SiteBuild() {}
 
-    /** Takes three folders: the documentation, a folder that keeps the compiled script, and the site. */
+    /** Takes three folders: the documentation, a folder that keeps the compiled scripts, and the site. */
     public static void main(String[] args) throws IOException, TeaVMToolException {
         if (args.length != 3) {
             throw new IllegalArgumentException("expected the folders DOCS CACHE SITE");
         }
         TreeMap<String, String> files = pages(Path.of(args[0]));
-        files.put("engine.js", Files.readString(ScriptCompiler.script(Files.createDirectories(Path.of(args[1])))));
+        for (Path script : ScriptCompiler.scripts(Files.createDirectories(Path.of(args[1])))) {
+            files.put(String.valueOf(script.getFileName()), Files.readString(script));
+        }
         files.put("files.txt", String.join("\n", files.keySet()) + "\n");
         Path site = Files.createDirectories(Path.of(args[2]));
         try (Stream<Path> old = Files.walk(site)) {
@@ -42,7 +44,7 @@ public final class SiteBuild {
         }
     }
 
-    /** Returns all files except the compiled script, by their paths. */
+    /** Returns all files except the compiled scripts, by their paths. */
     static TreeMap<String, String> pages(Path docs) throws IOException {
         TreeMap<String, String> files = new TreeMap<>();
         PAGE_FILES.forEach(name -> files.put(name, Exercises.resource("page/" + name)));

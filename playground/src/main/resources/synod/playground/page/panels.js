@@ -16,6 +16,7 @@ const panels = {
   heading({run, exercise}) {
     const number = panels.challenges().indexOf(exercise) + 1;
     const kickers = {challenge: `Challenge ${number} of ${panels.challenges().length}`, free: "Free play", tour: "Tour"};
+    document.body.className = exercise.kind;
     document.title = run.title + " · Be the network";
     panels.text("kicker", kickers[exercise.kind] ?? "Recorded run");
     panels.text("title", run.title);
@@ -69,7 +70,7 @@ const panels = {
     const seen = run.moments.slice(0, index + 1).filter(moment => moment.note);
     panels.text("kicker", `Tour, part ${seen.length} of ${notes.length}`);
     panels.text("tour-text", seen.at(-1)?.note ?? "");
-    panels.text("tour-next", isPlaying ? "Skip" : "Next");
+    panels.text("tour-next", isPlaying ? "Skip" : `Next (${seen.length}/${notes.length})`);
     byId("tour-next").hidden = index === run.last;
     byId("tour-end").hidden = index < run.last;
     byId("tour-back").setAttribute("aria-disabled", seen.length < 2);

@@ -17,6 +17,8 @@ const page = {
   origin: "",
   isChanged: false,
   isPlaying: false,
+  /** Counts the attempts to open a run. An attempt ends if a later one has begun while its script was loading. */
+  openings: 0,
   timer: 0,
   addressTimer: 0,
   /** The card or chip whose menu is open. */
@@ -25,7 +27,7 @@ const page = {
   // ---- opening and sharing
 
   /** Opens #NAME, #scenario=NAME or #run=TEXT. A run may follow a name, and may have &seed=N. */
-  openLink(hash) {
+  async openLink(hash) {
     const parts = new Map(hash.split("&").map(part => [part.split("=")[0], part.slice(part.indexOf("=") + 1)]));
     const exercise = synodLibrary.exercises.find(each => parts.has(each.name));
     const recorded = synodLibrary.scenarios.find(each => each.name === parts.get("scenario"));
@@ -33,21 +35,27 @@ const page = {
       throw new Error("the link names no challenge, protocol or recorded run of this site");
     }
     const text = parts.has("run") ? Run.decode(parts.get("run")) : null;
-    page.open(exercise ?? page.NO_EXERCISE, (exercise ?? recorded)?.scenario ?? text, text, parts.get("seed") ?? "0", hash);
+    await page.open(exercise ?? page.NO_EXERCISE, (exercise ?? recorded)?.scenario ?? text, text, parts.get("seed") ?? "0", hash);
   },
 
   /** Opens a scenario. If `continued` is not null, it is the same scenario with further moves, and opens at its end. */
-  open(exercise, scenario, continued, seed, origin) {
+  async open(exercise, scenario, continued, seed, origin) {
     if (!/^-?\d{1,18}$/.test(seed)) {
       throw new Error(`expected a whole number as the seed, found "${seed}"`);
     }
     const conditions = [...exercise.goals, ...exercise.misses].map(each => each.expectation);
+    const opening = ++page.openings;
+    document.body.setAttribute("aria-busy", "true");
+    const engine = await Run.engineFor(scenario).finally(() => document.body.removeAttribute("aria-busy"));
+    if (opening !== page.openings) {
+      return;
+    }
     // The engine keeps the old run if the text has an error, so the person's text comes first.
-    let run = new Run(continued ?? scenario, seed, conditions);
+    let run = new Run(engine, continued ?? scenario, seed, conditions);
     let {about, last: start} = run;
     if (continued !== null && exercise.name) {
-      ({about, last: start} = new Run(scenario, seed, conditions));
-      run = new Run(continued, seed, conditions);
+      ({about, last: start} = new Run(engine, scenario, seed, conditions));
+      run = new Run(engine, continued, seed, conditions);
     }
     run.about = about;
     start = Math.min(run.last, exercise.kind === "tour" ? 1 : exercise.name ? start : 0);
@@ -67,24 +75,24 @@ const page = {
   },
 
   /** Runs an action that opens something, and shows its error in the dialog. */
-  tryToOpen(action) {
+  async tryToOpen(action) {
     try {
-      action();
+      await action();
       panels.text("open-error", "");
       byId("open").close();
     } catch (error) {
-      if (page.run === null) {
-        page.openLink("paxos");
-      }
       panels.text("open-error", "This cannot be opened: " + error.message);
       byId("open").open || byId("open").showModal();
+      if (page.run === null) {
+        await page.openLink("paxos");
+      }
     }
   },
 
   openText(text) {
     const seed = /^# seed (\S+)/m.exec(text)?.[1] ?? byId("seed").value.trim();
-    page.tryToOpen(() => {
-      page.open(page.NO_EXERCISE, text, null, seed, "");
+    page.tryToOpen(async () => {
+      await page.open(page.NO_EXERCISE, text, null, seed, "");
       page.changed();
     });
   },
@@ -236,8 +244,8 @@ const page = {
       page.say("Nothing more happens by itself. It is your turn: select a process or a message.");
     }
     const moment = page.run.moments[page.index];
-    return isBusy && !isDecided && !moment.events.some(event => event.kind === "rule-broken")
-      && !(page.exercise.kind === "tour" && moment.note);
+    const breaksRule = page.exercise.goals.length === 0 && moment.events.some(event => event.kind === "rule-broken");
+    return isBusy && !isDecided && !breaksRule && !(page.exercise.kind === "tour" && moment.note);
   },
 
   play() {
@@ -271,14 +279,14 @@ const page = {
     return Math.max(page.first, Math.min(at, page.run.last));
   },
 
-  reset() {
+  async reset() {
     const [name] = page.origin.split("&");
     const hints = [...byId("hints").children];
     if (synodLibrary.exercises.some(each => each.name === name) || name.startsWith("scenario=")) {
-      page.openLink(name);
+      await page.openLink(name);
       history.replaceState(null, "", "#" + name);
     } else {
-      page.open(page.NO_EXERCISE, page.scenario, null, page.run.seed, page.origin);
+      await page.open(page.NO_EXERCISE, page.scenario, null, page.run.seed, page.origin);
       page.changed();
     }
     byId("hints").append(...hints);
@@ -309,8 +317,8 @@ const page = {
     },
     "copy": () => page.copy(),
     "open-text": () => page.openText(byId("text").value),
-    "open-choice": () => page.tryToOpen(() => {
-      page.openLink(byId("choice").value);
+    "open-choice": () => page.tryToOpen(async () => {
+      await page.openLink(byId("choice").value);
       history.pushState(null, "", "#" + page.origin);
     }),
   },
@@ -330,6 +338,9 @@ const page = {
   },
 
   onClick(event) {
+    if (page.run === null) {
+      return;
+    }
     const button = event.target.closest("button");
     if (button?.matches(".node, .chip")) {
       page.openMenu(button);
@@ -341,7 +352,7 @@ const page = {
   },
 
   onKey(event) {
-    if (event.ctrlKey || event.altKey || event.metaKey || event.target.closest("dialog, input, select, textarea")) {
+    if (page.run === null || event.ctrlKey || event.altKey || event.metaKey || event.target.closest("dialog, input, select, textarea")) {
       return;
     }
     const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
@@ -367,14 +378,14 @@ const page = {
   },
 
   begin() {
-    synodStart([]);
     panels.choices();
     const follow = () => {
       clearTimeout(page.addressTimer);
       page.tryToOpen(() => page.openLink(location.hash.slice(1) || "first-value"));
     };
     addEventListener("hashchange", follow);
-    addEventListener("resize", () => page.stage.draw(page.run.moments[page.index], page.run.moments[page.index - 1], page.viewer, 0));
+    addEventListener("resize", () =>
+      page.run && page.stage.draw(page.run.moments[page.index], page.run.moments[page.index - 1], page.viewer, 0));
     document.addEventListener("click", page.onClick);
     document.addEventListener("keydown", page.onKey);
     byId("chips").addEventListener("pointerover", event => page.stage.emphasize(event.target.closest(".chip")?.dataset.message));

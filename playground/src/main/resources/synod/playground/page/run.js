@@ -4,9 +4,33 @@
 class Run {
   static MAX_LINK = 4000;
 
+  /** The promise of the engine in each script. */
+  static engines = new Map();
+
+  /** Loads the script with the protocol of a scenario, and returns its engine. */
+  static engineFor(text) {
+    const file = synodLibrary.needServers.includes(/^\s*protocol\s+([\w-]+)/m.exec(text)?.[1]) ? "servers.js" : "cores.js";
+    if (!Run.engines.has(file)) {
+      Run.engines.set(file, new Promise((resolve, reject) => {
+        const script = document.head.appendChild(document.createElement("script"));
+        script.onload = () => {
+          synodStart([]);
+          resolve(synodEngine);
+        };
+        script.onerror = () => {
+          Run.engines.delete(file);
+          reject(new Error(file + " did not load; check the connection and try again"));
+        };
+        script.src = file;
+      }));
+    }
+    return Run.engines.get(file);
+  }
+
   /** Opens a scenario. Throws an error with the message of the engine if it cannot be played. */
-  constructor(text, seed, conditions) {
-    const opened = Run.ask("open", [seed, ...conditions].join(";") + "\n" + text);
+  constructor(engine, text, seed, conditions) {
+    this.engine = engine;
+    const opened = this.ask("open", [seed, ...conditions].join(";") + "\n" + text);
     this.seed = seed;
     this.title = opened.title;
     this.protocol = opened.protocol;
@@ -15,8 +39,8 @@ class Run {
     this.fetch(opened.size);
   }
 
-  static ask(request, argument) {
-    const answer = JSON.parse(synodEngine(request, String(argument)));
+  ask(request, argument) {
+    const answer = JSON.parse(this.engine(request, String(argument)));
     if (answer.error !== undefined) {
       throw new Error(answer.error);
     }
@@ -29,7 +53,7 @@ class Run {
 
   fetch(size) {
     while (this.moments.length < size) {
-      const moment = Run.ask("moment", this.moments.length);
+      const moment = this.ask("moment", this.moments.length);
       // A process keeps the colour of its last change of state.
       moment.tones = this.moments.at(-1)?.tones.slice() ?? moment.nodes.map(() => "plain");
       for (const event of moment.events.filter(each => each.kind === "state" || each.kind === "crashed")) {
@@ -43,24 +67,24 @@ class Run {
   /** Forgets the moments after this one. */
   backTo(index) {
     if (index < this.last) {
-      Run.ask("back", index);
+      this.ask("back", index);
       this.moments.length = index + 1;
     }
   }
 
   move(line) {
-    this.fetch(Run.ask("move", line).size);
+    this.fetch(this.ask("move", line).size);
   }
 
   /** Returns false if nothing has happened. */
   step() {
-    const answer = Run.ask("step", "");
+    const answer = this.ask("step", "");
     this.fetch(answer.size);
     return !answer.quiet;
   }
 
   source(index) {
-    return Run.ask("source", index).text;
+    return this.ask("source", index).text;
   }
 
   /** Encodes a scenario for a link, so that it stays readable. */

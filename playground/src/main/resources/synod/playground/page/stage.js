@@ -61,6 +61,7 @@ class Stage {
     const drawn = messages.filter(message => places.has(message.number));
     drawn.forEach(message => this.drawChip(message, moment.nodes, places.get(message.number), duration));
     this.removeChips(moment, drawn, 0);
+    byId("wires").classList.toggle("many", drawn.length > 8);
     byId("wires").innerHTML = drawn.map(message => this.wire(message, places.get(message.number))).join("");
     return all.length - drawn.length;
   }
@@ -96,11 +97,11 @@ class Stage {
     }));
   }
 
-  /** Returns the text and the size of a chip. Detail 2 has the content, 1 the name, and 0 only its first letters. */
+  /** Returns the text and the size of a chip. Detail 2 has the content, 1 the name, and 0 only the way. */
   label(message, nodes, detail) {
     const size = this.narrowness.matches ? 11 : 13;
     if (detail === 0) {
-      return {title: message.name.slice(0, 3), route: "", width: 3 * size + 2, height: 26};
+      return {title: nodes[message.from].name[0] + "→" + nodes[message.to].name[0], route: "", width: 3 * size + 4, height: 26};
     }
     const whole = (message.name + " " + message.text).trim();
     const title = detail === 1 ? message.name : whole.length > 34 ? whole.slice(0, 33) + "…" : whole;

@@ -27,6 +27,7 @@ public final class LiveRun {
 
     private final Scenario header;
     private final long seed;
+    private final RunFactory factory;
     private final List<Line> conditions = new ArrayList<>();
     private final List<Line> lines = new ArrayList<>();
     private final List<Place> places = new ArrayList<>();
@@ -40,11 +41,12 @@ public final class LiveRun {
      * @param conditions expectations without the word {@code expect}; each moment has their results
      * @throws ScenarioException if the scenario or a condition has an error
      */
-    public LiveRun(Scenario scenario, long seed, List<String> conditions) {
+    public LiveRun(Scenario scenario, long seed, List<String> conditions, RunFactory factory) {
+        this.factory = factory;
         this.header = scenario;
         this.seed = seed;
         conditions.forEach(condition -> this.conditions.add(line(0, condition)));
-        this.runner = new ScenarioRunner(scenario, seed, false);
+        this.runner = new ScenarioRunner(scenario, seed, false, factory);
         keep(emptyStep("the run begins"), WHOLE_LINE);
         runner.observe(this::stepped);
         scenario.lines().forEach(this::execute);
@@ -125,7 +127,7 @@ public final class LiveRun {
         lines.clear();
         lines.addAll(kept);
         stepsInAll = 0;
-        runner = new ScenarioRunner(header, seed, false);
+        runner = new ScenarioRunner(header, seed, false, factory);
         runner.observe(step -> count());
         for (Line line : kept) {
             stepsOfLine = 0;
@@ -204,7 +206,8 @@ public final class LiveRun {
             throw new ScenarioException(0, "the run is too long: go back or start again");
         }
         if (step != null) {
-            keep(step, stepsOfLine);
+            // The line "timer" moves the time within its step.
+            keep(new Step(runner.protocolRun().now(), step.caption(), step.events(), step.states()), stepsOfLine);
         }
     }
 

@@ -303,8 +303,9 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
         List<String> lines = new ArrayList<>();
         if (members.acceptors().contains(id(node))) {
             Proposal accepted = accepting.get(node).accepted();
-            lines.add("promised " + word(accepting.get(node).promised()));
-            lines.add("accepted " + (accepted == null ? "nothing" : text(accepted)));
+            Ballot promised = accepting.get(node).promised();
+            lines.add(promised.equals(Ballot.ZERO) ? "no promise" : "promised " + word(promised));
+            lines.add(accepted == null ? "no value" : "accepted " + text(accepted));
         } else {
             long round = proposing.get(node).round();
             lines.add(wanted.containsKey(node) ? "wants " + wanted.get(node) : "idle");

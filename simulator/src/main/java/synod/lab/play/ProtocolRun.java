@@ -346,9 +346,6 @@ abstract class ProtocolRun {
 
     /** Replaces the numbers of processes by their names. */
     final String named(String text) {
-        if (!hasNumber(text)) {
-            return text;
-        }
         String rest = TRANSACTION.matcher(text).replaceAll("T");
         Matcher found = NODE.matcher(rest);
         StringBuilder out = new StringBuilder();
@@ -360,16 +357,6 @@ abstract class ProtocolRun {
             end = found.end();
         }
         return out.append(rest.substring(end)).toString();
-    }
-
-    /** Returns true if a digit follows an n. Most texts have none, and regular expressions are slow in a browser. */
-    private static boolean hasNumber(String text) {
-        for (int at = text.indexOf('n'); at >= 0 && at + 1 < text.length(); at = text.indexOf('n', at + 1)) {
-            if (Character.isDigit(text.charAt(at + 1))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     static NodeId id(int node) {

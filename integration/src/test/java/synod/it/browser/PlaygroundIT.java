@@ -1,0 +1,340 @@
+package synod.it.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.it.browser.PlaygroundPage.quoted;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.it.browser.PlaygroundPage.Device;
+import synod.it.cluster.JavaCommand;
+import synod.lab.Lab;
+import synod.lab.Library;
+import synod.lab.play.PlayableProtocol;
+import synod.lab.play.RunFactory;
+import synod.lab.play.Scenario;
+import synod.playground.Exercise;
+import synod.playground.Exercises;
+import synod.playground.PlaygroundEngine;
+
+/** Writes the site with its command, plays it in a real browser, and compares each run with the JVM. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class PlaygroundIT {
+    private static final Pattern LINK = Pattern.compile("(?:href|src)=\"([^\"#]+)");
+    private static final String ALL_MOMENTS =
+            "page.run.moments.map((unused, at) => page.run.engine('moment', String(at)))";
+
+    private Path site;
+    private Browser browser;
+    private PlaygroundPage page;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        site = folder.resolve("site");
+        assertThat(lab(0, "--site", site.toString())).contains("index.html");
+        browser = Browser.start(Files.createDirectories(folder.resolve("profile")));
+        page = new PlaygroundPage(browser, site.toUri());
+    }
+
+    @AfterEach
+    void noPageComplains() {
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @AfterAll
+    void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    private static String lab(int code, String... words) throws Exception {
+        List<String> command = JavaCommand.of("-Xmx128m", "synod.cli.Main", "lab");
+        command.addAll(List.of(words));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(out).isEqualTo(code);
+        return out;
+    }
+
+    /** Compares all moments of the run in the page with those that the JVM computes from a scenario. */
+    private void assertSameAsOnTheJvm(String opening) {
+        Scenario scenario = Scenario.parse(opening.substring(opening.indexOf('\n')));
+        PlaygroundEngine engine = new PlaygroundEngine(RunFactory.of(scenario.protocol()));
+        JsonNode moments = page.value(ALL_MOMENTS);
+        assertThat(engine.answer("open", opening)).as(opening).startsWith("{\"size\":" + moments.size() + ",");
+        for (int at = 0; at < moments.size(); at++) {
+            assertThat(moments.get(at).asText()).as(opening).isEqualTo(engine.answer("moment", String.valueOf(at)));
+        }
+    }
+
+    private void solve(Exercise challenge, Device device) throws IOException {
+        page.use(device, device == Device.KEYBOARD);
+        page.open("play.html#" + challenge.name());
+        for (String line : challenge.solution()) {
+            assertThat(page.text("#result")).as("before %s", line).isEmpty();
+            assertThat(page.crowding()).isEmpty();
+            page.move(line);
+        }
+        assertThat(page.text("#result")).startsWith("Solved").contains(challenge.lesson());
+        assertThat(page.is("document.activeElement.id === 'result'")).isTrue();
+        if (device != Device.KEYBOARD) {
+            page.photograph(challenge.name());
+        }
+        page.press("#show-share");
+        assertSameAsOnTheJvm(
+                challenge.opening(page.value("byId('source').value").asText()));
+    }
+
+    private static Exercise challenge(String name) {
+        return Exercises.ofKind("challenge").stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aSolvedChallengeIsALink() throws IOException {
+        solve(challenge("secret-choice"), Device.MOUSE);
+        JsonNode moments = page.value(ALL_MOMENTS);
+        page.open(page.value("byId('link').value").asText());
+        assertThat(page.text("#result")).startsWith("Solved");
+        assertThat(page.value(ALL_MOMENTS)).isEqualTo(moments);
+    }
+
+    static Stream<Arguments> challenges() {
+        return Exercises.ofKind("challenge").stream()
+                .flatMap(each -> Stream.of(Device.values()).map(device -> Arguments.of(each.name(), device)));
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("challenges")
+    void eachChallengeCanBeSolvedWithEachDevice(String name, Device device) throws IOException {
+        solve(challenge(name), device);
+    }
+
+    @Tag("full")
+    @Test
+    void aWrongWayIsReportedAndBackUndoesIt() {
+        page.use(Device.KEYBOARD, false);
+        page.open("play.html#secret-choice");
+        page.press("#hint");
+        assertThat(page.text("#hints"))
+                .isEqualTo(challenge("secret-choice").hints().get(0));
+        page.move("play");
+        assertThat(page.text("#result")).startsWith("Not this way");
+        page.key("ArrowLeft");
+        assertThat(page.text("#result")).isEmpty();
+        page.key("m");
+        page.key("l");
+        assertThat(page.text("#caption")).isEqualTo("Accepted from B to P is lost.");
+        page.key("l");
+        assertThat(page.text("#result")).startsWith("Solved");
+    }
+
+    @Tag("full")
+    @Test
+    void aProcessSeesOnlyWhatItHasHeard() throws IOException {
+        page.use(Device.MOUSE, true);
+        page.open("play.html#overrule");
+        assertThat(page.text("#stage")).contains("accepted X", "crashed", "Prepare 1.Q");
+        page.press("[data-name=B]");
+        page.press("#menu [data-view]");
+        assertThat(page.text("#stage"))
+                .contains("promised 1.P", "Prepare 1.P")
+                .doesNotContain("accepted X", "crashed", "1.Q");
+        assertThat(page.text("#details")).contains("B receives").doesNotContain("lost", "crashes", "A receives");
+        page.photograph("view");
+    }
+
+    @Tag("full")
+    @Test
+    void theTourLeadsToItsAnswer() throws IOException {
+        page.use(Device.FINGER, false);
+        page.open("play.html#tour");
+        page.value("byId('speed').value = 40");
+        int parts = 1;
+        for (; page.text("#tour-end").isEmpty(); parts++) {
+            page.press("#tour-next");
+            page.await("!page.isPlaying");
+            assertThat(page.crowding()).isEmpty();
+        }
+        assertThat(parts).isEqualTo(9);
+        assertThat(page.text("#tour-text")).contains("never safety");
+        page.photograph("tour");
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"multipaxos", "zab"})
+    void fiveServersHaveALeaderAtOnceAndElectAnotherWithoutCrowding(String protocol) throws IOException {
+        for (Device device : List.of(Device.MOUSE, Device.FINGER)) {
+            page.use(device, protocol.equals("zab"));
+            page.open("play.html#" + protocol);
+            assertThat(page.text("#facts")).containsPattern("[A-E] leads");
+            page.move("crash " + page.text(".leads b"));
+            for (int steps = 0; !page.is("document.querySelector('.leads') !== null"); steps++) {
+                assertThat(steps).isLessThan(200);
+                page.key("ArrowRight");
+                assertThat(page.crowding()).isEmpty();
+                if (steps == 5) {
+                    page.photograph(protocol);
+                }
+            }
+        }
+    }
+
+    @Tag("full")
+    @Test
+    void allScenariosOfTheLabHaveTheSameMomentsAsOnTheJvm() {
+        page.use(Device.MOUSE, false);
+        page.open("play.html");
+        for (String name : Library.names()) {
+            page.value("page.openLink('scenario=" + name + "')");
+            assertSameAsOnTheJvm("0\n" + Library.text(name));
+        }
+        for (String word : List.of("2pc-presumed-commit", "3pc-e3pc", "paxos-commit", "paxos", "multipaxos", "zab")) {
+            String text = Lab.randomScenario(PlayableProtocol.of(word), 7);
+            page.value("page.openLink('seed=7&run=' + Run.encode(" + quoted(text) + "))");
+            assertSameAsOnTheJvm("7\n" + text);
+        }
+    }
+
+    @Tag("full")
+    @Test
+    void aLongRunIsAFileThatTheLabAndThePageCanOpen(@TempDir Path folder) throws Exception {
+        page.use(Device.MOUSE, false);
+        page.open("play.html#paxos");
+        page.value("for (let i = 0; i < 250; i++) { page.run.move('crash A'); page.run.move('restart A'); }"
+                + " page.show(page.run.last)");
+        page.move("propose Q Y");
+        page.move("play");
+        page.press("#show-share");
+        assertThat(page.text("#too-long")).contains("too long");
+        String saved = page.value("fetch(byId('save').href).then(answer => answer.text())")
+                .asText();
+        Path file = Files.writeString(folder.resolve("run.lab"), saved + "expect P learnt Y\n");
+        assertThat(lab(0, file.toString(), "--format", "text")).contains("learns Y");
+
+        page.open("play.html#2pc");
+        String input = browser.call("Runtime.evaluate", "expression", "byId('file')")
+                .at("/result/objectId")
+                .asText();
+        browser.call("DOM.setFileInputFiles", "objectId", input, "files", List.of(file.toString()));
+        page.await("page.run.protocol === 'paxos'");
+        assertSameAsOnTheJvm("0\n" + saved);
+    }
+
+    @Tag("full")
+    @Test
+    void aBadLinkGetsAPreciseErrorAndNoMarkup() {
+        page.use(Device.MOUSE, false);
+        page.open("play.html#run=protocol+paxos/nodes+A+B/crash+%3Cb%3EZ");
+        assertThat(page.text("#open-error")).endsWith("line 3: expected one of A, B, found \"<b>Z\"");
+    }
+
+    @Tag("full")
+    @Test
+    void allKindsOfPagesWorkBelowAPathAndUnderAStrictPolicy() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        Map<String, String> types =
+                Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+        server.createContext("/learn/", exchange -> {
+            String name = exchange.getRequestURI().getPath().substring("/learn/".length());
+            byte[] bytes = Files.readAllBytes(site.resolve(name));
+            exchange.getResponseHeaders().add("Content-Security-Policy", "default-src 'self'");
+            exchange.getResponseHeaders().add("Content-Type", types.get(name.substring(name.lastIndexOf('.') + 1)));
+            exchange.sendResponseHeaders(200, bytes.length);
+            exchange.getResponseBody().write(bytes);
+            exchange.close();
+        });
+        server.start();
+        try {
+            PlaygroundPage served = new PlaygroundPage(
+                    browser,
+                    URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/learn/"));
+            for (Device device : List.of(Device.MOUSE, Device.FINGER)) {
+                served.use(device, device == Device.FINGER);
+                for (String name : List.of("index", "protocols/index", "protocols/paxos", "scenarios/paxos-basic")) {
+                    served.open(name + ".html");
+                    assertThat(served.crowding()).as(name).isEmpty();
+                    served.photograph(name.replace('/', '-'));
+                }
+                served.press("#on");
+                assertThat(served.text("#caption")).startsWith("Step 2 of");
+                served.open("play.html#chubby");
+                served.move("acquire P");
+                assertThat(served.text("#caption")).contains("P sends Acquire to M");
+            }
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void allLinksLeadToFilesOfTheSite() throws IOException {
+        List<Path> targets = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(site)) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".html")).toList()) {
+                LINK.matcher(Files.readString(file))
+                        .results()
+                        .forEach(link -> targets.add(file.resolveSibling(link.group(1))));
+            }
+        }
+        assertThat(targets)
+                .hasSizeGreaterThan(300)
+                .allSatisfy(target -> assertThat(target).isRegularFile());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cores.js", "servers.js"})
+    void thePlaygroundLoadsLessThan400Kilobytes(String script) throws IOException {
+        List<String> files = new ArrayList<>(List.of("play.html", script));
+        LINK.matcher(Files.readString(site.resolve("play.html"))).results().forEach(link -> files.add(link.group(1)));
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (String file : files.stream()
+                .distinct()
+                .filter(each -> !each.endsWith("index.html"))
+                .toList()) {
+            try (GZIPOutputStream zip = new GZIPOutputStream(all)) {
+                Files.copy(site.resolve(file), zip);
+            }
+        }
+        assertThat(all.size()).isLessThan(400_000);
+    }
+
+    @Tag("full")
+    @Test
+    void theCommandRefusesToReplaceAnotherSite(@TempDir Path other) throws Exception {
+        Files.writeString(other.resolve("index.html"), "mine");
+        assertThat(lab(2, "--site", other.toString())).contains("choose an empty folder");
+        assertThat(other.resolve("index.html")).hasContent("mine");
+        assertThat(lab(2, "--site", other.toString(), "paxos-basic")).contains("without a scenario");
+    }
+}
