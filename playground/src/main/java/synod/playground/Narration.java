@@ -41,6 +41,11 @@ final class Narration {
         return last == 0 ? names.get(0) : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
     }
 
+    /** Returns the text between a process and its event: a space before a verb, and a colon before a state. */
+    private static String joint(String name) {
+        return name.matches("([a-z]+s|no longer|promised|accepted|refused) .*") ? " " : ": ";
+    }
+
     private static String text(Event event, String node, String other) {
         String message = event.name() + (event.text().isEmpty() ? "" : " " + event.text());
         String more = event.text().isEmpty() ? "." : " (" + event.text() + ").";
@@ -52,8 +57,14 @@ final class Narration {
                 event.name() + " from " + other + " to " + node + " is lost"
                         + (event.text().equals("lost") ? "." : more);
             case FORCED -> node + " writes to its disk.";
-            case STATE, DECIDED, ANSWERED -> node + ": " + event.name() + more;
-            case NOTE -> node.isEmpty() ? event.text() : node + ": " + event.name() + more;
+            case STATE, ANSWERED -> node + joint(event.name()) + event.name() + more;
+            case DECIDED -> node + (event.name().startsWith("learns") ? " " : " applies ") + event.name() + more;
+            case NOTE -> {
+                if (node.isEmpty()) {
+                    yield event.text();
+                }
+                yield (event.message() > 0 ? "" : node + joint(event.name())) + event.name() + more;
+            }
             case TIMER -> "The timer of " + node + " expires.";
             case CRASHED -> node + " crashes and loses its memory.";
             case RESTARTED -> node + " restarts from its disk.";

@@ -47,7 +47,7 @@ public final class PlaygroundEngine {
                     .text("error", String.valueOf(e.getMessage()))
                     .json();
         } catch (RuntimeException e) {
-            // The page must show the cause: a lying disk can bring a core into a state that it refuses.
+            // The page must show the cause instead of stopping without a word.
             return new JsonObject()
                     .text("error", "the run cannot continue: " + e.getMessage())
                     .json();
