@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.api.JsonObject;
 import synod.api.TopTable;
@@ -124,5 +126,31 @@ final class TrafficSamplerTest {
         long before = threads.getCurrentThreadAllocatedBytes();
         load(sampler, SECOND, 100, 10_000, 0);
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10_000);
+    }
+
+    /** Prints the figures for {@code docs/benchmarks.md}. */
+    @Test
+    @Tag("full")
+    void costOfSamplesAndTables() {
+        int requests = 4_000_000;
+        int tables = 100;
+        java.lang.management.ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        for (int run = 0; run < 6; run++) {
+            TrafficSampler sampler = new TrafficSampler(0);
+            long start = threads.getCurrentThreadCpuTime();
+            for (int i = 0; i < requests; i++) {
+                sampler.onRequest(ADDRESS, i & 255, READ, i * SECOND / 20_000);
+                sampler.onReply(i & 255, 7, 100);
+            }
+            long counted = threads.getCurrentThreadCpuTime();
+            for (int i = 0; i < tables; i++) {
+                assertThat(rows(sampler, 10, "clients", 200 * SECOND)).hasSize(1);
+            }
+            System.out.printf(
+                    Locale.ROOT,
+                    "top: %d ns per request, %d us per table%n",
+                    (counted - start) / requests,
+                    (threads.getCurrentThreadCpuTime() - counted) / tables / 1_000);
+        }
     }
 }
