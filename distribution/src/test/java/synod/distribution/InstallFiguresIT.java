@@ -70,7 +70,7 @@ final class InstallFiguresIT extends PodTestCase {
         for (Way way : Way.values()) {
             for (int run = 0; run < RUNS; run++) {
                 Pod pod = install(way, run);
-                Path output = folder.resolve(way + "-" + run);
+                Path output = folder.resolve(way + "-" + run + ".txt");
                 runs.put(output, pod.spawn((way.start + measure).repeat(way == Way.IMAGE ? 1 : 2), output));
                 awaitServing(pod);
             }
