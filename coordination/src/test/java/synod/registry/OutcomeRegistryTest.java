@@ -192,6 +192,7 @@ final class OutcomeRegistryTest {
         registry = new OutcomeRegistry(SMALL, sessions::contains);
         SplittableRandom random = new SplittableRandom(1);
         EpochId epoch = open("m");
+        List<BranchState> states = List.of(BranchState.values());
         int refused = 0;
         for (int i = 0; i < 20_000; i++) {
             epoch = i % 20 != 0
@@ -201,7 +202,7 @@ final class OutcomeRegistryTest {
                             .findFirst()
                             .orElse(epoch);
             GlobalId id = new GlobalId(epoch, random.nextInt(3));
-            BranchRecord branch = FIRST.with(BranchState.values()[random.nextInt(BranchState.values().length)], "x");
+            BranchRecord branch = FIRST.with(states.get(random.nextInt(states.size())), "x");
             List<RegistryCommand> commands = List.of(
                     new RegistryCommand.Decide(id, List.of(FIRST)),
                     new RegistryCommand.Resolve(epoch, List.of(id)),

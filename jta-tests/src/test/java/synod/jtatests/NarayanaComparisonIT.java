@@ -42,7 +42,7 @@ final class NarayanaComparisonIT {
     static final boolean IS_MEASURING = Boolean.getBoolean("synod.measure");
 
     private static final int ROUNDS = IS_MEASURING ? 3 : 1;
-    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(IS_MEASURING ? 3_000 : 100);
+    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(IS_MEASURING ? 2_000 : 100);
 
     /** A manager, and the form in which it takes the connections of the two databases. */
     private record Contender(TransactionManager manager, List<UnaryOperator<XAResource>> wrappers) {}

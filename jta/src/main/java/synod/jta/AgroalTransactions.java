@@ -52,16 +52,25 @@ public final class AgroalTransactions implements TransactionIntegration {
             throw new SQLException(
                     "the pool of " + resource.name() + " has no XA. Give it the XADataSource class of the driver");
         }
-        if (!connection.equals(transaction.values().get(this))) {
-            try {
-                transaction.enlistResource(new NamedXaResource(resource, xa, new Pooled(connection, transaction)));
-            } catch (RollbackException | SystemException | IllegalStateException e) {
-                connection.setFlushOnly();
-                throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
-            }
-            transaction.values().put(this, connection);
+        if (connection.equals(transaction.values().get(this))) {
+            connection.transactionStart();
+            return;
         }
+        try {
+            transaction.checkActive();
+        } catch (RollbackException | IllegalStateException e) {
+            throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
+        }
+        // The pool turns auto-commit off here, which PostgreSQL refuses after the start of a branch.
         connection.transactionStart();
+        Pooled pooled = new Pooled(connection, transaction);
+        try {
+            transaction.enlistResource(new NamedXaResource(resource, xa, pooled));
+        } catch (RollbackException | SystemException | IllegalStateException e) {
+            pooled.release(false);
+            throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
+        }
+        transaction.values().put(this, connection);
     }
 
     /** The pool calls this only for connections that no transaction holds. */
@@ -88,7 +97,12 @@ public final class AgroalTransactions implements TransactionIntegration {
 
         @Override
         public String mark() throws SQLException {
-            return resource.kind().mark((Connection) connection.getConnection());
+            return resource.kind().mark(physical());
+        }
+
+        /** The wrapper of the pool refuses calls when the work of the transaction has ended. */
+        private Connection physical() throws SQLException {
+            return ((Connection) connection.getConnection()).unwrap(Connection.class);
         }
 
         @Override
@@ -96,7 +110,7 @@ public final class AgroalTransactions implements TransactionIntegration {
             if (transaction.isReaped()) {
                 // The application may be in a call, and Agroal cannot wait for its end.
                 connection.setFlushOnly();
-                RecoverableResource.close(() -> ((Connection) connection.getConnection()).abort(Runnable::run));
+                RecoverableResource.close(() -> physical().abort(Runnable::run));
             }
             connection.transactionBeforeCompletion(false);
         }
