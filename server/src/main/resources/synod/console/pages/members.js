@@ -14,8 +14,9 @@ export const serversOf = ({members, ensemble, server}) => members?.servers ?? en
 }));
 
 export function MemberState({server}) {
-    const state = stateOf(server);
-    const level = !server.is_connected ? 'critical' : state === 'recovering' ? 'warning' : server.role === 'none' ? 'info' : 'ok';
+    const isAlone = live.value.now.server.leader == null && stateOf(server) === 'follows';
+    const state = isAlone ? 'seeks a leader' : stateOf(server);
+    const level = !server.is_connected ? 'critical' : isAlone || state === 'recovering' ? 'warning' : server.role === 'none' ? 'info' : 'ok';
     return h(Badge, {level}, state);
 }
 
