@@ -69,7 +69,7 @@ final class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"server", "ensemble", "status", "sim", "lab", "tx", "completion", "detach"})
+    @ValueSource(strings = {"server", "ensemble", "login", "status", "sim", "lab", "tx", "completion", "detach"})
     void describesEveryCommandWithExamples(String verb) {
         assertThat(run(verb, "--help")).isZero();
         assertThat(out.toString()).contains("Usage: synod " + verb).containsIgnoringCase("example");

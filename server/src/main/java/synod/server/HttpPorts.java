@@ -106,7 +106,7 @@ final class HttpPorts implements AutoCloseable {
                                 || node.clientEvents().isReadOnly(),
                         tls.admin());
         if (admin != null && commands != null && configuration.access().hasConsole()) {
-            WebConsole console = new WebConsole(tokens.path(), commands.root(), background::execute);
+            WebConsole console = new WebConsole(tokens.path(), commands.root(), background);
             admin.serve(console);
             http.loop().scheduleAtFixedRate(console::endExpiredLogins, 1, 1, TimeUnit.MINUTES);
         }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.zookeeper.proto.ConnectRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -19,7 +20,8 @@ import synod.it.cluster.RawClient;
 @EnabledIfSystemProperty(named = "synod.measure", matches = "true")
 final class ConsoleCostIT {
     private static final int SESSIONS = 10_000;
-    private static final int WINDOWS = 3;
+    private static final int BATCH = 100;
+    private static final int WINDOWS = 5;
     private static final int WINDOW_MILLIS = 10_000;
     private static final List<String> PAGES = List.of(
             "now", "members", "traffic", "data", "sessions", "locks", "mirrors", "storage", "events", "settings");
@@ -31,25 +33,32 @@ final class ConsoleCostIT {
     void tenOpenPages() throws Exception {
         List<RawClient> clients = new ArrayList<>();
         try (ConsoleTab tab = ConsoleTab.start(folder);
-                ConsoleServers servers = new ConsoleServers(folder, 1, "forceSync=no")) {
+                ConsoleServers servers = new ConsoleServers(folder, 1)) {
             for (int i = 0; i < SESSIONS; i++) {
                 clients.add(new RawClient(servers.first()));
-                clients.get(i).handshake(600_000);
+                clients.get(i).sendFrame(RawClient.bytes(new ConnectRequest(0, 0, 600_000, 0, new byte[16], false)));
+                // Sessions that begin together share one fsync.
+                if (clients.size() % BATCH == 0) {
+                    for (RawClient client : clients.subList(clients.size() - BATCH, clients.size())) {
+                        client.receiveFrame();
+                    }
+                }
             }
             // A browser has six connections for each host name, so each page gets its own name, and an empty cache.
             List<Long> loads = new ArrayList<>();
             for (String page : PAGES) {
                 tab.load(servers.link(host(servers, page), page, AdminRole.VIEWER));
-                tab.awaitText("10,000");
+                tab.awaitText("Latest events");
                 loads.add(tab.value("Math.round(performance.now())").asLong());
             }
+            assertThat(tab.text()).contains("10,000");
             System.out.println("milliseconds to the first picture: " + loads);
             tab.browser().call("Page.navigate", "url", "about:blank");
 
             String pid = Files.readString(servers.first().folder().resolve("data/synod/lock"))
                     .strip();
             ProcessHandle server = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
-            System.out.println("per cent of a core without pages: " + use(tab, server, WINDOWS - 1));
+            System.out.println("per cent of a core without pages: " + use(tab, server, WINDOWS));
             for (String page : PAGES) {
                 tab.browser()
                         .call(

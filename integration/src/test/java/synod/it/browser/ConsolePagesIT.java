@@ -61,7 +61,7 @@ final class ConsolePagesIT {
         Files.createDirectories(PICTURES);
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
         try (ConsoleTab tab = ConsoleTab.start(folder);
-                ConsoleServers servers = new ConsoleServers(folder, 3, "synod.locks.port=0");
+                ConsoleServers servers = new ConsoleServers(folder, 3, "synod.locks.port=0", "tickTime=2000");
                 ConsoleServers source = new ConsoleServers(Files.createDirectories(folder.resolve("source")), 1);
                 ZooKeeper shop = Clients.connect(servers.first().address(), 60_000, event -> {});
                 ZooKeeper checkout = Clients.connect(servers.first().address(), 30_000, event -> {})) {
