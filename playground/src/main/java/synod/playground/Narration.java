@@ -47,7 +47,7 @@ final class Narration {
     }
 
     private static String text(Event event, String node, String other) {
-        String message = event.name() + (event.text().isEmpty() ? "" : " " + event.text());
+        String message = "\"" + MessageLabels.whole(event.name(), event.text()) + "\"";
         String more = event.text().isEmpty() ? "." : " (" + event.text() + ").";
         return switch (event.kind()) {
             case SENT -> node + " sends " + message + " to " + other + ".";
@@ -58,7 +58,11 @@ final class Narration {
                         + (event.text().equals("lost") ? "." : more);
             case FORCED -> node + " writes to its disk.";
             case STATE, ANSWERED -> node + joint(event.name()) + event.name() + more;
-            case DECIDED -> node + (event.name().startsWith("learns") ? " " : " applies ") + event.name() + more;
+            case DECIDED ->
+                node
+                        + (event.name().startsWith("learns") ? " " : " applies ")
+                        + event.name().replace(": lead", ": new leader")
+                        + more;
             case NOTE -> {
                 if (node.isEmpty()) {
                     yield event.text();
@@ -66,15 +70,17 @@ final class Narration {
                 yield (event.message() > 0 ? "" : node + joint(event.name())) + event.name() + more;
             }
             case TIMER -> "The timer of " + node + " expires.";
-            case CRASHED -> node + " crashes and loses its memory.";
+            case CRASHED -> node + " crashes. It loses its memory, but not its disk.";
             case RESTARTED -> node + " restarts from its disk.";
             case DISK_LOST -> node + " loses its disk.";
             case PAUSED -> node + " is paused. It does not notice that time passes.";
             case RESUMED -> node + " resumes.";
-            case PARTITIONED -> "The network is cut between " + event.text().replace(" | ", " and ") + ".";
+            case PARTITIONED ->
+                "The network is cut into {" + event.text().replace(" ", ", ").replace(", |, ", "} and {") + "}.";
             case HEALED -> "The network is whole again.";
             case ASKED -> node + " gets a request from a client: " + event.name() + ".";
-            case RULE_BROKEN -> "Rule " + event.name() + " is broken: " + event.text();
+            case RULE_BROKEN ->
+                "A rule is broken (" + event.name() + "): " + event.text().replace("T: ", "");
         };
     }
 }

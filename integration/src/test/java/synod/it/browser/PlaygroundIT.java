@@ -124,6 +124,8 @@ final class PlaygroundIT {
         page.open(page.value("byId('link').value").asText());
         assertThat(page.text("#result")).startsWith("Solved");
         assertThat(page.value(ALL_MOMENTS)).isEqualTo(moments);
+        page.open("index.html");
+        page.await("document.querySelector('.solved[href$=secret-choice]')");
     }
 
     static Stream<Arguments> challenges() {
@@ -174,6 +176,20 @@ final class PlaygroundIT {
 
     @Tag("full")
     @Test
+    void playMakesTheFirstRequestAndACrashedAcceptorShowsItsDisk() {
+        page.use(Device.MOUSE, false);
+        page.open("play.html#paxos");
+        page.move("disk A lying");
+        page.move("play");
+        page.move("crash A");
+        page.move("crash B");
+        assertThat(page.text("[data-name=A]")).contains("on disk: no promise, no value");
+        assertThat(page.text("[data-name=B]")).contains("on disk: promised 1.P, accepted X");
+        assertThat(page.text("#facts")).contains("X is chosen.", "No majority is running");
+    }
+
+    @Tag("full")
+    @Test
     void theTourLeadsToItsAnswer() throws IOException {
         page.use(Device.FINGER, false);
         page.open("play.html#tour");
@@ -187,6 +203,10 @@ final class PlaygroundIT {
         assertThat(parts).isEqualTo(9);
         assertThat(page.text("#tour-text")).contains("never safety");
         page.photograph("tour");
+        page.move("crash A");
+        page.press("#resume");
+        page.await("page.exercise.kind === 'tour'");
+        assertThat(page.text("#tour-text")).contains("never safety");
     }
 
     @Tag("full")
@@ -287,9 +307,12 @@ final class PlaygroundIT {
                 }
                 served.press("#on");
                 assertThat(served.text("#caption")).startsWith("Step 2 of");
+                served.open(served.value("document.getElementById('playground').href")
+                        .asText());
+                assertThat(served.text("#clock")).startsWith("step 2 of");
                 served.open("play.html#chubby");
                 served.move("acquire P");
-                assertThat(served.text("#caption")).contains("P sends Acquire to M");
+                assertThat(served.text("#caption")).contains("P sends \"Acquire\" to M");
             }
         } finally {
             server.stop(0);

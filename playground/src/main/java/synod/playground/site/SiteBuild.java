@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.teavm.tooling.TeaVMToolException;
@@ -16,8 +17,16 @@ import synod.playground.teavm.ScriptCompiler;
 
 /** Writes the whole site. The file {@code files.txt} lists the others, because a class path cannot list a folder. */
 public final class SiteBuild {
-    private static final List<String> PAGE_FILES =
-            List.of("play.html", "site.css", "play.css", "run.js", "stage.js", "panels.js", "play.js", "icon.svg");
+    private static final List<String> PAGE_FILES = List.of(
+            "play.html",
+            "site.css",
+            "play.css",
+            "run.js",
+            "stage.js",
+            "panels.js",
+            "play.js",
+            "progress.js",
+            "icon.svg");
 
     private SiteBuild() {}
 
@@ -26,7 +35,7 @@ public final class SiteBuild {
         if (args.length != 3) {
             throw new IllegalArgumentException("expected the folders DOCS CACHE SITE");
         }
-        TreeMap<String, String> files = pages(Path.of(args[0]));
+        Map<String, String> files = pages(Path.of(args[0]));
         for (Path script : ScriptCompiler.scripts(Files.createDirectories(Path.of(args[1])))) {
             files.put(String.valueOf(script.getFileName()), Files.readString(script));
         }
@@ -45,7 +54,7 @@ public final class SiteBuild {
     }
 
     /** Returns all files except the compiled scripts, by their paths. */
-    static TreeMap<String, String> pages(Path docs) throws IOException {
+    private static Map<String, String> pages(Path docs) throws IOException {
         TreeMap<String, String> files = new TreeMap<>();
         PAGE_FILES.forEach(name -> files.put(name, Exercises.resource("page/" + name)));
         files.put("library.js", Exercises.script());

@@ -69,7 +69,8 @@ final class SitePages {
         Topic topic = topicOf(name);
         return "<nav aria-label=\"Site\"><a href=\"../index.html\">Be the network</a> <a href=\"../protocols/"
                 + topic.page()
-                + ".html\">Read about " + topic.title() + "</a> <a href=\"../play.html#scenario=" + name
+                + ".html\">Read about " + topic.title() + "</a> <a id=\"playground\" href=\"../play.html#scenario="
+                + name
                 + "\">Change this run in the playground</a></nav>\n";
     }
 

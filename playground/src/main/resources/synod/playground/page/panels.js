@@ -3,6 +3,10 @@
 /** Fills the parts of the page around the stage. Each function reads the state of the page and changes none of it. */
 const panels = {
   LOG_LENGTH: 60,
+  KEYS: {deliver: "D", drop: "L", hold: "H", unhold: "H", duplicate: "C"},
+  /** The page about each protocol, by the start of its name. */
+  PAGES: [["paxos-commit", "paxos-commit"], ["paxos", "paxos"], ["multipaxos", "multi-paxos"], ["zab", "zab"],
+    ["2pc", "two-phase-commit"], ["3pc", "three-phase-commit"], ["chubby", "chubby"], ["shipping", "log-shipping"], ["", "index"]],
 
   challenges: () => synodLibrary.exercises.filter(each => each.kind === "challenge"),
 
@@ -23,6 +27,8 @@ const panels = {
     byId("about").replaceChildren(...run.about.map(paragraph => element("p", {}, paragraph)));
     byId("hints").replaceChildren();
     byId("log").replaceChildren();
+    byId("reading").href = `protocols/${panels.PAGES.find(([start]) => run.protocol.startsWith(start))[1]}.html`;
+    panels.text("reading", "New to this? Read about it");
     const next = panels.challenges()[number];
     byId("next").href = next ? "#" + next.name : "index.html#free";
     panels.text("next", next ? "Next challenge" : "Go to free play");
@@ -49,28 +55,29 @@ const panels = {
     const outcome = panels.outcome(state);
     const conditions = run.moments[outcome?.isWon ? outcome.at : index].conditions;
     byId("goals").replaceChildren(...exercise.goals.map((goal, at) => element("li", {class: conditions[at] ? "met" : ""},
-      element("span", {role: "img", "aria-label": conditions[at] ? "reached:" : "open:"}, conditions[at] ? "✓" : ""), goal.label)));
+      element("span", {role: "img", "aria-label": conditions[at] ? "reached:" : "open:"}, conditions[at] ? "✓" : "–"), goal.label)));
     byId("result").hidden = outcome === null;
     byId("result").className = outcome?.isWon ? "won" : "";
-    panels.text("result-title", outcome?.isWon ? "Solved" : "Not this way");
+    panels.text("result-title", outcome?.isWon ? "Solved at step " + outcome.at : "Not this way");
     panels.text("result-text", outcome?.text ?? "");
     byId("next").hidden = !outcome?.isWon;
     const shown = byId("hints").children.length;
     byId("hints").hidden = Boolean(outcome?.isWon);
-    byId("hint").hidden = shown === exercise.hints.length || Boolean(outcome?.isWon);
+    byId("hint").hidden = shown === exercise.hints.length || exercise.kind === "tour" || Boolean(outcome?.isWon);
     panels.text("hint", `Show hint ${shown + 1} of ${exercise.hints.length}`);
+    byId("resume").hidden = state.leftTourAt < 0;
     byId("tour").hidden = exercise.kind !== "tour";
     if (exercise.kind === "tour") {
       panels.tour(state);
     }
   },
 
-  tour({run, index, isPlaying}) {
+  tour({run, index, exercise}) {
     const notes = run.moments.filter(moment => moment.note);
     const seen = run.moments.slice(0, index + 1).filter(moment => moment.note);
     panels.text("kicker", `Tour, part ${seen.length} of ${notes.length}`);
-    panels.text("tour-text", seen.at(-1)?.note ?? "");
-    panels.text("tour-next", isPlaying ? "Skip" : `Next (${seen.length}/${notes.length})`);
+    panels.text("tour-text", run.moments[index].note ?? "Watch: " + exercise.hints[seen.length - 1]);
+    panels.text("tour-next", `Next (${seen.length}/${notes.length})`);
     byId("tour-next").hidden = index === run.last;
     byId("tour-end").hidden = index < run.last;
     byId("tour-back").setAttribute("aria-disabled", seen.length < 2);
@@ -79,6 +86,10 @@ const panels = {
   moves: (state, moves) => moves.filter(move => !state.exercise.without.includes(move.line.split(" ")[0])),
 
   button: (move, label) => element("button", {type: "button", "data-line": move.line}, label),
+
+  /** Returns true if the protocol has not begun, and waits for the request of a client. */
+  needsRequest: moment => moment.millis === 0 && moment.messages.length === 0
+    && moment.nodes.some(node => node.moves.some(move => move.usual)),
 
   above(state) {
     const moment = state.run.moments[state.index];
@@ -89,13 +100,17 @@ const panels = {
       return;
     }
     byId("facts").replaceChildren(moment.facts.length > 0 ? element("small", {}, "The checker sees:") : "", moment.facts.join(" "),
-      element("span", {class: "error"}, broken.length > 0 ? " Broken: " + broken.join(", ") : ""));
+      element("span", {class: "error"}, broken.length > 0 ? " A rule is broken." : ""));
     byId("requests").replaceChildren(...(state.exercise.kind === "tour" ? [] : moment.nodes).flatMap(node =>
       panels.moves(state, node.moves).filter(move => move.usual).map(move => panels.button(move, node.name + ": " + move.label))));
+    byId("requests").firstChild?.classList.toggle("main", panels.needsRequest(moment));
+    if (broken.length > 0 && byId("verdict").className === "") {
+      byId("checker").open = true;
+    }
     panels.text("verdict", broken.length > 0 ? "✗ Broken rules: " + broken.join(", ") : "✓ No rule is broken");
     byId("verdict").className = broken.length > 0 ? "error" : "";
     const signs = {held: "✓ kept", broken: "✗ broken", waiting: "… waiting", open: "– not tested"};
-    byId("rules").replaceChildren(...moment.rules.map(rule => element("li", {class: rule.finding},
+    byId("rules").replaceChildren(...[...moment.rules].sort((one, other) => (other.finding === "broken") - (one.finding === "broken")).map(rule => element("li", {class: rule.finding},
       element("strong", {}, `${rule.id} ${signs[rule.finding]}. `), rule.sentence, rule.how === rule.sentence ? "" : " " + rule.how)));
   },
 
@@ -103,16 +118,18 @@ const panels = {
   sentences(moment, viewer) {
     if (viewer >= 0) {
       return moment.events.filter(event => event.node === viewer && !["dropped", "paused", "resumed"].includes(event.kind)
-        && !(event.kind === "note" && (event.message > 0 || /disk/.test(event.text)))).map(event => event.text).join(" ");
+        && !(event.kind === "note" && (event.message > 0 || /disk/.test(event.text)))).map(event => event.text.replace("a copy of ", "")).join(" ");
     }
-    return moment.events.map(event => event.text).join(" ") || moment.caption[0].toUpperCase() + moment.caption.slice(1) + ".";
+    const isBroken = event => event.kind === "rule-broken";
+    return [...moment.events].sort((one, other) => isBroken(other) - isBroken(one)).map(event => event.text).join(" ")
+      || moment.caption[0].toUpperCase() + moment.caption.slice(1) + ".";
   },
 
   /** Lists the latest events. After one step it adds only one row, which keeps a frame short. */
-  log({run, index, viewer}, isNext) {
+  log({run, index, viewer, exercise}, isNext) {
     const row = at => {
       const moment = run.moments[at];
-      const text = panels.sentences(moment, viewer);
+      const text = exercise.kind === "tour" && moment.note ? "" : panels.sentences(moment, viewer);
       const isBroken = viewer < 0 && moment.events.some(event => event.kind === "rule-broken");
       return text ? [element("li", {value: at, class: isBroken ? "rule-broken" : ""}, text)] : [];
     };
@@ -148,11 +165,13 @@ const panels = {
     const node = moment.nodes[owner.dataset.node];
     const message = moment.messages.find(each => String(each.number) === owner.dataset.message);
     const isKnown = state.viewer < 0 || String(state.viewer) === owner.dataset.node;
-    const title = node ? `${node.name}, ${node.role}` : `${message.name} ${message.text}`;
+    const title = node ? `${node.name}, ${node.role}` : message.label;
     const lines = node ? (isKnown ? node.state : []) : [
       `From ${moment.nodes[message.from].name} to ${moment.nodes[message.to].name}. `
         + panels.explanation(state.run.protocol, message.name), message.obstacle];
     const buttons = panels.moves(state, (node ?? message).moves).map(move => panels.button(move, move.label));
+    buttons.filter(() => message).forEach(button =>
+      button.append(element("kbd", {"aria-hidden": true}, panels.KEYS[button.dataset.line.split(" ")[0]])));
     if (node && String(state.viewer) !== owner.dataset.node) {
       buttons.push(element("button", {type: "button", "data-view": owner.dataset.node}, `What does ${node.name} know?`));
     }
@@ -165,7 +184,8 @@ const panels = {
     menu.setAttribute("aria-describedby", "menu-text");
     menu.hidden = false;
     const [stage, box] = [byId("stage").getBoundingClientRect(), owner.getBoundingClientRect()];
-    const isBelow = box.bottom + menu.offsetHeight < stage.bottom + 70;
+    // The state of the receiver stays visible.
+    const isBelow = !state.stage.isLower[node ? owner.dataset.node : message.to];
     const left = box.left + box.width / 2 - stage.left - menu.offsetWidth / 2;
     menu.style.left = Math.max(4, Math.min(left, stage.width - menu.offsetWidth - 4)) + "px";
     menu.style.top = Math.max(-50, isBelow ? box.bottom - stage.top + 8 : box.top - stage.top - menu.offsetHeight - 8) + "px";

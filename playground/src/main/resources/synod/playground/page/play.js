@@ -4,7 +4,6 @@
 const page = {
   STEP_MILLIS: 1100,
   NO_EXERCISE: {name: "", kind: "", goals: [], misses: [], without: [], hints: []},
-  KEYS: {d: ["deliver"], l: ["drop"], h: ["hold", "unhold"], c: ["duplicate"]},
 
   stage: new Stage(),
   run: null,
@@ -16,6 +15,8 @@ const page = {
   /** The part of a link that opens the run, as long as the person has not changed it. */
   origin: "",
   isChanged: false,
+  /** The moment at which the person has left the tour, or -1. */
+  leftTourAt: -1,
   isPlaying: false,
   /** Counts the attempts to open a run. An attempt ends if a later one has begun while its script was loading. */
   openings: 0,
@@ -26,7 +27,7 @@ const page = {
 
   // ---- opening and sharing
 
-  /** Opens #NAME, #scenario=NAME or #run=TEXT. A run may follow a name, and may have &seed=N. */
+  /** Opens #NAME, #scenario=NAME or #run=TEXT. A run may follow a name, and may have &seed=N. A scenario may have &step=N. */
   async openLink(hash) {
     const parts = new Map(hash.split("&").map(part => [part.split("=")[0], part.slice(part.indexOf("=") + 1)]));
     const exercise = synodLibrary.exercises.find(each => parts.has(each.name));
@@ -36,6 +37,11 @@ const page = {
     }
     const text = parts.has("run") ? Run.decode(parts.get("run")) : null;
     await page.open(exercise ?? page.NO_EXERCISE, (exercise ?? recorded)?.scenario ?? text, text, parts.get("seed") ?? "0", hash);
+    // The page of a scenario counts only the steps with events.
+    const step = page.run?.moments.filter(moment => moment.events.length > 0)[parts.get("step") - 1];
+    if (recorded && step) {
+      page.show(page.run.moments.indexOf(step));
+    }
   },
 
   /** Opens a scenario. If `continued` is not null, it is the same scenario with further moves, and opens at its end. */
@@ -61,13 +67,14 @@ const page = {
     start = Math.min(run.last, exercise.kind === "tour" ? 1 : exercise.name ? start : 0);
     page.stop();
     page.closeMenu();
-    Object.assign(page, {run, exercise, start, origin, scenario, viewer: -1, isChanged: false,
+    Object.assign(page, {run, exercise, start, origin, scenario, viewer: -1, isChanged: false, leftTourAt: -1,
       first: exercise.kind === "free" ? 0 : start});
     page.stage.reset(run.moments[0].nodes);
     panels.heading(page);
     page.show(continued === null ? start : run.last);
     if (continued === null) {
-      page.say(exercise.kind === "tour" ? "Press Next. You can also select any message or process."
+      page.say(exercise.kind === "tour" ? "Press Next."
+        : exercise.name && panels.needsRequest(run.moments[start]) ? `Start with "${byId("requests").firstChild.textContent}".`
         : exercise.name ? "Select a message or a process to act on it. Or press Play, and the network delivers everything in order."
           : "Press Play or Step to watch this run. At any step, select a message or a process to change it.");
     }
@@ -81,7 +88,7 @@ const page = {
       panels.text("open-error", "");
       byId("open").close();
     } catch (error) {
-      panels.text("open-error", "This cannot be opened: " + error.message);
+      panels.text("open-error", "This cannot be opened. A link may have been cut short. Details: " + error.message);
       byId("open").open || byId("open").showModal();
       if (page.run === null) {
         await page.openLink("paxos");
@@ -154,12 +161,12 @@ const page = {
     panels.above(page);
     panels.time(page);
     panels.log(page, isNext);
-    const later = before && moment.millis - before.millis >= 20 ? `${moment.millis - before.millis} ms later: ` : "";
+    const later = before && moment.events.length > 0 && moment.millis - before.millis >= 20 ? `${moment.millis - before.millis} ms later: ` : "";
     const isTold = page.exercise.kind === "tour" && moment.note;
     page.say(isTold ? "Press Next to continue." : later + (panels.sentences(moment, page.viewer) || "This process notices nothing."));
     const left = page.stage.draw(moment, before, page.viewer, isNext ? millis : 0);
     byId("idle").className = left > 0 ? "more" : "";
-    panels.text("idle", page.viewer >= 0 ? "A process cannot see the network." : left > 0 ? `${left} newer messages are not drawn.`
+    panels.text("idle", page.viewer >= 0 ? "No process can see the network." : left > 0 ? `${left} newer messages are not drawn.`
       : moment.messages.length === 0 ? "No message is in transit." : "");
     if (focused !== document.body && (!focused.isConnected || focused.inert || focused.hidden)) {
       const next = byId("tour").hidden ? byId("chips").querySelector("[data-message]") : byId("tour-end");
@@ -172,15 +179,26 @@ const page = {
     const wasDecided = panels.outcome(page) !== null;
     const steps = index - page.index;
     page.show(index, millis);
+    page.revealStage();
     if (steps > 1) {
       page.say(`${steps} steps have passed. Back and the slider show them. ` + (page.viewer < 0 ? page.run.moments[index].facts.join(" ") : ""));
     }
     if (wasDecided || panels.outcome(page) === null) {
       return false;
     }
+    if (panels.outcome(page).isWon) {
+      progress.add(page.exercise.name);
+    }
     byId("result").focus({preventScroll: true});
     byId("result").scrollIntoView({block: "nearest"});
     return true;
+  },
+
+  /** Scrolls to the stage on a phone, where the task and the stage do not fit on the screen together. */
+  revealStage() {
+    if (page.stage.narrowness.matches && page.exercise.kind !== "tour" && byId("board").getBoundingClientRect().top > 1) {
+      byId("board").scrollIntoView();
+    }
   },
 
   openMenu(owner) {
@@ -191,6 +209,7 @@ const page = {
       page.owner = owner;
       owner.setAttribute("aria-expanded", "true");
       page.stage.emphasize(owner.dataset.message);
+      page.revealStage();
       panels.menu(page, owner);
     }
   },
@@ -221,7 +240,8 @@ const page = {
     if (page.exercise.kind === "tour") {
       // The texts of the tour do not fit a changed run.
       page.exercise = synodLibrary.exercises.find(each => each.name === "paxos");
-      page.run.about = ["You have left the tour, and can play freely. Reset returns to the tour."];
+      page.run.about = ["You have changed the run, and can now play freely."];
+      page.leftTourAt = page.index;
       panels.heading(page);
     }
     return true;
@@ -235,6 +255,11 @@ const page = {
 
   /** Goes one step forward. Returns true if Play should continue. */
   step(millis) {
+    const request = byId("requests").querySelector("[data-line]");
+    if (page.index === page.run.last && request && panels.needsRequest(page.run.moments[page.index])) {
+      page.move(request.dataset.line);
+      return true;
+    }
     let isBusy = true;
     if (page.index === page.run.last && !page.change(() => isBusy = page.run.step())) {
       return false;
@@ -245,6 +270,9 @@ const page = {
     }
     const moment = page.run.moments[page.index];
     const breaksRule = page.exercise.goals.length === 0 && moment.events.some(event => event.kind === "rule-broken");
+    if (breaksRule && page.isPlaying) {
+      page.say("Play has stopped. " + byId("caption").textContent, true);
+    }
     return isBusy && !isDecided && !breaksRule && !(page.exercise.kind === "tour" && moment.note);
   },
 
@@ -302,12 +330,20 @@ const page = {
     "play": wasPlaying => wasPlaying || page.play(),
     "reset": () => page.reset(),
     "retry": () => page.reset(),
+    "resume": async () => {
+      const index = page.leftTourAt;
+      await page.reset();
+      page.show(index);
+    },
     "forget": () => page.change(() => {}) && page.show(page.index),
     "tour-next": wasPlaying => wasPlaying ? page.show(page.part(1)) : page.play(),
     "tour-back": () => page.show(page.part(-1)),
     "hint": () => {
       byId("hints").append(element("li", {}, page.exercise.hints[byId("hints").children.length]));
       panels.task(page);
+      if (byId("hint").hidden) {
+        byId("hints").focus();
+      }
     },
     "show-open": () => byId("open").showModal(),
     "show-help": () => byId("help").showModal(),
@@ -356,11 +392,10 @@ const page = {
       return;
     }
     const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
-    const id = {ArrowLeft: "back", ArrowRight: "step", p: "play"}[key]
-      ?? (key === " " && !event.target.closest("button, summary") ? "play" : null);
+    const id = {ArrowLeft: "back", ArrowRight: "step", p: "play"}[key];
     const number = (page.owner ?? event.target).dataset.message;
     const move = page.run.moments[page.index].messages.find(each => String(each.number) === number)
-      ?.moves.find(each => page.KEYS[key]?.includes(each.line.split(" ")[0]));
+      ?.moves.find(each => panels.KEYS[each.line.split(" ")[0]] === key.toUpperCase());
     if (id || move) {
       page.press(id ? byId(id) : panels.button(move, ""));
     } else if (key === "m" || key === "n") {

@@ -71,8 +71,11 @@ class Stage {
     const isKnown = viewer < 0 || viewer === index;
     const marks = viewer < 0 ? node.marks.map(mark => mark === "down" ? "crashed" : mark) : [];
     if (viewer < 0 && node.side > 0) {
-      marks.push(node.side > 1 ? "cut off " + node.side : "cut off");
+      const mates = moment.nodes.filter(other => other !== node && other.side === node.side).map(other => other.name);
+      marks.push(mates.length === 1 ? "cut off with " + mates[0] : mates.length > 1 ? "on side " + (node.side + 1) : "cut off");
     }
+    const answer = isKnown && moment.events.find(event => event.kind === "answered" && event.node === index);
+    const reply = answer ? answer.text.slice(node.name.length).replace(/^:? | \(.*|\.$/g, "") : "";
     const heard = isKnown ? "" : moment.nodes[viewer].heard[index];
     const lines = isKnown ? node.summary : heard ? ["last heard:", heard] : ["nothing heard"];
     const isDown = isKnown && node.marks.includes("down");
@@ -83,8 +86,17 @@ class Stage {
     card.setAttribute("aria-label", [node.name, node.role, ...marks, ...lines].join(", "));
     card.replaceChildren(
       element("span", {class: "who"}, element("b", {}, node.name), element("small", {}, node.role)),
-      ...lines.map(line => element("span", {class: isNew(line) ? "line changed" : "line"}, line)),
-      element("span", {class: "marks"}, ...marks.map(mark => element("span", {class: mark === "crashed" ? "down" : ""}, mark))));
+      ...lines.map(line => /^log( \d+:\S*)*$/.test(line) ? Stage.cells(line) : element("span", {class: isNew(line) ? "line changed" : "line"}, line)),
+      element("span", {class: "marks"}, reply && element("span", {class: "answer"}, reply),
+        ...marks.map(mark => element("span", {class: mark === "crashed" ? "down" : ""}, mark))));
+  }
+
+  /** Draws a line such as "log 1:lead 2:x=1?" as cells. The question mark means that the slot is not applied. */
+  static cells(line) {
+    return element("span", {class: "cells"}, ...line.split(" ").slice(1).map(cell => {
+      const [, slot, value, open] = /^(\d+):(.*?)(\??)$/.exec(cell);
+      return element("span", {class: open ? "open" : ""}, element("small", {}, slot), value === "lead" ? "★" : value);
+    }));
   }
 
   measure() {
@@ -103,8 +115,7 @@ class Stage {
     if (detail === 0) {
       return {title: nodes[message.from].name[0] + "→" + nodes[message.to].name[0], route: "", width: 3 * size + 4, height: 26};
     }
-    const whole = (message.name + " " + message.text).trim();
-    const title = detail === 1 ? message.name : whole.length > 34 ? whole.slice(0, 33) + "…" : whole;
+    const title = detail === 1 ? message.brief : message.label.length > 34 ? message.label.slice(0, 33) + "…" : message.label;
     const route = nodes[message.from].name + " → " + nodes[message.to].name + (message.held ? ", held" : "");
     this.pen.font = "600 " + size + "px " + this.family;
     const width = Math.max(this.pen.measureText(title).width, this.pen.measureText(route).width * .85);
@@ -146,7 +157,8 @@ class Stage {
     const height = this.air.bottom - this.air.top;
     const rows = Math.max(1, Math.floor((height + Stage.GAP) / (label.height + Stage.GAP + 1)));
     const isAcross = this.isLower[message.from] !== this.isLower[message.to];
-    const wanted = isAcross ? .5 : .25;
+    // The arrows are furthest apart near the lower row, which has more processes.
+    const wanted = !isAcross ? .25 : this.isLower[message.from] ? .3 : .7;
     const parts = Array.from({length: rows}, (unused, row) => (row + .5) / rows)
       .sort((one, other) => Math.abs(one - wanted) - Math.abs(other - wanted));
     for (let shift = 0; shift <= (detail === 0 ? 400 : 90); shift = shift > 0 ? -shift : 15 - shift) {
@@ -189,7 +201,7 @@ class Stage {
       ?? byId("chips").appendChild(element("button", {type: "button", "data-message": message.number, "aria-haspopup": "dialog"}));
     this.chips.set(message.number, {chip, place, message});
     chip.className = "chip t-" + message.tone + (message.held ? " held" : "");
-    chip.setAttribute("aria-label", `${message.name} ${message.text} from ${nodes[message.from].name} to ${nodes[message.to].name}`
+    chip.setAttribute("aria-label", `${message.label}, from ${nodes[message.from].name} to ${nodes[message.to].name}`
       + (message.held ? ", held" : ""));
     chip.replaceChildren(place.title, element("small", {}, place.route));
     Object.assign(chip.style, {width: place.width + "px", height: place.height + "px", transform: Stage.at(place, place)});

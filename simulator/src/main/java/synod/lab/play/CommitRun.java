@@ -497,6 +497,7 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
                 lines.add(state.toLowerCase(Locale.ROOT));
             }
         }
+        lines.replaceAll(line -> line.replace("waits for ballot 0", "waits for votes"));
         return lines.isEmpty() ? List.of("idle") : lines;
     }
 
@@ -506,11 +507,17 @@ final class CommitRun<M, R> extends ProtocolRun implements ClusterListener {
         if (node == 0 && !hasBegun) {
             moves.add(new Move("Begin the commit", "begin", true));
         }
-        if (played == PlayableProtocol.THREE_PHASE_SKEEN) {
-            moves.add(new Move("Report as crashed", "suspect " + names.get(node)));
-            moves.add(new Move("Report as running", "trust " + names.get(node)));
-        }
         return moves;
+    }
+
+    @Override
+    List<Move> reports(int node) {
+        String name = names.get(node);
+        return played == PlayableProtocol.THREE_PHASE_SKEEN
+                ? List.of(
+                        new Move("Report as crashed", "suspect " + name),
+                        new Move("Report as running", "trust " + name))
+                : List.of();
     }
 
     @Override

@@ -226,6 +226,10 @@ abstract class CoreRun<C extends Core<E, M, R, V>, E, M, R, V> extends ProtocolR
         return actors.get(node).durable.size();
     }
 
+    final List<R> journal(int node) {
+        return List.copyOf(actors.get(node).durable);
+    }
+
     @Override
     void cutJournal(int node, int size) {
         List<R> durable = actors.get(node).durable;

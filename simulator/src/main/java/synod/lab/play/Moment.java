@@ -39,7 +39,7 @@ public record Moment(
      * One process.
      *
      * @param role its role in the protocol
-     * @param summary its state in a few short lines
+     * @param summary its state in a few short lines; a line {@code log 1:a 2:b?} lists slots, with {@code ?} if not applied
      * @param marks its faults: {@code down}, {@code paused}, {@code slow disk}, {@code in fsync} or {@code lying disk}
      * @param side its side of a partition; 0 without one
      * @param heard a sentence about the last message from each process that it has heard from since its start

@@ -33,7 +33,23 @@ final class MomentReader {
         }
         List<Boolean> results = new ArrayList<>();
         conditions.forEach(condition -> results.add(runner.isTrue(condition)));
-        return new Moment(step, processes, messages, run.facts(), run.verdicts(), results);
+        return new Moment(step, processes, messages, facts(), run.verdicts(), results);
+    }
+
+    private List<String> facts() {
+        List<String> facts = new ArrayList<>(run.facts());
+        int voters = 0;
+        int running = 0;
+        for (int node = 0; node < run.names.size(); node++) {
+            if (List.of("acceptor", "server").contains(run.role(node))) {
+                voters++;
+                running += run.isUp(node) && !run.isPaused(node) ? 1 : 0;
+            }
+        }
+        if (voters > 1 && running <= voters / 2) {
+            facts.add("No majority is running: " + running + " of " + voters + ".");
+        }
+        return facts;
     }
 
     private Party party(int node) {
@@ -53,9 +69,11 @@ final class MomentReader {
             moves.add(new Move("Crash", "crash " + name));
         } else {
             marks.add("down");
+            run.onDisk(node).forEach(line -> summary.add(run.named(line)));
             moves.add(new Move("Restart", "restart " + name));
         }
         moves.add(otherSide(node));
+        moves.addAll(run.reports(node));
         if (run.disk(node) != DiskMode.NORMAL) {
             marks.add(run.disk(node).word() + " disk");
             moves.add(new Move("Repair the disk", "disk " + name + " normal"));
@@ -79,7 +97,7 @@ final class MomentReader {
                 cut.add(run.names.get(each));
             }
         }
-        String label = cut.isEmpty() ? "Cut off" : "Cut off with " + String.join(" ", cut);
+        String label = cut.isEmpty() ? "Cut off" : "Move to the side of " + String.join(", ", cut);
         if (cut.remove(run.names.get(node))) {
             label = "Reconnect";
         } else {

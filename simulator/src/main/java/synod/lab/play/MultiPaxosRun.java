@@ -48,10 +48,8 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
         String answer = "silent";
         boolean wasLeading;
 
-        /** The last slot with a value on the disk, and that value. */
-        long storedSlot;
-
-        String stored = NO_STATE;
+        /** The values on the disk, by slot. */
+        final TreeMap<Long, Value> stored = new TreeMap<>();
 
         /** Reads without a reply, by token. */
         final TreeMap<Long, Read> open = new TreeMap<>();
@@ -303,11 +301,9 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
 
     @Override
     void stored(int node, List<Record> records) {
-        Server server = servers.get(node);
         for (Record each : records) {
-            if (each instanceof Record.Accepted accepted && accepted.slot() >= server.storedSlot) {
-                server.storedSlot = accepted.slot();
-                server.stored = accepted.slot() + ":" + text(accepted.value());
+            if (each instanceof Record.Accepted accepted) {
+                servers.get(node).stored.put(accepted.slot(), accepted.value());
             }
         }
     }
@@ -541,13 +537,18 @@ final class MultiPaxosRun extends CoreRun<MultiPaxos, Event, Message, Record, Va
     List<String> summary(int node) {
         Server server = servers.get(node);
         NodeId leader = core(node).leader();
-        Value applied = log.get(server.slot);
+        StringBuilder cells = new StringBuilder("log");
+        long last = server.stored.isEmpty() ? 0 : server.stored.lastKey();
+        for (long slot = Math.max(1, last - 3); slot <= last; slot++) {
+            Value value = slot <= server.slot ? log.get(slot) : server.stored.get(slot);
+            cells.append(" " + slot + ":" + (value == null ? "" : text(value)) + (slot <= server.slot ? "" : "?"));
+        }
         return List.of(
                 isEstablished(node)
                         ? "leads with " + word(core(node).ballot())
                         : leader == null || index(leader) == node ? "has no leader" : "follows " + leader,
-                "stored " + server.stored,
-                "applied " + (applied == null ? NO_STATE : server.slot + ":" + text(applied)));
+                cells.toString(),
+                "data: " + server.state);
     }
 
     @Override

@@ -302,10 +302,7 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
     List<String> summary(int node) {
         List<String> lines = new ArrayList<>();
         if (members.acceptors().contains(id(node))) {
-            Proposal accepted = accepting.get(node).accepted();
-            Ballot promised = accepting.get(node).promised();
-            lines.add(promised.equals(Ballot.ZERO) ? "no promise" : "promised " + word(promised));
-            lines.add(accepted == null ? "no value" : "accepted " + text(accepted));
+            lines.addAll(summary(accepting.get(node)));
         } else {
             long round = proposing.get(node).round();
             lines.add(wanted.containsKey(node) ? "wants " + wanted.get(node) : "idle");
@@ -317,6 +314,25 @@ final class PaxosRun extends CoreRun<PaxosProcess, Event, Message, Durable, Byte
             lines.add("knows: " + learnt.get(node) + " chosen");
         }
         return lines;
+    }
+
+    private static List<String> summary(AcceptorState state) {
+        Proposal accepted = state.accepted();
+        return List.of(
+                state.promised().equals(Ballot.ZERO) ? "no promise" : "promised " + word(state.promised()),
+                accepted == null ? "no value" : "accepted " + text(accepted));
+    }
+
+    @Override
+    List<String> onDisk(int node) {
+        if (!members.acceptors().contains(id(node))) {
+            return super.onDisk(node);
+        }
+        AcceptorState state = AcceptorState.BLANK;
+        for (Durable record : journal(node)) {
+            state = record instanceof AcceptorState later ? later : state;
+        }
+        return List.of("on disk: " + String.join(", ", summary(state)));
     }
 
     @Override

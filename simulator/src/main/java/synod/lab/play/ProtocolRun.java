@@ -178,6 +178,16 @@ abstract class ProtocolRun {
     /** Returns the actions of this protocol that are possible at a running process. */
     abstract List<Move> requests(int node);
 
+    /** Returns the summary of a process that is down. */
+    List<String> onDisk(int node) {
+        return journalSize(node) == 0 ? List.of() : List.of("memory is lost,", "disk is kept");
+    }
+
+    /** Returns the actions of this protocol that concern a process in any state. */
+    List<Move> reports(int node) {
+        return List.of();
+    }
+
     /** Returns sentences about the whole system. */
     List<String> facts() {
         return List.of();

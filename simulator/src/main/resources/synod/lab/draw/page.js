@@ -89,6 +89,11 @@
   // Browsers limit how often a page may change its address, so a fast slider changes it once.
   let writing = 0;
   function remember(step) {
+    // On the site, the playground opens at the same step.
+    const link = document.getElementById("playground");
+    if (link !== null) {
+      link.hash = link.hash.split("&")[0] + "&step=" + (step + 1);
+    }
     clearTimeout(writing);
     writing = setTimeout(() => history.replaceState(null, "", "#step=" + (step + 1)), 150);
   }
