@@ -34,7 +34,7 @@ final class ContainerImage {
             "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "SYNOD_CACHE=");
 
     private final ReleaseContents contents;
-    private final BaseLayer base;
+    private final DebianLayer base;
     private final FileTree archive = new FileTree();
     private final List<String> layerIds = new ArrayList<>();
     private final List<String> layerFiles = new ArrayList<>();
@@ -44,7 +44,7 @@ final class ContainerImage {
     /** @param cache the folder for the Debian system, see {@link DebianRoot} */
     ContainerImage(ReleaseContents contents, Path cache) throws IOException {
         this.contents = contents;
-        this.base = new BaseLayer(contents.time(), cache);
+        this.base = new DebianLayer(contents.time(), cache);
         addLayer(base.tar());
         addLayer(java().tar(contents.time()));
         addLayer(new FileTree().add(HOME, contents.libraries()).tar(contents.time()));

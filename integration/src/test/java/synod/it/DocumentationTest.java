@@ -24,7 +24,8 @@ class DocumentationTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern PAGE_IN_JAVADOC = Pattern.compile("\\{@code (docs/[^}]+\\.md)\\}");
 
-    private static final Pattern TEST_NAME = Pattern.compile("`([A-Z]\\w*(?:Test|IT))`");
+    /** Names of classes have no underscore. Variables such as ZOO_INIT_LIMIT also end in IT. */
+    private static final Pattern TEST_NAME = Pattern.compile("`([A-Z][A-Za-z0-9]*(?:Test|IT))`");
 
     private static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>(markdown(ROOT, 1));

@@ -16,7 +16,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /** The lowest layer of the image: a Debian system with the programs that the charts of ZooKeeper use. */
-final class BaseLayer {
+final class DebianLayer {
     /** Packages besides the essential ones, which have bash, getent, hostname and setpriv. Java needs the two libraries. */
     private static final List<String> PACKAGES =
             List.of("mawk", "netcat-openbsd", "openssl", "procps", "libstdc++6", "zlib1g");
@@ -32,7 +32,7 @@ final class BaseLayer {
     private final List<SbomComponent> components = new ArrayList<>();
     private String architecture = "";
 
-    BaseLayer(Instant time, Path cache) throws IOException {
+    DebianLayer(Instant time, Path cache) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Path root = DebianRoot.make(PACKAGES, time, cache);
         String status = "";
