@@ -14,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -138,6 +141,47 @@ final class PlaygroundIT {
     @MethodSource("challenges")
     void eachChallengeCanBeSolvedWithEachDevice(String name, Device device) throws IOException {
         solve(challenge(name), device);
+    }
+
+    /** Prints the figures of docs/playground.md: the work of the main thread for each step after the crash of a leader. */
+    @Tag("full")
+    @EnabledIfSystemProperty(named = "synod.measure", matches = "true")
+    @ParameterizedTest
+    @ValueSource(strings = {"multipaxos", "zab"})
+    void timeOfAFrame(String protocol) {
+        page.use(Device.MOUSE, false);
+        browser.call("Emulation.setEmulatedMedia", "features", List.of());
+        page.open("play.html#" + protocol);
+        double loadMillis = page.value("performance.now()").asDouble();
+        page.move("crash "
+                + page.value("document.querySelector('.leads').dataset.name").asText());
+        browser.call("Performance.enable");
+        double[] millis = new double[60];
+        for (int i = 0; i < millis.length; i++) {
+            double before = taskMillis();
+            page.value(
+                    "byId('step').click(); new Promise(done => requestAnimationFrame(() => setTimeout(done, 0, true)))");
+            millis[i] = taskMillis() - before;
+        }
+        browser.call("Performance.disable");
+        Arrays.sort(millis);
+        System.out.printf(
+                Locale.ROOT,
+                "%s: first leader after %.0f ms; frame with a step: median %.1f ms, p90 %.1f ms, highest %.1f ms%n",
+                protocol,
+                loadMillis,
+                millis[millis.length / 2],
+                millis[millis.length * 9 / 10],
+                millis[millis.length - 1]);
+    }
+
+    private double taskMillis() {
+        for (JsonNode metric : browser.call("Performance.getMetrics").get("metrics")) {
+            if (metric.get("name").asText().equals("TaskDuration")) {
+                return 1_000 * metric.get("value").asDouble();
+            }
+        }
+        throw new AssertionError("Chromium does not report TaskDuration");
     }
 
     @Tag("full")
