@@ -7,17 +7,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /** The files of an installed Synod, relative to its folder. The tarball, the package and the image all contain them. */
 final class ReleaseContents {
+    private static final String SITE = "synod/site/";
+
     private final Path project;
     private final String version;
     private final Instant time;
     private final FileTree libraries = new FileTree();
     private final FileTree program = new FileTree();
+    private final FileTree site = new FileTree();
     private final List<SbomComponent> components = new ArrayList<>();
 
     /** @param project the sources, after Maven has built {@code cli} */
@@ -45,18 +49,24 @@ final class ReleaseContents {
     private void addJar(String name, Path jar) throws IOException {
         if (name.endsWith("-" + version + ".jar")) {
             program.file(name, Files.readAllBytes(jar));
+            unpack(jar, SITE, site::file);
             return;
         }
         libraries.file(name, Files.readAllBytes(jar));
         components.add(SbomComponent.ofJar(jar));
         if (name.contains("netty-transport-native-epoll")) {
-            try (ZipFile zip = new ZipFile(jar.toFile())) {
-                for (ZipEntry entry : Collections.list(zip.entries())) {
-                    if (entry.getName().endsWith(".so")) {
-                        String file = entry.getName().substring(entry.getName().lastIndexOf('/') + 1);
-                        libraries.file(
-                                "lib/native/" + file, zip.getInputStream(entry).readAllBytes());
-                    }
+            unpack(jar, "META-INF/native/", (file, content) -> libraries.file("lib/native/" + file, content));
+        }
+    }
+
+    /** Passes the files below a folder of a jar to a receiver, with their names in that folder. */
+    private static void unpack(Path jar, String folder, BiConsumer<String, byte[]> receiver) throws IOException {
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            for (ZipEntry entry : Collections.list(zip.entries())) {
+                if (entry.getName().startsWith(folder) && !entry.isDirectory()) {
+                    receiver.accept(
+                            entry.getName().substring(folder.length()),
+                            zip.getInputStream(entry).readAllBytes());
                 }
             }
         }
@@ -71,9 +81,9 @@ final class ReleaseContents {
         return text.toString();
     }
 
-    /** Returns the documentation and the sample files. The image does not contain them. Add generated pages here. */
+    /** Returns the documentation, the site with the playground, and the sample files. The image does not contain them. */
     FileTree documents() throws IOException {
-        FileTree documents = new FileTree();
+        FileTree documents = new FileTree().add("site", site);
         for (String name :
                 List.of("README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "conf", "deploy", "docs")) {
             documents.copy(name, project.resolve(name));

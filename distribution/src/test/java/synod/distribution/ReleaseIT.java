@@ -95,6 +95,7 @@ final class ReleaseIT extends PodTestCase {
         machine.succeed("""
                 mkdir '/opt/with blanks'
                 tar -xf synod-*.tar.gz -C '/opt/with blanks' --strip-components=1
+                test -s '/opt/with blanks/site/play.html'
                 install -d -o 4711 '/home/some one'
                 """);
         String asUser = "cd '/home/some one'; HOME=$PWD exec setpriv --reuid 4711 --regid 4711 --clear-groups"
