@@ -36,6 +36,7 @@ public final class Main {
 
     private static final int SERVING_POLL_MILLIS = 20;
     private static final int NAME_POLL_MILLIS = 1_000;
+    private static final long SMALL_HEAP_BYTES = 40 << 20;
 
     private Main() {}
 
@@ -74,6 +75,7 @@ public final class Main {
                     () -> pause(NAME_POLL_MILLIS));
             systemd.status("loading the data");
             Server server = Server.start(configuration, new ProcessEnd(), environment);
+            collectGarbageOfTheStart();
             server.readServerLinesFrom(() -> serverLines(log, arguments));
             if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
                 server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))));
@@ -103,6 +105,14 @@ public final class Main {
             log.error("cannot start the server: unexpected error. Report it with this log", e);
             Logs.flush();
             return ExitCode.UNEXPECTED.code();
+        }
+    }
+
+    /** Lets Java return memory, so that an idle server is small. With more data the pause would be too long, and the gain small. */
+    private static void collectGarbageOfTheStart() {
+        Runtime java = Runtime.getRuntime();
+        if (java.totalMemory() - java.freeMemory() < SMALL_HEAP_BYTES) {
+            System.gc();
         }
     }
 
