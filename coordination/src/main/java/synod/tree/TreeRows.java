@@ -53,18 +53,21 @@ public final class TreeRows {
 
     /** Returns the highest znode from {@code root} down to {@code path} whose access list passes a test; null if there is none. */
     public @Nullable Bytes firstMatch(Bytes root, Bytes path, Predicate<List<Acl>> test) {
-        for (int end = root.length(); end <= path.length(); end++) {
-            if (end == root.length() || end == path.length() || path.at(end) == '/') {
-                Bytes ancestor = path.slice(0, end);
-                if (!walk.to(ancestor)) {
-                    return null;
-                }
-                if (test.test(tree.acl(walk.record()))) {
-                    return ancestor;
-                }
-            }
+        // The length of the path of the last tested znode.
+        int[] end = {0};
+        boolean hasNone = walk.allMatch(path, root.length(), record -> {
+            end[0] = end[0] == 0 ? root.length() : endOfName(path, end[0] + 1);
+            return !test.test(tree.acl(record));
+        });
+        return hasNone ? null : path.slice(0, end[0]);
+    }
+
+    private static int endOfName(Bytes path, int from) {
+        int end = from;
+        while (end < path.length() && path.at(end) != '/') {
+            end++;
         }
-        return null;
+        return end;
     }
 
     /**

@@ -1,6 +1,7 @@
 package synod.api;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ import synod.tree.Tree;
 /** Answers {@code GET /api/v1/sessions} and {@code GET /api/v1/sessions/ID}. For the event loop only. */
 final class SessionRoutes {
     private static final int MAX_ROWS = 1_000;
+    private static final int MAX_PATH_BYTES = 1 << 20;
 
     private final GatewayReport gateway;
     private final SessionHistory history;
@@ -145,20 +147,51 @@ final class SessionRoutes {
             ConnectedSession session = found.isEmpty() ? null : found.get(found.size() - 1);
             List<Bytes> watches =
                     session == null ? List.of() : node.figures().watches().pathsOf(session.connection(), MAX_ROWS);
-            call.answer(JsonObject.of("id", JsonObject.hex(id))
+            VisiblePaths owned = new VisiblePaths(node.tree().ephemerals(id, Bytes.EMPTY), call.caller());
+            VisiblePaths watched = new VisiblePaths(watches, call.caller());
+            JsonObject answer = JsonObject.of("id", JsonObject.hex(id))
                     .with("lines", data.session(id))
                     .with("connection", session == null ? null : json(session, node))
-                    .with("ephemerals", visible(node.tree().ephemerals(id, Bytes.EMPTY), node.tree(), call.caller()))
-                    .with("watches", visible(watches, node.tree(), call.caller())));
+                    .with("ephemerals", owned)
+                    .with("watches", watched);
+            work.start(call, present -> {
+                boolean isDone = !owned.checkNext(present.tree()) && !watched.checkNext(present.tree());
+                if (isDone) {
+                    call.answer(answer);
+                }
+                return isDone;
+            });
         });
     }
 
-    private static List<String> visible(List<Bytes> paths, Tree tree, ApiCaller caller) {
-        return paths.stream()
-                .limit(MAX_ROWS)
-                .filter(path -> caller.maySee(tree, path))
-                .map(Paths::text)
-                .sorted()
-                .toList();
+    /** The first paths of a list that a caller may see. A path can be very deep, so each step checks only one. */
+    private static final class VisiblePaths implements Supplier<List<String>> {
+        private final Iterator<Bytes> unchecked;
+        private final ApiCaller caller;
+        private final List<Bytes> visible = new ArrayList<>();
+        private int bytes;
+
+        VisiblePaths(List<Bytes> paths, ApiCaller caller) {
+            this.unchecked = paths.stream().limit(MAX_ROWS).toList().iterator();
+            this.caller = caller;
+        }
+
+        /** Returns false if the list was complete already. */
+        boolean checkNext(Tree tree) {
+            if (!unchecked.hasNext() || bytes >= MAX_PATH_BYTES) {
+                return false;
+            }
+            Bytes path = unchecked.next();
+            if (caller.maySee(tree, path)) {
+                visible.add(path);
+                bytes += path.length();
+            }
+            return true;
+        }
+
+        @Override
+        public List<String> get() {
+            return visible.stream().map(Paths::text).sorted().toList();
+        }
     }
 }
