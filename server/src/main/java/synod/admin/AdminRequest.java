@@ -1,5 +1,8 @@
 package synod.admin;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -28,5 +31,18 @@ public record AdminRequest(
     public AdminRequest {
         arguments = Map.copyOf(arguments);
         headers = Map.copyOf(headers);
+    }
+
+    /**
+     * Returns the text that the sender of a header meant. Netty reads each byte as one character. Most senders use UTF-8. Bytes
+     * that are not UTF-8 stay ISO-8859-1, which mirrors and some libraries send.
+     */
+    public static String decoded(String header) {
+        try {
+            ByteBuffer bytes = ByteBuffer.wrap(header.getBytes(StandardCharsets.ISO_8859_1));
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+        } catch (CharacterCodingException latin) {
+            return header;
+        }
     }
 }

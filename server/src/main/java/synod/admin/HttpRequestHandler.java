@@ -69,7 +69,10 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     /** The request that waits for the rest of its body; null if there is none. */
     private @Nullable HttpRequest incomplete;
 
-    private final ByteArrayOutputStream received = new ByteArrayOutputStream(0);
+    private ByteArrayOutputStream received = new ByteArrayOutputStream(0);
+
+    /** The share of this request in the {@link BodyBudget}. A route keeps the body until it answers, also without a connection. */
+    private int heldBytes;
 
     /**
      * @param maxBodyBytes the maximum length of a request's body
@@ -94,6 +97,8 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
                 .schedule(
                         () -> {
                             if (context.isRemoved()) {
+                                // A route that has failed without an answer must not keep its share for ever.
+                                releaseBody();
                                 return;
                             }
                             if (stream == null && !isComputing) {
@@ -161,25 +166,36 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
         ByteBuf bytes = content.content();
         int max = routes.bodyBytes(request.uri());
         if (content.decoderResult().isFailure()) {
-            incomplete = null;
             refuse(context, HttpResponseStatus.BAD_REQUEST);
         } else if (bytes.readableBytes() > max - received.size()) {
-            incomplete = null;
-            // The connection stays open until the rest has arrived, so that the sender can read the answer.
             String error = "the body is longer than " + max + " bytes, see jute.maxbuffer";
-            answer(
-                    context,
-                    Routes.Page.of(
-                            HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                            "application/json",
-                            Json.line(Map.of("code", "too_large", "error", error))));
+            refuseBody(context, HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "too_large", error);
+        } else if (!routes.bodies().take(bytes.readableBytes())) {
+            String error = "this server holds too many bodies of requests: try again in a moment";
+            refuseBody(context, HttpResponseStatus.TOO_MANY_REQUESTS, "busy", error);
         } else {
+            heldBytes += bytes.readableBytes();
             received.writeBytes(ByteBufUtil.getBytes(bytes));
             if (content instanceof LastHttpContent) {
                 incomplete = null;
-                route(context, request, Bytes.wrap(received.toByteArray()));
+                Bytes body = Bytes.wrap(received.toByteArray());
+                received = new ByteArrayOutputStream(0);
+                route(context, request, body);
             }
         }
+    }
+
+    /** The connection stays open until the rest has arrived, so that the sender can read the answer. */
+    private void refuseBody(ChannelHandlerContext context, HttpResponseStatus status, String code, String error) {
+        answer(context, Routes.Page.of(status, "application/json", Json.line(Map.of("code", code, "error", error))));
+    }
+
+    private void releaseBody() {
+        incomplete = null;
+        // The timer of the connection keeps this handler in memory after the end.
+        received = new ByteArrayOutputStream(0);
+        routes.bodies().giveBack(heldBytes);
+        heldBytes = 0;
     }
 
     private void route(ChannelHandlerContext context, HttpRequest request, Bytes body) {
@@ -223,9 +239,13 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
 
     private void answer(ChannelHandlerContext context, Routes.Page page) {
         isComputing = false;
+        releaseBody();
         AdminStream body = page.stream();
         if (body == null) {
-            ByteBuf text = ByteBufUtil.writeUtf8(context.alloc(), page.text());
+            // Without the exact length, Netty reserves three bytes for each character.
+            int length = ByteBufUtil.utf8Bytes(page.text());
+            ByteBuf text = context.alloc().buffer(length);
+            ByteBufUtil.reserveAndWriteUtf8(text, page.text(), length);
             DefaultFullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, page.status(), text);
             describe(response, page, text.readableBytes());
             context.writeAndFlush(response).addListener((ChannelFuture written) -> onAnswered(context, written));
@@ -311,6 +331,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         endStream();
+        if (incomplete != null) {
+            releaseBody();
+        }
         context.fireChannelInactive();
     }
 

@@ -1,6 +1,7 @@
 package synod.admin;
 
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -97,7 +98,7 @@ public final class Json {
                     // UTF-8 cannot represent half of a surrogate pair.
                     boolean isBare = Character.isSurrogate(c) && !isPaired(text, i);
                     if (c < ' ' || c == 0x7f || c == 0x2028 || c == 0x2029 || isBare) {
-                        out.append(String.format("\\u%04x", (int) c));
+                        out.append("\\u").append(HexFormat.of().toHexDigits(c));
                     } else {
                         out.append(c);
                     }

@@ -52,6 +52,7 @@ final class Routes {
     private final List<AdminCommand> commands;
     private final Map<String, AdminCommand> byName = new LinkedHashMap<>();
     private final BooleanSupplier isServing;
+    private final BodyBudget bodies;
 
     /**
      * @param pages the pages by path
@@ -70,6 +71,8 @@ final class Routes {
         this.owner = owner;
         this.commands = List.copyOf(commands);
         this.isServing = isServing;
+        this.bodies = new BodyBudget(
+                commands.stream().mapToInt(AdminCommand::bodyBytes).max().orElse(0));
         for (AdminCommand command : commands) {
             for (String name : command.names()) {
                 if (byName.put(name, command) != null) {
@@ -77,6 +80,10 @@ final class Routes {
                 }
             }
         }
+    }
+
+    BodyBudget bodies() {
+        return bodies;
     }
 
     /** Returns true if the path belongs to a command that accepts a body of any size. */

@@ -44,7 +44,7 @@ record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity>
         String login =
                 token == null ? request.authorization() : request.headers().get(LOGIN);
         if (login != null && login.startsWith("digest ")) {
-            Bytes credentials = Paths.of(login.substring("digest ".length()));
+            Bytes credentials = Paths.of(AdminRequest.decoded(login.substring("digest ".length())));
             identities.addAll(SessionlessCaller.of(rules, Bytes.EMPTY, Paths.of("digest"), credentials)
                     .identities());
         } else if (login != null && token != null) {
@@ -113,7 +113,7 @@ record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity>
         return Paths.isValid(path)
                 && (isSuper()
                         || (tree.rows().find(Paths.parent(path)) != null
-                                && firstHidden(tree, Paths.ROOT, path) == null));
+                                && tree.allAclsMatch(Paths.ROOT, path, acl -> may(Acl.READ, acl))));
     }
 
     JsonObject json() {

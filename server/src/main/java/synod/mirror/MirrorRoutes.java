@@ -202,7 +202,11 @@ public final class MirrorRoutes {
     }
 
     private List<Identity> identities(AdminRequest request, String scheme, String credentials) {
-        return SessionlessCaller.of(rules, Paths.of(request.address()), Paths.of(scheme), Paths.of(credentials))
+        return SessionlessCaller.of(
+                        rules,
+                        Paths.of(request.address()),
+                        Paths.of(scheme),
+                        Paths.of(AdminRequest.decoded(credentials)))
                 .identities();
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AddressDelays;
 import synod.admin.AdminAnswer;
@@ -34,7 +35,13 @@ import synod.tree.Tree;
 final class AdminCallers {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
+    private static final int BUSY = 429;
+    private static final int UNAVAILABLE = 503;
     private static final int DELAY_MILLIS = 1_000;
+    private static final int MAX_DELAYED = 1_024;
+
+    /** The values of the header {@code Host} that no name server controls. */
+    private static final Pattern LITERAL_HOST = Pattern.compile("(localhost|[0-9.]*|\\[.*\\])(:[0-9]*)?");
 
     /** @param user the name for the audit log; null if it is unknown */
     private record Decision(
@@ -48,6 +55,7 @@ final class AdminCallers {
     private final Background background;
     private final @Nullable AuditLog audit;
     private final AddressDelays delays = new AddressDelays();
+    private int delayed;
 
     /** @param audit receives protected commands and failed logins; null for none */
     AdminCallers(
@@ -78,20 +86,48 @@ final class AdminCallers {
 
     private void check(AdminRequest request, AdminRole needed, Consumer<AdminAnswer> then, Runnable allowed) {
         if (request.authorization() != null && delays.isDelayed(request.address(), System.nanoTime())) {
-            sockets.loop().schedule(() -> decide(request, needed, then, allowed), DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            delay(then, () -> decide(request, needed, then, allowed));
         } else if (request.authorization() != null && tokens.entryOf(request.authorization()) == null) {
             // The token may be new.
-            background.execute(() -> {
+            boolean isQueued = background.offer(() -> {
                 tokens.reload();
                 sockets.loop().execute(() -> decide(request, needed, then, allowed));
             });
+            if (!isQueued) {
+                then.accept(busy());
+            }
         } else {
             decide(request, needed, then, allowed);
         }
     }
 
+    private void delay(Consumer<AdminAnswer> then, Runnable check) {
+        if (delayed == MAX_DELAYED) {
+            then.accept(busy());
+            return;
+        }
+        delayed++;
+        Runnable later = () -> {
+            delayed--;
+            check.run();
+        };
+        sockets.loop().schedule(later, DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static AdminAnswer busy() {
+        return new AdminAnswer(
+                BUSY, Map.of("code", "busy"), "this server checks too many logins: try again in a moment");
+    }
+
     private void decide(AdminRequest request, AdminRole needed, Consumer<AdminAnswer> then, Runnable allowed) {
-        Decision decision = decide(request, needed);
+        Node replica = node.replica();
+        if (replica == null && request.authorization() != null) {
+            // The login may be right. A 401 would end it in the console.
+            then.accept(new AdminAnswer(
+                    UNAVAILABLE, Map.of("code", "unavailable"), "this server loads its data: try again in a moment"));
+            return;
+        }
+        Decision decision = decide(request, needed, replica);
         AdminAnswer refusal = decision.refusal;
         if (refusal != null && request.authorization() != null) {
             delays.onFailure(request.address(), System.nanoTime());
@@ -106,9 +142,8 @@ final class AdminCallers {
         }
     }
 
-    private Decision decide(AdminRequest request, AdminRole needed) {
+    private Decision decide(AdminRequest request, AdminRole needed, @Nullable Node replica) {
         String authorization = request.authorization();
-        Node replica = node.replica();
         if (authorization == null || replica == null) {
             return new Decision(refused(request, UNAUTHORIZED, "Auth info is missing for the command"), null);
         }
@@ -119,7 +154,16 @@ final class AdminCallers {
                     + token.name() + " has the role " + token.role();
             return new Decision(isEnough ? null : refused(request, FORBIDDEN, error), token.name());
         }
-        String[] parts = authorization.split(" ", -1);
+        String[] parts = AdminRequest.decoded(authorization).split(" ", -1);
+        if (parts[0].equals("ip")
+                && !LITERAL_HOST
+                        .matcher(request.headers().getOrDefault("host", ""))
+                        .matches()) {
+            // This scheme has no secret, and a foreign page can point its own name at this server (DNS rebinding).
+            String error = "Not authorized: a login by address needs the IP address of this server in the URL, not a"
+                    + " name. Or use a token (bin/synod token)";
+            return new Decision(refused(request, FORBIDDEN, error), request.address());
+        }
         SessionlessCaller caller = SessionlessCaller.of(
                 rules, bytes(request.address()), bytes(parts[0]), bytes(parts.length == 2 ? parts[1] : ""));
         if (parts.length > 2 || !caller.isKnown()) {

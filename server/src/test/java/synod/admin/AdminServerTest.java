@@ -11,7 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +27,12 @@ import synod.runtime.Sockets;
 /** Tests of the HTTP server, with clients that use plain sockets. */
 @Timeout(60)
 final class AdminServerTest {
+    private static final int BODY_BYTES = 1 << 20;
+
     private final Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
     private final List<Socket> opened = new ArrayList<>();
     private final Source source = new Source();
+    private final BlockingQueue<Consumer<AdminAnswer>> unanswered = new LinkedBlockingQueue<>();
     private volatile boolean isServing = true;
     private int port;
     private @Nullable AdminServer server;
@@ -74,6 +79,7 @@ final class AdminServerTest {
                         (request, then) -> then.accept(new AdminAnswer(503, Map.of(), "not today"))),
                 new AdminCommand(
                         List.of("upload"), true, true, 0, (request, then) -> then.accept(AdminAnswer.ofStatus(503))),
+                new AdminCommand(List.of("/slow"), true, false, BODY_BYTES, (request, then) -> unanswered.add(then)),
                 new AdminCommand(
                         List.of("long"),
                         true,
@@ -245,6 +251,38 @@ final class AdminServerTest {
         socket.getOutputStream().write(new byte[3_000_000]);
         String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(answer).startsWith("HTTP/1.1 503 ").contains("\"command\" : \"upload\"");
+    }
+
+    private Socket put(int sentBytes) throws IOException {
+        Socket socket = open();
+        String head = "PUT /slow HTTP/1.1\r\nContent-Length: " + BODY_BYTES + "\r\n\r\n";
+        socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+        socket.getOutputStream().write(new byte[sentBytes]);
+        return socket;
+    }
+
+    @Test
+    void limitsBytesOfBodiesUntilTheirRoutesAnswer() throws Exception {
+        start(20_000);
+        for (int i = 0; i < 3; i++) {
+            Socket incomplete = put(BODY_BYTES - 1);
+            incomplete.shutdownOutput();
+            assertThat(incomplete.getInputStream().read()).isEqualTo(-1);
+        }
+        List<Consumer<AdminAnswer>> waiting = new ArrayList<>();
+        for (int i = 0; i < 16; i++) {
+            Socket complete = put(BODY_BYTES);
+            waiting.add(unanswered.take());
+            complete.close();
+        }
+        assertThat(new String(put(BODY_BYTES).getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .startsWith("HTTP/1.1 429 ")
+                .contains("\"busy\"");
+        waiting.get(0).accept(AdminAnswer.ofStatus(401));
+        Socket next = put(BODY_BYTES);
+        unanswered.take().accept(AdminAnswer.ofStatus(200));
+        assertThat(new String(next.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .startsWith("HTTP/1.1 200 ");
     }
 
     @Test
