@@ -103,6 +103,11 @@ public final class TreeLoader {
         return block.length();
     }
 
+    /** Returns the tree as far as it is loaded. Only its size may be used. */
+    public Tree partial() {
+        return tree;
+    }
+
     /** Returns true if the end of the snapshot was read. */
     public boolean isComplete() {
         return isComplete;

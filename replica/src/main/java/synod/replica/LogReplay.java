@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.DiskFile;
 import synod.journal.JournalRecord;
@@ -26,7 +26,6 @@ import synod.replica.log.OutgoingBatches;
 import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.zookeeper.ChangeTracer;
-import synod.replica.zookeeper.ZnodeChange;
 import synod.replica.zookeeper.ZooKeeperSettings;
 import synod.snapshot.SnapshotFile;
 import synod.tree.Tree;
@@ -39,6 +38,9 @@ import synod.wire.peer.RecordCodec;
 public final class LogReplay {
     /** The approximate memory of a znode in the tree and in a {@link ChangeTracer}, without its path and data. */
     private static final int ZNODE_BYTES = 350;
+
+    /** The approximate memory of a value that waits for an earlier slot, without its weight. */
+    private static final int WAITING_BYTES = 128;
 
     private static final int TICK_MILLIS = 2_000;
 
@@ -85,7 +87,7 @@ public final class LogReplay {
         this.snapshots = snapshots;
         this.lastSlot = lastSlot;
         this.maxBytes = maxBytes;
-        scan(this::index);
+        scan(this::index, () -> true);
     }
 
     /** Returns the approximate memory that a replay needs for this tree, in bytes. */
@@ -93,9 +95,9 @@ public final class LogReplay {
         return tree.approximateDataSize() + (long) ZNODE_BYTES * tree.nodeCount();
     }
 
-    private void scan(Replay records) {
+    private void scan(Replay records, BooleanSupplier continues) {
         for (String name : journal.names()) {
-            if (JournalScan.isSegment(name)) {
+            if (JournalScan.isSegment(name) && continues.getAsBoolean()) {
                 try (DiskFile file = journal.read(name)) {
                     JournalScan.read(file, records);
                 }
@@ -159,7 +161,7 @@ public final class LogReplay {
      * @return false if the changes must not be used: the replay has led to another state, or needs too much memory
      * @throws synod.snapshot.DamagedSnapshotException if the server has reused the file of the snapshot
      */
-    public boolean run(Base base, long digest, ChangeTracer.Scope scope, Consumer<ZnodeChange> changes) {
+    public boolean run(Base base, long digest, ChangeTracer.Scope scope, ChangeTracer.Receiver changes) {
         Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
         LogApplier applier = load(base, services);
         if (applier == null) {
@@ -169,22 +171,28 @@ public final class LogReplay {
         OutgoingBatches nobody = new OutgoingBatches(NodeId.of(0), 1, 1);
         Tree tree = services.zookeeper().tree();
         TreeMap<Long, Value> early = new TreeMap<>();
+        // If the server has reused a segment since the first scan, all later values would wait for ever.
+        long[] earlyBytes = {0};
+        BooleanSupplier fits = () -> bytesOf(tree) + earlyBytes[0] <= maxBytes;
         firstMillis = 0;
-        scan((position, entry) -> {
+        Replay records = (position, entry) -> {
             long distance = lastSlot - entry.slot();
             boolean isChosen = distance >= 0 && distance < positions.length && positions[(int) distance] == position;
             if (isChosen
                     && entry.slot() > base.slot
-                    && bytesOf(tree) <= maxBytes
+                    && fits.getAsBoolean()
                     && decode(entry) instanceof Record.Accepted value) {
                 early.put(value.slot(), value.value());
-                while (early.containsKey(applier.appliedSlot() + 1)) {
+                earlyBytes[0] += WAITING_BYTES + value.value().weight();
+                while (early.containsKey(applier.appliedSlot() + 1) && bytesOf(tree) <= maxBytes) {
                     Map.Entry<Long, Value> next = Objects.requireNonNull(early.pollFirstEntry());
+                    earlyBytes[0] -= WAITING_BYTES + next.getValue().weight();
                     firstMillis = firstMillis == 0 ? StoppedServer.timeOf(next.getValue()) : firstMillis;
                     StoppedServer.apply(applier, next.getKey(), next.getValue(), nobody);
                 }
             }
-        });
+        };
+        scan(records, fits);
         return applier.appliedSlot() == lastSlot && applier.digest() == digest;
     }
 
@@ -203,7 +211,16 @@ public final class LogReplay {
                 }
                 // The first pass finds damage. The loader must only see blocks that are good.
                 loader.begin(SnapshotFile.read(file, base.snapshot, block -> {}));
-                SnapshotFile.read(file, base.snapshot, loader::block);
+                // A small znode needs many times more memory than room in the file.
+                BooleanSupplier fits = () -> bytesOf(services.partialTree()) <= maxBytes;
+                SnapshotFile.read(file, base.snapshot, block -> {
+                    if (fits.getAsBoolean()) {
+                        loader.block(block);
+                    }
+                });
+                if (!fits.getAsBoolean()) {
+                    return null;
+                }
             }
         }
         LogApplier applier = loader.finish();

@@ -25,6 +25,7 @@ import synod.replica.zookeeper.ZooKeeperCommands;
 import synod.replica.zookeeper.ZooKeeperService;
 import synod.replica.zookeeper.ZooKeeperSettings;
 import synod.replica.zookeeper.ZooKeeperState;
+import synod.tree.Tree;
 
 /**
  * The services of a server during one start. Every server has all services: the configuration opens or closes the ports for
@@ -64,6 +65,11 @@ public final class Services {
     /** Returns the state of the ZooKeeper service, when it is loaded. */
     ZooKeeperState zookeeper() {
         return zookeeper.state().state();
+    }
+
+    /** See {@link ZooKeeperService#partialTree}. */
+    Tree partialTree() {
+        return service.partialTree();
     }
 
     /** Returns the state machine of the ZooKeeper service, when it is loaded. */

@@ -42,7 +42,7 @@ final class ReplayTest {
     /** The highest level that is part of a release. The recordings up to this level must never change. */
     private static final int RELEASED = FeatureLevel.NONE;
 
-    private static final Path RECORDINGS = Path.of("src/test/resources/synod/replica/replay");
+    static final Path RECORDINGS = Path.of("src/test/resources/synod/replica/replay");
     private static final String DIGESTS = "digests.txt";
 
     /** The recorded files are text, so that changes of them can be reviewed and merged. */
@@ -65,7 +65,7 @@ final class ReplayTest {
                 .isEqualTo(Files.readAllLines(folder.resolve(DIGESTS)));
     }
 
-    private static Disk read(Path folder) throws IOException {
+    static Disk read(Path folder) throws IOException {
         MemoryDisk disk = new MemoryDisk();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "journal-*")) {
             for (Path file : files) {

@@ -65,13 +65,16 @@ final class HistoryRoute {
     }
 
     /** The newest changes before a cursor, up to a number and a size. */
-    private static final class Newest {
+    private static final class Newest implements ChangeTracer.Receiver {
         private final int limit;
         private final long zxid;
         private final int part;
         private final ArrayDeque<ZnodeChange> changes = new ArrayDeque<>();
         private long bytes;
-        private boolean hasOlder;
+
+        /** The newest change for which the page had no room. */
+        private @Nullable ZnodeChange older;
+
         private long sinceMillis;
 
         Newest(AdminArguments arguments) {
@@ -87,26 +90,31 @@ final class HistoryRoute {
         void clear() {
             changes.clear();
             bytes = 0;
-            hasOlder = false;
+            older = null;
         }
 
-        void add(ZnodeChange change) {
+        @Override
+        public void onChange(ZnodeChange change) {
             if (change.zxid() < zxid || (change.zxid() == zxid && change.part() < part)) {
                 changes.addFirst(change);
                 bytes += change.bytes();
                 while (changes.size() > limit || (bytes > PAGE_BYTES && changes.size() > 1)) {
-                    bytes -= changes.removeLast().bytes();
-                    hasOlder = true;
+                    older = changes.removeLast();
+                    bytes -= older.bytes();
                 }
             }
         }
 
+        /** This also applies after the cursor. The present tree cannot tell it, because the znode may be gone. */
+        @Override
+        public void onHidden(Bytes path) {
+            changes.removeIf(change -> Paths.contains(path, change.path()));
+            bytes = changes.stream().mapToLong(ZnodeChange::bytes).sum();
+        }
+
         @Nullable
         String next() {
-            return hasOlder
-                    ? JsonObject.hex(changes.getLast().zxid()) + "-"
-                            + changes.getLast().part()
-                    : null;
+            return older == null ? null : JsonObject.hex(older.zxid()) + "-" + (older.part() + 1);
         }
     }
 
@@ -153,7 +161,8 @@ final class HistoryRoute {
             for (int attempt = 1; !replay(status, scope, newest); attempt++) {
                 if (attempt == ATTEMPTS) {
                     throw ApiException.unavailable(
-                            "the files of this server do not lead to its present state at the moment: try again, or ask another server");
+                            "the files of this server do not lead to its present state at the moment, or the earlier tree is too"
+                                    + " large for its heap: try again, or ask another server");
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
@@ -166,7 +175,7 @@ final class HistoryRoute {
             LogReplay replay = new LogReplay(journal, snapshots, status.appliedSlot(), maxBytes);
             for (LogReplay.Base base : replay.bases()) {
                 newest.clear();
-                if (replay.run(base, status.digest(), scope, newest::add)) {
+                if (replay.run(base, status.digest(), scope, newest)) {
                     newest.sinceMillis = replay.firstMillis();
                     return true;
                 }

@@ -7,10 +7,21 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.gateway.Wire;
+import synod.journal.DiskFile;
+import synod.kernel.Bytes;
+import synod.replica.LogReplay;
+import synod.replica.zookeeper.ChangeTracer;
+import synod.replica.zookeeper.ZnodeChange;
+import synod.runtime.FileDisk;
+import synod.snapshot.SnapshotFile;
+import synod.tree.Paths;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests of {@code /api/v1/history}, against running servers. */
@@ -83,6 +94,84 @@ final class HistoryApiTest extends ApiTestCase {
         assertThat(ok(server, viewer, "GET history/?subtree=true").body()).doesNotContain("gold");
     }
 
+    @Test
+    void valuesStayHiddenAfterTheirZnodeIsGone() throws IOException {
+        Server server = alone("");
+        ok(server, owner, "POST tree/open", "plain");
+        for (String path : List.of("s", "p", "p/a", "p/b")) {
+            ok(server, owner, "POST tree/" + path, "gold");
+        }
+        String cursor = ok(server, viewer, "GET history/?subtree=true&limit=1").field("next");
+        ok(server, owner, "POST tree/s?op=acl&version=0&" + PRIVATE);
+        ok(server, owner, "POST tree/p?op=acl&version=0&" + PRIVATE);
+        ok(server, owner, "POST tree/s?op=move&to=/t");
+        ok(server, owner, "DELETE tree/p?recursive=true");
+        for (String request : List.of("s", "p?subtree=true", "?subtree=true", "?subtree=true&before=" + cursor)) {
+            assertThat(ok(server, viewer, "GET history/" + request).body()).doesNotContain("gold");
+            assertThat(ok(server, owner, "GET history/" + request).body()).contains("gold");
+        }
+        // A page can lose all its changes, and must still lead to the older ones.
+        List<String> values = new ArrayList<>();
+        for (String next = "0x7fffffffffffffff-0"; !next.equals("null"); ) {
+            Answer page = ok(server, viewer, "GET history/?subtree=true&limit=2&before=" + next);
+            values.addAll(page.all("data"));
+            next = page.field("next");
+        }
+        assertThat(values).contains("plain").doesNotContain("gold");
+    }
+
+    /** The files of a folder. It counts how often they are listed. */
+    private record ListedFolder(Path path, AtomicInteger listings) implements LogReplay.Folder {
+        @Override
+        public List<String> names() {
+            listings.incrementAndGet();
+            return List.of();
+        }
+
+        @Override
+        public DiskFile read(String name) {
+            return FileDisk.readOnly(path.resolve(name));
+        }
+    }
+
+    @Test
+    void replayDoesNotBeginAtASmallFileWithALargeTree() throws IOException {
+        Server server = alone("snapCount=20\n");
+        writeAll(server, family("/many", 500));
+        await(() -> {
+            ok(server, operator, "PUT tree/many?version=-1");
+            return !ok(server, viewer, "GET now?series=false")
+                    .field("snapshotBytes")
+                    .matches("null|-1|[0-9]{1,4}");
+        });
+        close(server);
+        Path snapshot;
+        try (Stream<Path> files = Files.walk(folder)) {
+            snapshot = files.filter(file -> SnapshotFile.slotOf(String.valueOf(file.getFileName())) > 0)
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+        String name = String.valueOf(snapshot.getFileName());
+        LogReplay.Base base = new LogReplay.Base(SnapshotFile.slotOf(name), name);
+        ListedFolder files = new ListedFolder(snapshot.resolveSibling(""), new AtomicInteger());
+        LogReplay replay = new LogReplay(files, files, base.slot(), Files.size(snapshot));
+        files.listings.set(0);
+        ChangeTracer.Receiver none = new ChangeTracer.Receiver() {
+            @Override
+            public void onChange(ZnodeChange change) {
+                throw new AssertionError(change);
+            }
+
+            @Override
+            public void onHidden(Bytes path) {
+                throw new AssertionError(path);
+            }
+        };
+        assertThat(replay.run(base, 0, new ChangeTracer.Scope(Paths.ROOT, true, acl -> true), none))
+                .isFalse();
+        assertThat(files.listings).as("scans of the journal").hasValue(0);
+    }
+
     /** A server that has fetched a snapshot has a gap in its journal. */
     @Test
     @Tag("full")
@@ -130,5 +219,9 @@ final class HistoryApiTest extends ApiTestCase {
         assertThat(copied.all("cause")).containsExactly("mirror", "mirror");
         assertThat(copied.all("data")).containsExactly("one", "two", "one");
         assertThat(ask(mirror, operator, "PUT tree/a?version=1").status()).isIn(403, 503);
+        ok(source, owner, "POST tree/a?op=acl&version=0&" + PRIVATE);
+        ok(source, owner, "DELETE tree/a?version=1");
+        await(() -> ask(mirror, viewer, "GET tree/a").status() == 404);
+        assertThat(ok(mirror, viewer, "GET history/a").all("data")).isEmpty();
     }
 }

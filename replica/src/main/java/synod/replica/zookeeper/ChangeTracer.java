@@ -1,9 +1,9 @@
 package synod.replica.zookeeper;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -30,10 +30,19 @@ public final class ChangeTracer implements WriteResults {
         }
     }
 
+    /** Receives the changes, oldest first. */
+    public interface Receiver {
+        /** Takes a change that the reader could see at its time. */
+        void onChange(ZnodeChange change);
+
+        /** The reader has lost the permission for a znode. It must not see the earlier changes at and below this path. */
+        void onHidden(Bytes path);
+    }
+
     private final ZooKeeperState state;
     private final Turn turn;
     private final Scope scope;
-    private final Consumer<ZnodeChange> receiver;
+    private final Receiver receiver;
 
     /** The znodes of the scope before the current transaction. They share their data with the tree. */
     private final Map<String, ZnodeRow> earlier = new LinkedHashMap<>();
@@ -46,7 +55,7 @@ public final class ChangeTracer implements WriteResults {
     private long lastZxid;
     private int parts;
 
-    private ChangeTracer(ZooKeeperState state, Turn turn, Scope scope, Consumer<ZnodeChange> receiver) {
+    private ChangeTracer(ZooKeeperState state, Turn turn, Scope scope, Receiver receiver) {
         this.state = state;
         this.turn = turn;
         this.scope = scope;
@@ -57,7 +66,7 @@ public final class ChangeTracer implements WriteResults {
     }
 
     /** Reports the changes of all further commands. The state must have no clients. */
-    public static void trace(ZooKeeperCommands commands, Turn turn, Scope scope, Consumer<ZnodeChange> receiver) {
+    public static void trace(ZooKeeperCommands commands, Turn turn, Scope scope, Receiver receiver) {
         commands.setResults(new ChangeTracer(commands.state(), turn, scope, receiver));
     }
 
@@ -112,7 +121,16 @@ public final class ChangeTracer implements WriteResults {
 
     @Override
     public void onMirrored(Changes changes, boolean isJump) {
+        // A mirror reports no changes of access lists, so a remembered row can have an older list than a deleted znode.
+        List<Bytes> closed = new ArrayList<>();
+        for (int i = 0; i < changes.size(); i++) {
+            ZnodeRow known = earlier.get(Paths.text(changes.path(i)));
+            if (known != null && mayRead(known) && !scope.mayRead.test(changes.acl(i))) {
+                closed.add(changes.path(i));
+            }
+        }
         report(changes.paths(), ZnodeChange.Cause.MIRROR, null);
+        closed.forEach(receiver::onHidden);
     }
 
     private void report(List<Bytes> changed, ZnodeChange.Cause cause, @Nullable Caller by) {
@@ -126,15 +144,19 @@ public final class ChangeTracer implements WriteResults {
         for (Bytes path : paths) {
             ZnodeRow before = earlier.get(Paths.text(path));
             ZnodeRow after = state.tree().rows().find(path);
+            if (before != null && mayRead(before) && !mayRead(after)) {
+                receiver.onHidden(path);
+            }
             if (!isVisible(path)) {
                 continue;
             }
             if (before != null && after != null && before.czxid() != after.czxid()) {
-                receiver.accept(new ZnodeChange(lastZxid, parts++, turn.timeMillis(), path, cause, by, before, null));
+                receiver.onChange(new ZnodeChange(lastZxid, parts++, turn.timeMillis(), path, cause, by, before, null));
                 before = null;
             }
             if (before != null || after != null) {
-                receiver.accept(new ZnodeChange(lastZxid, parts++, turn.timeMillis(), path, cause, by, before, after));
+                receiver.onChange(
+                        new ZnodeChange(lastZxid, parts++, turn.timeMillis(), path, cause, by, before, after));
             }
         }
         // Not earlier: a multi can delete a hidden znode together with its children.
@@ -143,10 +165,9 @@ public final class ChangeTracer implements WriteResults {
 
     private boolean isVisible(Bytes path) {
         Bytes at = path;
-        while (mayRead(earlier.get(Paths.text(at)))
-                && mayRead(state.tree().rows().find(at))) {
+        while (mayRead(earlier.get(Paths.text(at)))) {
             if (at.length() == scope.root.length()) {
-                return true;
+                return state.tree().allAclsMatch(scope.root, path, scope.mayRead);
             }
             at = Paths.parent(at);
         }

@@ -43,6 +43,11 @@ final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
         tree.divertTo(visitor);
     }
 
+    /** See {@link TreeLoader#partial}. */
+    Tree partialTree() {
+        return tree.partial();
+    }
+
     @Override
     public void accept(Bytes block) throws MalformedBytesException {
         try {
