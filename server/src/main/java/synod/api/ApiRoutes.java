@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import synod.admin.AdminAnswer;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRole;
 import synod.admin.AdminTokens;
@@ -28,6 +27,7 @@ public final class ApiRoutes implements AutoCloseable {
     private final SideThread sums;
     private final SideThread lookups;
     private final SideThread replays;
+    private final LastingAnswers lasting = new LastingAnswers();
 
     /** Creates the routes. Their threads start with their first task. */
     public ApiRoutes(ApiSources sources, EventFeed events, FigureSeries series, MemberRelay relay) {
@@ -94,7 +94,7 @@ public final class ApiRoutes implements AutoCloseable {
             if (member == self) {
                 route.accept(call);
             } else {
-                relay.pass(call, member, lookups);
+                relay.pass(call, member, lookups, lasting);
             }
         };
     }
@@ -119,9 +119,7 @@ public final class ApiRoutes implements AutoCloseable {
         AdminTokens.Entry token = sources.tokens().entryOf(call.request().authorization());
         BooleanSupplier isAllowed =
                 () -> token == null || sources.tokens().tokens().entries().contains(token);
-        call.then()
-                .accept(AdminAnswer.ofConnection(
-                        (request, channel) -> events.open(channel, lastId, wantsPictures, isAllowed)));
+        call.then().accept(lasting.of((request, channel) -> events.open(channel, lastId, wantsPictures, isAllowed)));
     }
 
     @Override

@@ -147,7 +147,6 @@ public final class EventFeed {
                 .set("x-content-type-options", "nosniff")
                 .set(HttpHeaderNames.CONNECTION, "close")
                 .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-        channel.pipeline().addLast(new QuietEnd());
         channel.writeAndFlush(response);
         Reader reader = new Reader(channel, wantsPictures, isAllowed, lastId);
         readers.add(reader);

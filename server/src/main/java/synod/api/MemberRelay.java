@@ -1,8 +1,6 @@
 package synod.api;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -13,7 +11,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -29,8 +26,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import synod.admin.AdminAnswer;
-import synod.admin.Json;
 import synod.kernel.HostPort;
 import synod.runtime.Sockets;
 import synod.security.Tls;
@@ -48,22 +43,25 @@ public final class MemberRelay {
     private static final List<String> PASSED = List.of("authorization", ApiCaller.LOGIN, "last-event-id");
 
     private final Sockets http;
+    private final HostPort own;
     private final IntFunction<@Nullable HostPort> addresses;
     private final @Nullable Tls tls;
 
     /**
      * @param http the thread of the HTTP server
+     * @param own the address on which the HTTP server listens
      * @param addresses returns the HTTP port of a member, or null; called on the event loop
      * @param tls the stores for the connection; null for a connection without TLS
      */
-    public MemberRelay(Sockets http, IntFunction<@Nullable HostPort> addresses, @Nullable Tls tls) {
+    public MemberRelay(Sockets http, HostPort own, IntFunction<@Nullable HostPort> addresses, @Nullable Tls tls) {
         this.http = http;
+        this.own = own;
         this.addresses = addresses;
         this.tls = tls;
     }
 
     /** @param lookups resolves the name of the member */
-    void pass(ApiCall call, int member, SideThread lookups) {
+    void pass(ApiCall call, int member, SideThread lookups, LastingAnswers lasting) {
         HostPort address = addresses.apply(member);
         if (address == null || call.request().headers().containsKey(ApiCaller.FORWARDED)) {
             throw new IllegalArgumentException("server " + member
@@ -77,10 +75,43 @@ public final class MemberRelay {
             if (resolved.isUnresolved()) {
                 throw unreachable(member, address, "this name does not exist");
             }
+            List<String> passed = tls != null
+                    ? PASSED
+                    : passedWithoutTls(
+                            Sockets.resolve(own), resolved, call.caller().role() != null);
             return () -> call.then()
-                    .accept(AdminAnswer.ofConnection(
-                            (request, channel) -> new Link(member, address, channel).open(resolved, request)));
+                    .accept(lasting.of(
+                            (request, channel) -> new Link(member, address, channel).open(resolved, request, passed)));
         });
+    }
+
+    /**
+     * Returns the names of the headers that may go to a member in clear text. A password never leaves the machine in this way.
+     *
+     * @throws ApiException if the login must not be sent
+     */
+    static List<String> passedWithoutTls(InetSocketAddress own, InetSocketAddress member, boolean hasToken) {
+        if (isLoopback(member)) {
+            return PASSED;
+        }
+        if (isLoopback(own)) {
+            // The member probably listens in the same way. Then any user of its machine can open the port that others
+            // reach.
+            throw needsTls("this HTTP port listens only on loopback, so no login leaves the machine without TLS");
+        }
+        if (!hasToken) {
+            throw needsTls("a password does not go to another member without TLS, unlike a token");
+        }
+        return PASSED.stream().filter(name -> !name.equals(ApiCaller.LOGIN)).toList();
+    }
+
+    private static boolean isLoopback(InetSocketAddress address) {
+        return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
+    }
+
+    private static ApiException needsTls(String reason) {
+        return new ApiException(
+                ApiException.FORBIDDEN, "needs_tls", reason + ": ask that member directly, or set admin.forceHttps");
     }
 
     private static ApiException unreachable(int member, HostPort address, String reason) {
@@ -105,12 +136,11 @@ public final class MemberRelay {
             this.caller = caller;
         }
 
-        void open(InetSocketAddress resolved, HttpRequest original) {
+        void open(InetSocketAddress resolved, HttpRequest original, List<String> passed) {
             HttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, original.uri());
-            PASSED.forEach(
+            passed.forEach(
                     name -> request.headers().set(name, original.headers().getAll(name)));
             request.headers().set(HttpHeaderNames.HOST, address.toString()).set(ApiCaller.FORWARDED, "1");
-            caller.pipeline().addLast(new QuietEnd());
             ChannelFuture connected = new Bootstrap()
                     .group(http.loop())
                     .channel(http.stream())
@@ -185,19 +215,7 @@ public final class MemberRelay {
                 caller.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
                 return;
             }
-            String error = String.valueOf(unreachable(member, address, reason).getMessage());
-            ByteBuf body = ByteBufUtil.writeUtf8(
-                    caller.alloc(),
-                    Json.line(JsonObject.of("code", "unreachable")
-                                    .with("error", error)
-                                    .get()) + "\n");
-            HttpResponse response =
-                    new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.BAD_GATEWAY, body);
-            response.headers()
-                    .set(HttpHeaderNames.CONTENT_TYPE, "application/json")
-                    .set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes())
-                    .set(HttpHeaderNames.CONNECTION, "close");
-            caller.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+            LastingAnswers.refuse(caller, unreachable(member, address, reason));
         }
     }
 }

@@ -134,6 +134,7 @@ final class HttpPorts implements AutoCloseable {
                 .findFirst()
                 .orElse(null);
         AdminTls secure = tls.admin();
+        AdminSettings commands = configuration.admin();
         ApiSources sources = new ApiSources(
                 node,
                 sockets.loop(),
@@ -149,7 +150,11 @@ final class HttpPorts implements AutoCloseable {
                 sources,
                 picture.feed(),
                 picture.series(),
-                new MemberRelay(http, members, secure == null ? null : secure.tls()));
+                new MemberRelay(
+                        http,
+                        commands == null ? new HostPort("", 0) : commands.address(),
+                        members,
+                        secure == null ? null : secure.tls()));
     }
 
     private List<AdminCommand> routes(

@@ -3,17 +3,23 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.admin.TokenFile;
 import synod.client.tls.StoreType;
 import synod.gateway.Wire;
+import synod.journal.Disk;
+import synod.runtime.HostEnvironment;
 import synod.security.SelfMade;
 
 /** Tests of the routes with the state of a server, its sessions and its events. */
@@ -46,6 +52,23 @@ final class OverviewApiTest extends ApiTestCase {
         for (String route : List.of("now", "events", "settings", "top", "sessions", "locks", "history/")) {
             assertThat(ask(server, "Accept: */*", "GET " + route).status()).isEqualTo(401);
         }
+    }
+
+    @Test
+    void loadingServerDoesNotCallALoginWrong() throws IOException {
+        int port = freePort();
+        List<String> answers = new CopyOnWriteArrayList<>();
+        // The server opens its disks after its HTTP port, and before it has a replica.
+        UnaryOperator<Disk> asking = disk -> {
+            if (answers.isEmpty()) {
+                answers.add(get(port, "/api/v1/now", "*/*\r\n" + viewer));
+            }
+            return disk;
+        };
+        start(
+                "dataDir=" + folder + "\nadmin.serverPort=" + port + "\n",
+                new HostEnvironment(asking, System::currentTimeMillis));
+        assertThat(answers.get(0)).startsWith("HTTP/1.1 503").contains("\"unavailable\"");
     }
 
     /** Item 115. */
@@ -98,6 +121,33 @@ final class OverviewApiTest extends ApiTestCase {
             upTo(socket, "event: now\ndata: {\"timeMillis\"");
             Files.delete(folder.resolve(TokenFile.NAME));
             socket.getInputStream().readAllBytes();
+        }
+    }
+
+    @Test
+    void streamsLeavePlacesForMirrors() throws IOException {
+        Server server = alone("");
+        List<Socket> streams = new ArrayList<>();
+        try {
+            for (int i = 0; i < 32; i++) {
+                streams.add(stream(server, "", viewer));
+                upTo(streams.get(i), "text/event-stream");
+            }
+            assertThat(statusOfStream(server)).startsWith("HTTP/1.1 429");
+            streams.get(0).close();
+            await(() -> statusOfStream(server).startsWith("HTTP/1.1 200"));
+        } finally {
+            for (Socket socket : streams) {
+                socket.close();
+            }
+        }
+    }
+
+    private String statusOfStream(Server server) {
+        try (Socket socket = stream(server, "", viewer)) {
+            return upTo(socket, "\r\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
