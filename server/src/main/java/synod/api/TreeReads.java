@@ -24,7 +24,9 @@ final class TreeReads {
     private static final int MAX_SEARCHED = 200_000;
 
     private static final int EXCERPT_BYTES = 80;
-    private static final int EXPORT_BYTES = 1 << 20;
+
+    /** A page of hits or of an export ends after this many bytes. */
+    private static final int PAGE_BYTES = 1 << 20;
 
     private final SlicedWork work;
 
@@ -133,8 +135,9 @@ final class TreeReads {
         TextSearch search = new TextSearch(text);
         List<JsonObject> hits = new ArrayList<>();
         int[] searched = {0};
+        int[] bytes = {0};
         VisibleWalk.Visitor look = row -> {
-            if (hits.size() == limit || searched[0] == MAX_SEARCHED) {
+            if (hits.size() == limit || searched[0] == MAX_SEARCHED || bytes[0] >= PAGE_BYTES) {
                 return false;
             }
             searched[0]++;
@@ -145,6 +148,7 @@ final class TreeReads {
                 int from = Math.max(0, index - EXCERPT_BYTES / 4);
                 String excerpt =
                         index < 0 ? null : Paths.text(data.slice(from, Math.min(EXCERPT_BYTES, data.length() - from)));
+                bytes[0] += row.path().length();
                 hits.add(JsonObject.of("path", Paths.text(row.path()))
                         .with("inName", isInName)
                         .with("inData", index >= 0)
@@ -191,7 +195,7 @@ final class TreeReads {
         List<Supplier<JsonObject>> znodes = new ArrayList<>();
         int[] bytes = {0};
         VisibleWalk.Visitor collect = row -> {
-            if (bytes[0] >= EXPORT_BYTES) {
+            if (bytes[0] >= PAGE_BYTES) {
                 return false;
             }
             if (!row.isEphemeral()) {

@@ -77,8 +77,17 @@ final class TreeWrites {
                 .text("acl")
                 .lines()
                 .map(AccessRule::parse)
-                .map(rule -> Acl.of(rule.permissions(), rule.scheme(), rule.id()))
+                .map(TreeWrites::entry)
                 .toList();
+    }
+
+    private static Acl entry(AccessRule rule) {
+        if (rule.scheme().equals("digest") && rule.id().endsWith(":x")) {
+            throw new IllegalArgumentException(
+                    "the entry " + rule + " has x instead of a hash, and would lock its owner"
+                            + " out: read the access list with the permission admin");
+        }
+        return Acl.of(rule.permissions(), rule.scheme(), rule.id());
     }
 
     private void create(ApiCall call) {
@@ -225,10 +234,17 @@ final class TreeWrites {
         }
     }
 
-    /** Returns the number of znodes in a subtree. */
-    private int size(Bytes root) {
+    /** Returns the number of znodes in the subtree. It must be the argument {@code count}, if there is one. */
+    private int confirmedSize(ApiCall call) {
         Znode znode = new Znode();
-        return work.node().tree().find(root, znode) ? 1 + znode.descendants() : 0;
+        int size = work.node().tree().find(call.path(), znode) ? 1 + znode.descendants() : 0;
+        if (call.arguments().number("count", size, 0, Integer.MAX_VALUE) != size) {
+            throw new ApiException(
+                    ApiException.CONFLICT,
+                    "count_changed",
+                    Paths.text(call.path()) + " has " + size + " znodes now: check it again");
+        }
+        return size;
     }
 
     private void deletePiece(ApiCall call) {
@@ -237,12 +253,7 @@ final class TreeWrites {
         if (Paths.isReserved(root)) {
             throw ApiException.of(ErrorCode.BAD_ARGUMENTS, root);
         }
-        if (call.arguments().number("count", size(root), 0, Integer.MAX_VALUE) != size(root)) {
-            throw new ApiException(
-                    ApiException.CONFLICT,
-                    "count_changed",
-                    Paths.text(root) + " has " + size(root) + " znodes now: check it again");
-        }
+        confirmedSize(call);
         Piece piece = new Piece();
         List<String> deleted = new ArrayList<>();
         // A znode is due when the walk has left its subtree.
@@ -262,11 +273,14 @@ final class TreeWrites {
         VisibleWalk walk = new VisibleWalk(call);
         walk.run(work, row -> closeUpTo.test(row.path()) && open.add(row), () -> {
             refuseHidden(walk, call);
+            // The caller confirms the rest with the next request. So it must not count znodes that are created from now
+            // on.
+            int size = confirmedSize(call);
             boolean isLast = walk.next() == null && closeUpTo.test(Paths.ROOT);
             sender.send(
                     call,
                     piece.requests(),
-                    reply -> JsonObject.of("deleted", deleted).with("remaining", isLast ? 0 : size(root)));
+                    reply -> JsonObject.of("deleted", deleted).with("remaining", isLast ? 0 : size - deleted.size()));
         });
     }
 }

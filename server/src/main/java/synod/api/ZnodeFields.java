@@ -38,20 +38,29 @@ final class ZnodeFields {
         return () -> withData(new JsonObject(), data).with("length", length(data));
     }
 
-    /** Adds the data as {@code synod export} writes it. */
+    /** Adds the data in the form that {@code synod import} reads. */
     static JsonObject withData(JsonObject object, @Nullable Bytes data) {
         if (data == null) {
             return object.with("data", null).with("encoding", null);
         }
+        String text = plainText(data);
+        return object.with("data", text == null ? Base64.getEncoder().encodeToString(data.toArray()) : text)
+                .with("encoding", text == null ? "base64" : "utf-8");
+    }
+
+    /** Returns null unless the data is UTF-8 without control characters. JSON needs six bytes for each of those. */
+    private static @Nullable String plainText(Bytes data) {
+        for (int i = 0; i < data.length(); i++) {
+            int c = data.at(i) & 0xff;
+            if (c == 0x7f || (c < ' ' && c != '\t' && c != '\r' && c != '\n')) {
+                return null;
+            }
+        }
         try {
             ByteBuffer bytes = ByteBuffer.wrap(data.array(), data.offset(), data.length());
-            return object.with(
-                            "data",
-                            StandardCharsets.UTF_8.newDecoder().decode(bytes).toString())
-                    .with("encoding", "utf-8");
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException binary) {
-            return object.with("data", Base64.getEncoder().encodeToString(data.toArray()))
-                    .with("encoding", "base64");
+            return null;
         }
     }
 

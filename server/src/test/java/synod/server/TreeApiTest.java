@@ -6,12 +6,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.gateway.Wire;
@@ -126,6 +130,100 @@ final class TreeApiTest extends ApiTestCase {
         }
     }
 
+    @Test
+    void walkContinuesAfterTheHighestHiddenAncestor() throws IOException {
+        Server server = alone("");
+        writeAll(server, List.of("/a", "/a/b", "/a/b/c", "/a/b/c/d", "/a/b/c/d/e", "/a/b/other"));
+        ok(server, owner, "POST tree/a/b/c/d?op=acl&version=0&" + PRIVATE);
+        ok(server, owner, "POST tree/a/b?op=acl&version=0&" + PRIVATE);
+        for (String root : List.of("", "a")) {
+            for (String after : List.of("/a/b", "/a/b/c", "/a/b/c/d/e", "/a/b/c/gone/too", "/a/b/other")) {
+                assertThat(ok(server, viewer, "GET tree/" + root + "?op=export&after=" + after)
+                                .all("path"))
+                        .noneMatch(path -> path.startsWith("/a/"));
+            }
+        }
+    }
+
+    @Test
+    void answersStayNearTheSizeOfTheirData() throws IOException {
+        Server server = alone("");
+        ok(server, operator, "POST tree/zeros", "\0".repeat(300));
+        assertThat(ok(server, viewer, "GET tree/zeros").field("data")).isEqualTo("A".repeat(400));
+        ok(server, operator, "POST tree/text", "ä\t\r\n");
+        assertThat(ok(server, viewer, "GET tree/text").field("data")).isEqualTo("ä\\t\\r\\n");
+        writeAll(server, family("/" + "x".repeat(300_000), 6));
+        Answer page = ok(server, viewer, "GET tree/?op=search&text=n100&limit=1000");
+        assertThat(page.all("inName")).hasSize(4);
+        assertThat(page.field("next").equals("null")).isFalse();
+    }
+
+    @Test
+    void passwordOutsideAsciiGivesTheIdentityOfAClient() throws IOException, NoSuchAlgorithmException {
+        String hash = Base64.getEncoder()
+                .encodeToString(
+                        MessageDigest.getInstance("SHA-1").digest("super:pässe".getBytes(StandardCharsets.UTF_8)));
+        Server server = alone("DigestAuthenticationProvider.superDigest=super:" + hash + "\n");
+        ok(server, admin, "POST tree/a?acl=ip:10.0.0.1:cdrwa");
+        ok(server, "Authorization: digest super:pässe", "GET tree/a");
+        ok(server, viewer + "\r\nSynod-Login: digest super:pässe", "GET tree/a");
+        // Mirrors send ISO-8859-1.
+        assertThat(raw(server, "Host: here\r\nAuthorization: digest super:pässe"))
+                .startsWith("HTTP/1.1 200");
+    }
+
+    private static String raw(Server server, String headers) throws IOException {
+        try (Wire wire = new Wire(ports(server).adminPort())) {
+            wire.send(("GET /api/v1/tree/ HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
+            return wire.rest();
+        }
+    }
+
+    @Test
+    void loginByAddressIsRefusedUnderAName() throws IOException {
+        Server server = alone("");
+        ok(server, admin, "POST tree/?op=acl&version=-1&acl=ip:127.0.0.1:cdrwa");
+        for (String host : List.of("127.0.0.1:8080", "[::1]:8080", "localhost")) {
+            assertThat(raw(server, "Authorization: ip x\r\nHost: " + host)).startsWith("HTTP/1.1 200");
+        }
+        for (String host : List.of("evil.example:8080", "127.0.0.1.evil.example", "localhost.evil.example")) {
+            assertThat(raw(server, "Authorization: ip x\r\nHost: " + host)).startsWith("HTTP/1.1 403");
+        }
+    }
+
+    /** A znode comes and goes while the pieces are on their way. */
+    @Test
+    void restOfADeleteHasOnlyConfirmedZnodes() throws Exception {
+        Server server = alone("");
+        writeAll(server, family("/a", 4_200));
+        AtomicBoolean isDone = new AtomicBoolean();
+        CompletableFuture<Void> other = CompletableFuture.runAsync(
+                () -> {
+                    while (!isDone.get()) {
+                        ok(server, operator, "POST tree/a/new");
+                        // A piece may have deleted it, with a matching count.
+                        ask(server, operator, "DELETE tree/a/new?version=-1");
+                    }
+                },
+                task -> new Thread(task).start());
+        try {
+            for (int pieces = 0; pieces < 8; ) {
+                int count =
+                        1 + Integer.parseInt(ok(server, viewer, "GET tree/a").field("descendants"));
+                Answer piece = ask(server, operator, "DELETE tree/a?recursive=true&count=" + count);
+                if (piece.status() == 200) {
+                    assertThat(Integer.parseInt(piece.field("remaining"))).isEqualTo(count - 500);
+                    pieces++;
+                } else {
+                    assertThat(piece.field("code")).isIn("count_changed", "no_node");
+                }
+            }
+        } finally {
+            isDone.set(true);
+            other.get();
+        }
+    }
+
     /** Item 110. */
     @Test
     @Tag("larger")
@@ -212,6 +310,8 @@ final class TreeApiTest extends ApiTestCase {
                 "PUT tree/a?version=x",
                 "POST tree/b?acl=world",
                 "POST tree/b?acl=world:anyone:x",
+                "POST tree/b?acl=digest:ann:x:cdrwa%0Aworld:anyone:r",
+                "POST tree/a?op=acl&recursive=true&acl=digest:ann:x:cdrwa",
                 "POST tree/a?op=copy",
                 "POST tree/a?op=copy&to=/a/b",
                 "POST tree/?op=move&to=/b",
