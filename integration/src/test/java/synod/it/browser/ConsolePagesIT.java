@@ -225,7 +225,7 @@ final class ConsolePagesIT {
         tab.load(tab.value("document.querySelector('nav a[target]').href").asText());
         tab.load(tab.value("document.querySelector('a[href^=\"play.html#\"]').href")
                 .asText());
-        tab.await("document.querySelectorAll('svg *').length > 10");
+        tab.awaitText("The checker sees");
         assertThat(tab.value("origin").asText()).isEqualTo("null");
         assertThat(tab.browser().complaints()).hasSize(complaints);
     }
