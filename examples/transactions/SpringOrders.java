@@ -1,5 +1,6 @@
 import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.xa.PGXADataSource;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -65,12 +66,13 @@ public class SpringOrders {
         }
 
         @Bean
-        public Attempts attempts(JdbcTemplate orders) {
+        public Attempts attempts(@Qualifier("orders") JdbcTemplate orders) {
             return new Attempts(orders);
         }
 
         @Bean
-        public Shop shop(JdbcTemplate orders, JdbcTemplate stock, Attempts attempts) {
+        public Shop shop(
+                @Qualifier("orders") JdbcTemplate orders, @Qualifier("stock") JdbcTemplate stock, Attempts attempts) {
             return new Shop(orders, stock, attempts);
         }
     }

@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import javax.sql.XAConnection;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.jta.RecoverableResource;
@@ -110,7 +113,7 @@ final class NarayanaComparisonIT {
             }
         };
         Teller teller = new Teller(urls, arguments[3], 0);
-        teller.resources.replaceAll(xa -> Steps.wrap(XAResource.class, xa, "", stop));
+        teller.resources.replaceAll(xa -> new Unserializable(Steps.wrap(XAResource.class, xa, "", stop)));
         teller.transfer(real);
     }
 
@@ -180,20 +183,90 @@ final class NarayanaComparisonIT {
                     connection.close();
                 }
             }
-            if (IS_MEASURING) {
-                for (String manager : List.of("Synod", "Narayana")) {
-                    List<Double> seconds = new ArrayList<>();
-                    for (int round = 0; round < ROUNDS; round++) {
-                        seconds.add(secondsInDoubt(machines, realm, manager));
-                        total.incrementAndGet();
-                    }
-                    System.out.println("| in doubt, " + manager + " | " + spread(seconds, "%.1f") + " |");
-                }
-            }
         }
         for (String url : urls) {
             assertThat(Machines.number(url, "SELECT sum(balance) FROM " + realm))
                     .isEqualTo(total.get());
+        }
+    }
+
+    @Test
+    void timeInDoubt() throws Exception {
+        Assumptions.assumeTrue(IS_MEASURING, "a measurement");
+        Machines machines = Machines.get();
+        String realm = machines.name("doubt");
+        List<String> urls = List.of(machines.postgres, machines.mariadb);
+        for (String url : urls) {
+            Machines.createAccounts(url, realm, 1);
+        }
+        try (SynodTransactions peer =
+                SynodTransactions.start(machines.settings(realm).build())) {
+            peer.dataSource("pg", Machines.xa(machines.postgres));
+            peer.dataSource("maria", Machines.xa(machines.mariadb));
+            for (String manager : List.of("Narayana", "Synod")) {
+                List<Double> seconds = new ArrayList<>();
+                for (int round = 0; round < ROUNDS; round++) {
+                    seconds.add(secondsInDoubt(machines, realm, manager));
+                }
+                System.out.println("| in doubt, " + manager + " | " + spread(seconds, "%.1f") + " |");
+            }
+        }
+        for (String url : urls) {
+            assertThat(Machines.number(url, "SELECT sum(balance) FROM " + realm))
+                    .isEqualTo(2 * ROUNDS);
+        }
+    }
+
+    /** Hides a proxy, because Narayana would serialize it into its log. */
+    private record Unserializable(XAResource xa) implements XAResource {
+        @Override
+        public void start(Xid xid, int flags) throws XAException {
+            xa.start(xid, flags);
+        }
+
+        @Override
+        public void end(Xid xid, int flags) throws XAException {
+            xa.end(xid, flags);
+        }
+
+        @Override
+        public int prepare(Xid xid) throws XAException {
+            return xa.prepare(xid);
+        }
+
+        @Override
+        public void commit(Xid xid, boolean isOnePhase) throws XAException {
+            xa.commit(xid, isOnePhase);
+        }
+
+        @Override
+        public void rollback(Xid xid) throws XAException {
+            xa.rollback(xid);
+        }
+
+        @Override
+        public void forget(Xid xid) throws XAException {
+            xa.forget(xid);
+        }
+
+        @Override
+        public Xid[] recover(int flags) throws XAException {
+            return xa.recover(flags);
+        }
+
+        @Override
+        public boolean isSameRM(XAResource other) throws XAException {
+            return xa.isSameRM(other);
+        }
+
+        @Override
+        public int getTransactionTimeout() throws XAException {
+            return xa.getTransactionTimeout();
+        }
+
+        @Override
+        public boolean setTransactionTimeout(int seconds) throws XAException {
+            return xa.setTransactionTimeout(seconds);
         }
     }
 

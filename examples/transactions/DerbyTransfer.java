@@ -8,7 +8,7 @@ import synod.jta.SynodTransactions;
 import synod.jta.TransactionSettings;
 
 /** Moves money between two Derby databases in the folder {@code bank}. The argument is init, run or check. */
-public class Transfer {
+public class DerbyTransfer {
     public static void main(String[] arguments) throws Exception {
         String servers = System.getenv().getOrDefault("SYNOD_SERVER", "127.0.0.1:2181");
         // The name is optional. With it, the next start does not wait for the session of a killed process to end.
@@ -45,7 +45,7 @@ public class Transfer {
                     int second = balance(right);
                     System.out.println("left " + first + ", right " + second + ", total " + (first + second));
                 }
-                default -> System.err.println("usage: java Transfer.java init|run|check");
+                default -> System.err.println("usage: java DerbyTransfer.java init|run|check");
             }
         }
     }
