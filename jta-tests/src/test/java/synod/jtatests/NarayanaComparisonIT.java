@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.arjPropertyManager;
-import com.arjuna.ats.arjuna.common.recoveryPropertyManager;
-import com.arjuna.ats.arjuna.recovery.RecoveryManager;
-import com.arjuna.ats.internal.arjuna.recovery.AtomicActionRecoveryModule;
-import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
-import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
@@ -25,9 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import javax.sql.XAConnection;
-import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,15 +90,13 @@ final class NarayanaComparisonIT {
         }
     }
 
-    /** Takes the servers, the two URLs, the realm, and the manager. Stops after the decision, before the first commit. */
+    /** Takes the servers, the two URLs and the realm. Stops after the decision, before the first commit. */
     public static void main(String[] arguments) throws Exception {
         List<String> urls = List.of(arguments[1], arguments[2]);
-        Contender real = arguments[4].equals("Synod")
-                ? synod(
-                        SynodTransactions.start(TransactionSettings.builder(arguments[0], arguments[3])
-                                .build()),
-                        urls)
-                : narayana(Path.of("narayana").toAbsolutePath());
+        Contender real = synod(
+                SynodTransactions.start(
+                        TransactionSettings.builder(arguments[0], arguments[3]).build()),
+                urls);
         Steps.Action stop = step -> {
             if (step.startsWith("before commit")) {
                 System.out.println("decided");
@@ -113,7 +104,7 @@ final class NarayanaComparisonIT {
             }
         };
         Teller teller = new Teller(urls, arguments[3], 0);
-        teller.resources.replaceAll(xa -> new Unserializable(Steps.wrap(XAResource.class, xa, "", stop)));
+        teller.resources.replaceAll(xa -> Steps.wrap(XAResource.class, xa, "", stop));
         teller.transfer(real);
     }
 
@@ -203,75 +194,20 @@ final class NarayanaComparisonIT {
                 SynodTransactions.start(machines.settings(realm).build())) {
             peer.dataSource("pg", Machines.xa(machines.postgres));
             peer.dataSource("maria", Machines.xa(machines.mariadb));
-            for (String manager : List.of("Narayana", "Synod")) {
-                List<Double> seconds = new ArrayList<>();
-                for (int round = 0; round < ROUNDS; round++) {
-                    seconds.add(secondsInDoubt(machines, realm, manager));
-                }
-                System.out.println("| in doubt, " + manager + " | " + spread(seconds, "%.1f") + " |");
+            List<Double> seconds = new ArrayList<>();
+            for (int round = 0; round < ROUNDS; round++) {
+                seconds.add(secondsInDoubt(machines, realm));
             }
+            System.out.println("| in doubt, Synod | " + spread(seconds, "%.1f") + " |");
         }
         for (String url : urls) {
             assertThat(Machines.number(url, "SELECT sum(balance) FROM " + realm))
-                    .isEqualTo(2 * ROUNDS);
+                    .isEqualTo(ROUNDS);
         }
     }
 
-    /** Hides a proxy, because Narayana would serialize it into its log. */
-    private record Unserializable(XAResource xa) implements XAResource {
-        @Override
-        public void start(Xid xid, int flags) throws XAException {
-            xa.start(xid, flags);
-        }
-
-        @Override
-        public void end(Xid xid, int flags) throws XAException {
-            xa.end(xid, flags);
-        }
-
-        @Override
-        public int prepare(Xid xid) throws XAException {
-            return xa.prepare(xid);
-        }
-
-        @Override
-        public void commit(Xid xid, boolean isOnePhase) throws XAException {
-            xa.commit(xid, isOnePhase);
-        }
-
-        @Override
-        public void rollback(Xid xid) throws XAException {
-            xa.rollback(xid);
-        }
-
-        @Override
-        public void forget(Xid xid) throws XAException {
-            xa.forget(xid);
-        }
-
-        @Override
-        public Xid[] recover(int flags) throws XAException {
-            return xa.recover(flags);
-        }
-
-        @Override
-        public boolean isSameRM(XAResource other) throws XAException {
-            return xa.isSameRM(other);
-        }
-
-        @Override
-        public int getTransactionTimeout() throws XAException {
-            return xa.getTransactionTimeout();
-        }
-
-        @Override
-        public boolean setTransactionTimeout(int seconds) throws XAException {
-            return xa.setTransactionTimeout(seconds);
-        }
-    }
-
-    /** Kills a coordinator after its decision. Narayana gets its disk back, and starts its recovery without any delay. */
-    private static double secondsInDoubt(Machines machines, String realm, String manager) throws Exception {
+    /** Kills a coordinator after its decision, and waits for a peer to finish the transaction. */
+    private static double secondsInDoubt(Machines machines, String realm) throws Exception {
         try (Program coordinator = Program.java(
                 machines.log(realm + "-"),
                 System.getProperty("java.class.path"),
@@ -280,47 +216,12 @@ final class NarayanaComparisonIT {
                         machines.servers,
                         machines.postgres,
                         machines.mariadb,
-                        realm,
-                        manager))) {
+                        realm))) {
             coordinator.awaitOutput("decided");
         }
         long start = System.nanoTime();
         assertThat(machines.prepared()).isEqualTo(2);
-        if (manager.equals("Narayana")) {
-            recoverWithNarayana(List.of(machines.postgres, machines.mariadb));
-        }
         Program.await("recovery", () -> machines.prepared() == 0);
         return (System.nanoTime() - start) / 1e9;
-    }
-
-    private static void recoverWithNarayana(List<String> urls) throws SQLException {
-        recoveryPropertyManager
-                .getRecoveryEnvironmentBean()
-                .setRecoveryModuleClassNames(
-                        List.of(AtomicActionRecoveryModule.class.getName(), XARecoveryModule.class.getName()));
-        RecoveryManager recovery = RecoveryManager.manager(RecoveryManager.DIRECT_MANAGEMENT);
-        List<XAConnection> connections = List.of(
-                Machines.xa(urls.get(0)).getXAConnection(),
-                Machines.xa(urls.get(1)).getXAConnection());
-        XAResource[] resources = {
-            connections.get(0).getXAResource(), connections.get(1).getXAResource()
-        };
-        XAResourceRecoveryHelper databases = new XAResourceRecoveryHelper() {
-            @Override
-            public boolean initialise(String properties) {
-                return true;
-            }
-
-            @Override
-            public XAResource[] getXAResources() {
-                return resources;
-            }
-        };
-        XARecoveryModule.getRegisteredXARecoveryModule().addXAResourceRecoveryHelper(databases);
-        recovery.scan();
-        XARecoveryModule.getRegisteredXARecoveryModule().removeXAResourceRecoveryHelper(databases);
-        for (XAConnection connection : connections) {
-            connection.close();
-        }
     }
 }
