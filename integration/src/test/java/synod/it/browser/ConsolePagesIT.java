@@ -205,10 +205,7 @@ final class ConsolePagesIT {
                         tab.list(
                                 "performance.getEntriesByType('resource').map(entry => entry.name).filter(name => !name.startsWith(origin))"))
                 .isEmpty();
-        // A server without the route answers 404, which the page reports in words.
-        tab.browser().complaints().stream()
-                .filter(line -> !(line.contains("status of 404") && line.contains("/doctor")))
-                .forEach(findings::add);
+        findings.addAll(tab.browser().complaints());
         tab.click("Log out");
         tab.awaitText("Or enter a token");
         look(tab, "login");
