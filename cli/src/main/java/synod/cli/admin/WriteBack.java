@@ -213,7 +213,7 @@ final class WriteBack {
 
     /** Returns the suffix of the next sequential child, without its sign. */
     private static long counter(Stat stat) {
-        return (stat.cversion() + stat.numChildren()) >>> 1;
+        return Integer.toUnsignedLong(stat.cversion() + stat.numChildren()) >>> 1;
     }
 
     /** Creates and deletes a child until the counter is reached. Otherwise ZooKeeper would give out sequential names again. */

@@ -359,14 +359,14 @@ abstract class ProtocolRun {
         String rest = TRANSACTION.matcher(text).replaceAll("T");
         Matcher found = NODE.matcher(rest);
         StringBuilder out = new StringBuilder();
-        int end = 0;
+        int copied = 0;
         while (found.find()) {
             int number = Integer.parseInt(found.group(1));
-            out.append(rest, end, found.start());
+            out.append(rest, copied, found.start());
             out.append(number >= 1 && number <= names.size() ? names.get(number - 1) : found.group());
-            end = found.end();
+            copied = found.end();
         }
-        return out.append(rest.substring(end)).toString();
+        return out.append(rest.substring(copied)).toString();
     }
 
     static NodeId id(int node) {
