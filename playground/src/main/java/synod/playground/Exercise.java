@@ -42,7 +42,7 @@ public record Exercise(
         }
 
         private String json() {
-            return new JsonObject()
+            return new JsonBuilder()
                     .text("expectation", expectation)
                     .text("label", label)
                     .json();
@@ -84,7 +84,7 @@ public record Exercise(
     }
 
     String json(String title) {
-        return new JsonObject()
+        return new JsonBuilder()
                 .text("name", name)
                 .text("title", title)
                 .text("kind", kind)

@@ -56,7 +56,7 @@ public final class Exercises {
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
-        JsonObject library = new JsonObject()
+        JsonBuilder library = new JsonBuilder()
                 .list(
                         "exercises",
                         all(),
@@ -64,7 +64,7 @@ public final class Exercises {
                 .list(
                         "scenarios",
                         Library.names(),
-                        name -> new JsonObject()
+                        name -> new JsonBuilder()
                                 .text("name", name)
                                 .text("scenario", String.valueOf(Library.text(name)))
                                 .json())

@@ -43,12 +43,12 @@ public final class PlaygroundEngine {
         try {
             return (request.equals("open") ? open(argument) : answer(request, argument, opened())).json();
         } catch (ScenarioException e) {
-            return new JsonObject()
+            return new JsonBuilder()
                     .text("error", String.valueOf(e.getMessage()))
                     .json();
         } catch (RuntimeException e) {
             // The page must show the cause instead of stopping without a word.
-            return new JsonObject()
+            return new JsonBuilder()
                     .text("error", "the run cannot continue: " + e.getMessage())
                     .json();
         }
@@ -61,7 +61,7 @@ public final class PlaygroundEngine {
         return run;
     }
 
-    private JsonObject open(String argument) {
+    private JsonBuilder open(String argument) {
         int end = argument.indexOf('\n');
         List<String> first = List.of(argument.substring(0, end).split(";", -1));
         Scenario scenario = Scenario.parse(argument.substring(end + 1));
@@ -73,10 +73,10 @@ public final class PlaygroundEngine {
                 .texts("about", scenario.about());
     }
 
-    private JsonObject answer(String request, String argument, LiveRun live) {
+    private JsonBuilder answer(String request, String argument, LiveRun live) {
         return switch (request) {
             case "moment" -> json(live.moment(Integer.parseInt(argument)));
-            case "source" -> new JsonObject().text("text", live.source(Integer.parseInt(argument)));
+            case "source" -> new JsonBuilder().text("text", live.source(Integer.parseInt(argument)));
             case "back" -> {
                 live.backTo(Integer.parseInt(argument));
                 yield size(live);
@@ -93,17 +93,17 @@ public final class PlaygroundEngine {
         };
     }
 
-    private static JsonObject size(LiveRun live) {
-        return new JsonObject().number("size", live.size());
+    private static JsonBuilder size(LiveRun live) {
+        return new JsonBuilder().number("size", live.size());
     }
 
-    private JsonObject json(Moment moment) {
+    private JsonBuilder json(Moment moment) {
         List<String> processes = new ArrayList<>();
         for (int node = 0; node < names.size(); node++) {
             processes.add(
                     json(moment.processes().get(node), moment.step().states().get(node)));
         }
-        return new JsonObject()
+        return new JsonBuilder()
                 .number("millis", moment.step().nanos() / NANOS_PER_MILLI)
                 .text("caption", moment.step().caption())
                 .list("events", Narration.of(names, moment.step().events()), PlaygroundEngine::json)
@@ -115,7 +115,7 @@ public final class PlaygroundEngine {
     }
 
     private static String json(Sentence sentence) {
-        return new JsonObject()
+        return new JsonBuilder()
                 .text("kind", word(sentence.event().kind()))
                 .number("node", sentence.event().node())
                 .number("message", sentence.event().message())
@@ -125,7 +125,7 @@ public final class PlaygroundEngine {
     }
 
     private static String json(Party party, List<String> state) {
-        return new JsonObject()
+        return new JsonBuilder()
                 .text("name", party.name())
                 .text("role", party.role())
                 .texts("summary", party.summary())
@@ -138,7 +138,7 @@ public final class PlaygroundEngine {
     }
 
     private static String json(Transit message) {
-        return new JsonObject()
+        return new JsonBuilder()
                 .number("number", message.number())
                 .number("from", message.from())
                 .number("to", message.to())
@@ -153,7 +153,7 @@ public final class PlaygroundEngine {
     }
 
     private static String json(Move move) {
-        return new JsonObject()
+        return new JsonBuilder()
                 .text("label", move.label())
                 .text("line", move.line())
                 .flag("usual", move.isUsual())
@@ -161,7 +161,7 @@ public final class PlaygroundEngine {
     }
 
     private static String json(Verdict verdict) {
-        return new JsonObject()
+        return new JsonBuilder()
                 .text("id", verdict.id())
                 .text("sentence", verdict.sentence())
                 .text("finding", word(verdict.finding()))

@@ -5,32 +5,32 @@ import java.util.function.Function;
 import synod.lab.draw.Markup;
 
 /** Builds a JSON object. A library would be too large for the script. */
-final class JsonObject {
+final class JsonBuilder {
     private final StringBuilder out = new StringBuilder("{");
 
-    private JsonObject raw(String name, String json) {
+    private JsonBuilder raw(String name, String json) {
         out.append(out.length() == 1 ? "\"" : ",\"").append(name).append("\":").append(json);
         return this;
     }
 
-    JsonObject text(String name, String value) {
+    JsonBuilder text(String name, String value) {
         return raw(name, Markup.json(value));
     }
 
-    JsonObject number(String name, long value) {
+    JsonBuilder number(String name, long value) {
         return raw(name, Long.toString(value));
     }
 
-    JsonObject flag(String name, boolean value) {
+    JsonBuilder flag(String name, boolean value) {
         return raw(name, Boolean.toString(value));
     }
 
-    JsonObject texts(String name, List<String> values) {
+    JsonBuilder texts(String name, List<String> values) {
         return list(name, values, Markup::json);
     }
 
     /** Adds an array. The function returns the JSON of one element. */
-    <T> JsonObject list(String name, List<T> values, Function<T, String> json) {
+    <T> JsonBuilder list(String name, List<T> values, Function<T, String> json) {
         StringBuilder array = new StringBuilder("[");
         for (T value : values) {
             array.append(array.length() == 1 ? "" : ",").append(json.apply(value));
