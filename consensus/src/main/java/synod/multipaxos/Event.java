@@ -57,15 +57,8 @@ public sealed interface Event {
      * is dropped and reported with {@link ConsensusNote.ProposalDropped}.
      *
      * @param command must not change
-     * @param isAwaited true if other members should learn at once that it is chosen. Otherwise they learn it with the next
-     *     proposal, or after {@link PaxosSettings#watermarkDelayNanos}
      */
-    record Propose(Bytes command, boolean isAwaited) implements Event {
-        /** Proposes a command that other members wait for. */
-        public Propose(Bytes command) {
-            this(command, true);
-        }
-
+    record Propose(Bytes command) implements Event {
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onPropose(now, this, out);

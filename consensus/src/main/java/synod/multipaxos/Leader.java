@@ -45,9 +45,6 @@ final class Leader {
     /** Time to send the watermark alone, unless a proposal carries it earlier. */
     private long watermarkAt = Long.MAX_VALUE;
 
-    /** True if other members wait for a slot that was proposed since the window was last empty. */
-    private boolean isAwaited;
-
     private long repeatAt = Long.MAX_VALUE;
 
     /** Number of repetitions that each voter has not answered, by index. */
@@ -153,14 +150,8 @@ final class Leader {
         repeatAt = now + settings.retransmitNanos();
     }
 
-    /** Proposes a command. The caller has checked {@link #hasRoom}. */
-    void propose(long now, Event.Propose event, Effects<Message, Record, Value> out) {
-        boolean wasAwaited = isAwaited;
-        propose(now, new Value.Command(event.command()), out);
-        isAwaited = wasAwaited || event.isAwaited();
-    }
-
-    private void propose(long now, Value value, Effects<Message, Record, Value> out) {
+    /** Proposes a value. The caller has checked {@link #hasRoom}. */
+    void propose(long now, Value value, Effects<Message, Record, Value> out) {
         if (!isEstablished) {
             throw LogRule.ESTABLISHED_FIRST.broken("would propose before slot " + leadSlot + " is chosen");
         }
@@ -267,7 +258,6 @@ final class Leader {
         if (window.next() - 1 == ownDurable) {
             ownWaitingSince = now;
         }
-        isAwaited = true;
         long slot = window.open(value.weight(), now);
         acceptor.accept(ballot, slot, value, out);
         return slot;
@@ -359,9 +349,8 @@ final class Leader {
                 heartbeats.beat(now, learner.chosenUpTo(), out);
             } else if (!members.others().isEmpty()) {
                 // The next tick sends it. A proposal in the same batch of events carries it earlier.
-                watermarkAt = isAwaited ? now : now + settings.watermarkDelayNanos();
+                watermarkAt = now;
             }
-            isAwaited = false;
         }
     }
 

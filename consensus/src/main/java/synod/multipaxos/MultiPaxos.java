@@ -329,7 +329,7 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         if (leader == null || !leader.hasRoom()) {
             out.note(new ConsensusNote.ProposalDropped(event.command()));
         } else {
-            leader.propose(now, event, out);
+            leader.propose(now, new Value.Command(event.command()), out);
         }
     }
 

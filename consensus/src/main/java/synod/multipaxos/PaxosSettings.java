@@ -55,11 +55,6 @@ public record PaxosSettings(
         }
     }
 
-    /** Returns the longest time for which a leader does not report a chosen command that no other member waits for. */
-    public long watermarkDelayNanos() {
-        return heartbeatNanos / 25;
-    }
-
     /** Returns the default settings of a server. */
     public static PaxosSettings defaults() {
         return new PaxosSettings(

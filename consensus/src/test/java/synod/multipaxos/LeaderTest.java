@@ -95,31 +95,6 @@ final class LeaderTest {
         assertThat(alone.core.deadline()).isEqualTo(alone.now + alone.settings.heartbeatNanos());
     }
 
-    @Test
-    void delaysTheWatermarkOfACommandThatNobodyWaitsFor() {
-        replica.step(new Event.Propose(TestReplica.command("a").bytes(), false));
-        choose(2);
-        assertThat(TestReplica.messages(Message.Chosen.class, replica.tick())).isEmpty();
-        assertThat(replica.core.deadline()).isEqualTo(replica.now + replica.settings.watermarkDelayNanos());
-        replica.now = replica.core.deadline();
-        assertThat(TestReplica.messages(Message.Chosen.class, replica.tick())).hasSize(2);
-    }
-
-    @Test
-    void aLaterCommandDoesNotDelayTheWatermarkOfAnAwaitedOne() {
-        replica.propose("a");
-        replica.step(new Event.Propose(TestReplica.command("b").bytes(), false));
-        choose(2);
-        choose(3);
-        assertThat(TestReplica.messages(Message.Chosen.class, replica.tick())).hasSize(2);
-    }
-
-    private void choose(long slot) {
-        replica.acceptedBy(1, ballot, slot, slot);
-        replica.acceptedBy(2, ballot, slot, slot);
-        assertThat(replica.core.chosenUpTo()).isEqualTo(slot);
-    }
-
     /** Returns the only voter of an ensemble, after it became the leader. */
     private static TestReplica alone() {
         ReplicaIdentity identity = new ReplicaIdentity(

@@ -475,7 +475,7 @@ public final class Replica extends ZooKeeperNode {
         if (level != FeatureLevel.NONE && log.hasRoom()) {
             levels.onProposed();
             inFlightCommands++;
-            log.propose(now, LogApplier.raise(level), true);
+            log.propose(now, LogApplier.raise(level));
             releaseReads();
         }
         ProposalQueue proposals = batches.proposals();
@@ -485,8 +485,7 @@ public final class Replica extends ZooKeeperNode {
                 && inFlightCommands < settings.log().inFlightCommands()
                 && log.hasRoom()) {
             inFlightCommands++;
-            boolean isAwaited = proposals.isAwaited();
-            log.propose(now, proposals.nextCommand(wallMillis), isAwaited);
+            log.propose(now, proposals.nextCommand(wallMillis));
             releaseReads();
         }
     }

@@ -66,12 +66,8 @@ public interface OrderedLog {
     /** All records up to this position of the journal are durable. */
     void onDurable(long now, long journalPosition);
 
-    /**
-     * Appends a command. Only for a leader with {@link #hasRoom}.
-     *
-     * @param isAwaited false if the other servers may apply it a few milliseconds later, which saves a message to each
-     */
-    void propose(long now, Bytes command, boolean isAwaited);
+    /** Appends a command. Only for a leader with {@link #hasRoom}. */
+    void propose(long now, Bytes command);
 
     /** Asks up to which slot a state must be applied to contain everything chosen before now. Only for a leader. */
     void readIndex(long token);

@@ -22,7 +22,6 @@ public final class ProposalQueue {
 
     private long[] next = new long[incarnations.length];
     private int bytes;
-    private boolean isAwaited;
     private final ProposalSizes sizes = new ProposalSizes();
 
     ProposalQueue(int batchBytes, int waitingBytes) {
@@ -66,18 +65,9 @@ public final class ProposalQueue {
             return AppliedBatches.Verdict.EARLY;
         }
         next[origin]++;
-        isAwaited = (isAwaited && !waiting.isEmpty()) || !isOwn || requestBatch.hasZooKeeperRequest();
         waiting.addLast(requestBatch);
         bytes += requestBatch.encodedLength();
         return AppliedBatches.Verdict.NEXT;
-    }
-
-    /**
-     * Returns true if other servers may wait for the next command. They wait for the requests of their own clients, and their
-     * clients can watch any znode. They do not wait for the leader's requests to other services, such as locks.
-     */
-    public boolean isAwaited() {
-        return isAwaited;
     }
 
     /** Returns true if there is room for many request batches, so that it is worth asking other servers for them. */

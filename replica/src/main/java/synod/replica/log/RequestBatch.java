@@ -3,7 +3,6 @@ package synod.replica.log;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
-import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.wire.peer.NodeIdCodec;
@@ -27,22 +26,6 @@ public record RequestBatch(NodeId origin, Incarnation incarnation, long sequence
     /** Returns the length in a command, in bytes. */
     int encodedLength() {
         return NodeIdCodec.length(origin) + HEADER_BYTES + requests.length();
-    }
-
-    /** Returns true if a request is for the ZooKeeper service. All others have an id and a length. */
-    boolean hasZooKeeperRequest() {
-        ByteReader in = new ByteReader(requests);
-        try {
-            while (in.remaining() > 0) {
-                if ((in.readByte() & 0xff) < Service.FIRST_ID) {
-                    return true;
-                }
-                in.skip(in.readInt());
-            }
-            return false;
-        } catch (MalformedBytesException e) {
-            throw new InvariantViolationException("this server has written a bad request batch: " + e.getMessage());
-        }
     }
 
     public void encode(ByteWriter out) {

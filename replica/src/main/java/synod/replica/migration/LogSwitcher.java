@@ -247,7 +247,7 @@ public final class LogSwitcher implements Switcher {
         ZabMembers members = new ZabMembers(back.fixedMembers() == null ? zxid : 0, log.membership());
         ProtocolSwitch change = new ProtocolSwitch(zxid, ServerProtocol.ZAB, members, diskIds, applier.featureLevel());
         proposedSlot = applier.appliedSlot() + 1;
-        log.propose(now, LogApplier.endAt(proposedSlot, change.encoded()), true);
+        log.propose(now, LogApplier.endAt(proposedSlot, change.encoded()));
     }
 
     private void report(WayBack back) {

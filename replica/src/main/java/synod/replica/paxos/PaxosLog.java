@@ -109,8 +109,8 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
-    public void propose(long now, Bytes command, boolean isAwaited) {
-        step(now, new Event.Propose(command, isAwaited));
+    public void propose(long now, Bytes command) {
+        step(now, new Event.Propose(command));
     }
 
     @Override

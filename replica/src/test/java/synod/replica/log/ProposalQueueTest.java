@@ -112,23 +112,6 @@ final class ProposalQueueTest {
         assertThat(proposals.isEmpty()).isTrue();
     }
 
-    @Test
-    void otherServersAwaitTheirOwnRequestsAndThoseForZnodes() {
-        byte[] lock = {Service.FIRST_ID, 0, 0, 0, 1, 3};
-        byte[] lockAndZnode = {Service.FIRST_ID, 0, 0, 0, 1, 3, 2, 9};
-        assertThat(isAwaitedAfter(1, lock, true)).isFalse();
-        assertThat(isAwaitedAfter(2, lockAndZnode, true)).isTrue();
-        assertThat(isAwaitedAfter(3, lock, true)).as("behind an awaited batch").isTrue();
-        proposals.nextCommand(0);
-        assertThat(isAwaitedAfter(4, lock, true)).isFalse();
-        assertThat(isAwaitedAfter(5, lock, false)).isTrue();
-    }
-
-    private boolean isAwaitedAfter(long sequence, byte[] requests, boolean isOwn) {
-        proposals.offer(new RequestBatch(ORIGIN, LIFE, sequence, 1, Bytes.wrap(requests)), isOwn, appliedBatches);
-        return proposals.isAwaited();
-    }
-
     private static RequestBatch requestBatch(Incarnation life, long sequence, int bytes) {
         return new RequestBatch(ORIGIN, life, sequence, 1, Bytes.wrap(new byte[bytes]));
     }
