@@ -51,6 +51,15 @@ final class PlaygroundIT {
     private static final String ALL_MOMENTS =
             "page.run.moments.map((unused, at) => page.run.engine('moment', String(at)))";
 
+    /** Returns the milliseconds from the start of a frame to the first task after its painting. */
+    private static final String FRAME_WITH_A_STEP = """
+            new Promise(done => setTimeout(requestAnimationFrame, 100, () => {
+              const [begin, channel] = [performance.now(), new MessageChannel()];
+              byId('step').click();
+              channel.port1.onmessage = () => done(performance.now() - begin);
+              channel.port2.postMessage(0);
+            }))""";
+
     private Path site;
     private Browser browser;
     private PlaygroundPage page;
@@ -155,15 +164,10 @@ final class PlaygroundIT {
         double loadMillis = page.value("performance.now()").asDouble();
         page.move("crash "
                 + page.value("document.querySelector('.leads').dataset.name").asText());
-        browser.call("Performance.enable");
         double[] millis = new double[60];
         for (int i = 0; i < millis.length; i++) {
-            double before = taskMillis();
-            page.value(
-                    "byId('step').click(); new Promise(done => requestAnimationFrame(() => setTimeout(done, 0, true)))");
-            millis[i] = taskMillis() - before;
+            millis[i] = page.value(FRAME_WITH_A_STEP).asDouble();
         }
-        browser.call("Performance.disable");
         Arrays.sort(millis);
         System.out.printf(
                 Locale.ROOT,
@@ -173,15 +177,6 @@ final class PlaygroundIT {
                 millis[millis.length / 2],
                 millis[millis.length * 9 / 10],
                 millis[millis.length - 1]);
-    }
-
-    private double taskMillis() {
-        for (JsonNode metric : browser.call("Performance.getMetrics").get("metrics")) {
-            if (metric.get("name").asText().equals("TaskDuration")) {
-                return 1_000 * metric.get("value").asDouble();
-            }
-        }
-        throw new AssertionError("Chromium does not report TaskDuration");
     }
 
     @Tag("full")

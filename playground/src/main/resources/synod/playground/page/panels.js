@@ -95,14 +95,16 @@ const panels = {
     const moment = state.run.moments[state.index];
     const broken = moment.rules.filter(rule => rule.finding === "broken").map(rule => rule.id);
     if (state.viewer >= 0) {
-      byId("facts").replaceChildren(`You see only what ${moment.nodes[state.viewer].name} knows.`);
-      byId("requests").replaceChildren(element("button", {type: "button", "data-view": -1}, "See everything"));
+      const text = `You see only what ${moment.nodes[state.viewer].name} knows.`;
+      fill(byId("facts"), text, () => [text]);
+      fill(byId("requests"), "view", () => [element("button", {type: "button", "data-view": -1}, "See everything")]);
       return;
     }
-    byId("facts").replaceChildren(moment.facts.length > 0 ? element("small", {}, "The checker sees:") : "", moment.facts.join(" "),
-      element("span", {class: "error"}, broken.length > 0 ? " A rule is broken." : ""));
-    byId("requests").replaceChildren(...(state.exercise.kind === "tour" ? [] : moment.nodes).flatMap(node =>
-      panels.moves(state, node.moves).filter(move => move.usual).map(move => panels.button(move, node.name + ": " + move.label))));
+    fill(byId("facts"), [moment.facts, broken], () => [moment.facts.length > 0 ? element("small", {}, "The checker sees:") : "",
+      moment.facts.join(" "), element("span", {class: "error"}, broken.length > 0 ? " A rule is broken." : "")]);
+    const requests = (state.exercise.kind === "tour" ? [] : moment.nodes).flatMap(node =>
+      panels.moves(state, node.moves).filter(move => move.usual).map(move => [move, node.name + ": " + move.label]));
+    fill(byId("requests"), requests, () => requests.map(([move, label]) => panels.button(move, label)));
     byId("requests").firstChild?.classList.toggle("main", panels.needsRequest(moment));
     if (broken.length > 0 && byId("verdict").className === "") {
       byId("checker").open = true;
@@ -110,7 +112,7 @@ const panels = {
     panels.text("verdict", broken.length > 0 ? "✗ Broken rules: " + broken.join(", ") : "✓ No rule is broken");
     byId("verdict").className = broken.length > 0 ? "error" : "";
     const signs = {held: "✓ kept", broken: "✗ broken", waiting: "… waiting", open: "– not tested"};
-    byId("rules").replaceChildren(...[...moment.rules].sort((one, other) => (other.finding === "broken") - (one.finding === "broken")).map(rule => element("li", {class: rule.finding},
+    fill(byId("rules"), moment.rules, () => [...moment.rules].sort((one, other) => (other.finding === "broken") - (one.finding === "broken")).map(rule => element("li", {class: rule.finding},
       element("strong", {}, `${rule.id} ${signs[rule.finding]}. `), rule.sentence, rule.how === rule.sentence ? "" : " " + rule.how)));
   },
 

@@ -10,6 +10,17 @@ function element(tag, attributes, ...children) {
   return made;
 }
 
+const filledFrom = new WeakMap();
+
+/** Replaces the children of an element, unless they were made from equal data. A step changes little, and layout is expensive. */
+function fill(target, data, children) {
+  const text = JSON.stringify(data);
+  if (filledFrom.get(target) !== text) {
+    filledFrom.set(target, text);
+    target.replaceChildren(...children());
+  }
+}
+
 /** Draws the processes in two rows, and the messages between them. It knows no protocol. */
 class Stage {
   static MAX_MESSAGES = 40;
@@ -84,11 +95,11 @@ class Stage {
       viewer < 0 && node.side > 0 ? "cut" : "", isKnown && /^(leads|master)/.test(lines[0]) ? "leads" : ""].join(" ");
     const isNew = line => isKnown && before !== undefined && !before.nodes[index].summary.includes(line);
     card.setAttribute("aria-label", [node.name, node.role, ...marks, ...lines].join(", "));
-    card.replaceChildren(
+    fill(card, [lines, lines.map(isNew), reply, marks], () => [
       element("span", {class: "who"}, element("b", {}, node.name), element("small", {}, node.role)),
       ...lines.map(line => /^log( \d+:\S*)*$/.test(line) ? Stage.cells(line) : element("span", {class: isNew(line) ? "line changed" : "line"}, line)),
       element("span", {class: "marks"}, reply && element("span", {class: "answer"}, reply),
-        ...marks.map(mark => element("span", {class: mark === "crashed" ? "down" : ""}, mark))));
+        ...marks.map(mark => element("span", {class: mark === "crashed" ? "down" : ""}, mark)))]);
   }
 
   /** Draws a line such as "log 1:lead 2:x=1?" as cells. The question mark means that the slot is not applied. */
@@ -203,7 +214,7 @@ class Stage {
     chip.className = "chip t-" + message.tone + (message.held ? " held" : "");
     chip.setAttribute("aria-label", `${message.label}, from ${nodes[message.from].name} to ${nodes[message.to].name}`
       + (message.held ? ", held" : ""));
-    chip.replaceChildren(place.title, element("small", {}, place.route));
+    fill(chip, [place.title, place.route], () => [place.title, element("small", {}, place.route)]);
     Object.assign(chip.style, {width: place.width + "px", height: place.height + "px", transform: Stage.at(place, place)});
     if (isNew && duration > 0) {
       chip.animate({transform: [Stage.at(this.ends(message)[0], place) + " scale(.4)", chip.style.transform], opacity: [0, 1]},
