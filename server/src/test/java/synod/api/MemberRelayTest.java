@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 
 /** Tests of the logins that go to another member without TLS. */
+@SuppressWarnings("AddressSelection") // The addresses are literals.
 final class MemberRelayTest {
     private static final InetSocketAddress ANY = new InetSocketAddress(8080);
     private static final InetSocketAddress LOCAL = new InetSocketAddress("127.0.0.1", 8080);
