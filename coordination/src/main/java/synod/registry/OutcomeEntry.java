@@ -13,12 +13,29 @@ import synod.kernel.MalformedBytesException;
  * @param timeMillis the time of the entry in the log, only for people
  * @param note the name and the reason of an operator who has changed the entry, or empty
  * @param branches for a commit, all prepared branches; for an abort, only those with a heuristic result
+ * @param marker empty, or the database whose commit marker has the outcome. Until then the entry is neither committed nor aborted
  */
 public record OutcomeEntry(
-        GlobalId id, boolean isCommitted, long order, long timeMillis, String note, List<BranchRecord> branches) {
+        GlobalId id,
+        boolean isCommitted,
+        long order,
+        long timeMillis,
+        String note,
+        List<BranchRecord> branches,
+        String marker) {
     /** Copies the branches. */
     public OutcomeEntry {
         branches = List.copyOf(branches);
+    }
+
+    OutcomeEntry(
+            GlobalId id, boolean isCommitted, long order, long timeMillis, String note, List<BranchRecord> branches) {
+        this(id, isCommitted, order, timeMillis, note, branches, "");
+    }
+
+    /** Returns true if only a commit marker has the outcome. */
+    public boolean isDelegated() {
+        return !marker.isEmpty();
     }
 
     /** Returns the branch with a number, or null. */
@@ -42,7 +59,7 @@ public record OutcomeEntry(
     }
 
     OutcomeEntry with(String nextNote, List<BranchRecord> nextBranches) {
-        return new OutcomeEntry(id, isCommitted, order, timeMillis, nextNote, nextBranches);
+        return new OutcomeEntry(id, isCommitted, order, timeMillis, nextNote, nextBranches, marker);
     }
 
     void write(ByteWriter out) {
@@ -52,6 +69,7 @@ public record OutcomeEntry(
         out.writeLong(timeMillis);
         out.writeText(note);
         out.writeList(branches, BranchRecord::write);
+        out.writeText(marker);
     }
 
     static OutcomeEntry read(ByteReader in) throws MalformedBytesException {
@@ -61,6 +79,7 @@ public record OutcomeEntry(
                 in.readLong(),
                 in.readLong(),
                 in.readText(),
-                in.readList(BranchRecord::read));
+                in.readList(BranchRecord::read),
+                in.readText());
     }
 }

@@ -33,7 +33,11 @@ final class RealmCommands {
         } else if (command instanceof RegistryCommand.Close close) {
             close(close.epoch());
         } else if (command instanceof RegistryCommand.Decide decide) {
-            rulings.add(decide(decide));
+            rulings.add(decide(decide, ""));
+        } else if (command instanceof RegistryCommand.Delegate delegate) {
+            rulings.add(decide(new RegistryCommand.Decide(delegate.id(), delegate.branches()), delegate.marker()));
+        } else if (command instanceof RegistryCommand.Settle settle) {
+            rulings.add(settle(settle));
         } else if (command instanceof RegistryCommand.Resolve resolve) {
             resolve.ids().forEach(id -> answer(id, resolve(id, id.epoch().equals(resolve.sender()), "")));
         } else if (command instanceof RegistryCommand.Report report) {
@@ -88,6 +92,10 @@ final class RealmCommands {
     /** Returns the ruling that no command can change any more, or {@code IN_PROGRESS}. */
     private Ruling known(GlobalId id) {
         OutcomeEntry entry = realm.entry(id);
+        if (entry != null && entry.isDelegated()) {
+            // A restored backup can be older than the deletion of the marker.
+            return id.epoch().origin() == origin ? Ruling.DELEGATED : Ruling.UNKNOWN;
+        }
         if (entry != null) {
             return entry.isCommitted() ? Ruling.COMMITTED : Ruling.ABORTED;
         }
@@ -98,7 +106,7 @@ final class RealmCommands {
         return isOpen(epoch) ? Ruling.IN_PROGRESS : Ruling.FENCED;
     }
 
-    private Ruling decide(RegistryCommand.Decide decide) {
+    private Ruling decide(RegistryCommand.Decide decide, String marker) {
         Ruling known = known(decide.id());
         if (known != Ruling.IN_PROGRESS) {
             return known;
@@ -107,8 +115,20 @@ final class RealmCommands {
             return Ruling.FULL;
         }
         RegistryRule.WRITE_ONCE.check(realm.hasEpoch(decide.id().epoch()), decide);
-        store(new OutcomeEntry(decide.id(), true, ++realm.lastOrder, timeMillis, "", decide.branches()));
-        return Ruling.COMMITTED;
+        store(new OutcomeEntry(
+                decide.id(), marker.isEmpty(), ++realm.lastOrder, timeMillis, "", decide.branches(), marker));
+        return known(decide.id());
+    }
+
+    private Ruling settle(RegistryCommand.Settle settle) {
+        OutcomeEntry entry = realm.entry(settle.id());
+        if (entry == null || known(settle.id()) != Ruling.DELEGATED) {
+            return known(settle.id());
+        }
+        List<BranchRecord> branches = settle.isCommitted() ? entry.branches() : List.of();
+        store(new OutcomeEntry(
+                entry.id(), settle.isCommitted(), entry.order(), entry.timeMillis(), entry.note(), branches));
+        return settle.isCommitted() ? Ruling.COMMITTED : Ruling.ABORTED;
     }
 
     private Ruling resolve(GlobalId id, boolean mayAbort, String note) {
@@ -146,6 +166,10 @@ final class RealmCommands {
             return;
         }
         OutcomeEntry entry = realm.entry(id);
+        if (entry != null && entry.isDelegated()) {
+            // Only a rollback can be so early. Recovery finds its heuristic results again at the resource.
+            return;
+        }
         BranchRecord before = entry == null ? null : entry.branch(reported.number());
         if (entry != null && before != null) {
             if (before.state().yieldsTo(reported.state())) {

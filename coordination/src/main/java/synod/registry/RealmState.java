@@ -76,7 +76,7 @@ final class RealmState {
     void put(OutcomeEntry entry) {
         OutcomeEntry before = entries.put(entry.id(), entry);
         if (before != null) {
-            RegistryRule.WRITE_ONCE.check(before.isCommitted() == entry.isCommitted(), entry);
+            RegistryRule.WRITE_ONCE.check(before.isDelegated() || before.isCommitted() == entry.isCommitted(), entry);
             count(before, -1);
         }
         RegistryRule.BOUNDED.check(entry.branches().size() <= RegistryLimits.BRANCHES, entry);

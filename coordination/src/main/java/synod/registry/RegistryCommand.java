@@ -19,6 +19,17 @@ public sealed interface RegistryCommand {
     record Decide(GlobalId id, List<BranchRecord> branches) implements RegistryCommand {}
 
     /**
+     * Leaves the outcome to the commit marker in a database without XA, under the same conditions as {@link Decide}. The reply has
+     * one ruling.
+     *
+     * @param marker the name of that database
+     */
+    record Delegate(GlobalId id, List<BranchRecord> branches, String marker) implements RegistryCommand {}
+
+    /** Gives a delegated transaction the outcome of its marker, and changes no other one. The reply has one ruling. */
+    record Settle(GlobalId id, boolean isCommitted) implements RegistryCommand {}
+
+    /**
      * Asks for outcomes. It aborts undecided transactions of the sender's epoch, and leaves those of other open epochs alone.
      * The reply has a ruling for each id, and the entries that exist.
      */

@@ -23,6 +23,8 @@ public record RegistryRequest(String realm, RegistryCommand command) {
     private static final int READ = 7;
     private static final int ABORT = 8;
     private static final int FORGET = 9;
+    private static final int DELEGATE = 10;
+    private static final int SETTLE = 11;
 
     /** Returns the path of the znode of a realm. */
     public static String path(String realm) {
@@ -44,6 +46,15 @@ public record RegistryRequest(String realm, RegistryCommand command) {
             out.writeByte(DECIDE);
             decide.id().write(out);
             out.writeList(decide.branches(), BranchRecord::write);
+        } else if (command instanceof RegistryCommand.Delegate delegate) {
+            out.writeByte(DELEGATE);
+            delegate.id().write(out);
+            out.writeList(delegate.branches(), BranchRecord::write);
+            out.writeText(delegate.marker());
+        } else if (command instanceof RegistryCommand.Settle settle) {
+            out.writeByte(SETTLE);
+            settle.id().write(out);
+            out.writeBoolean(settle.isCommitted());
         } else if (command instanceof RegistryCommand.Resolve resolve) {
             out.writeByte(RESOLVE);
             resolve.sender().write(out);
@@ -88,6 +99,8 @@ public record RegistryRequest(String realm, RegistryCommand command) {
             case OPEN -> new RegistryCommand.Open(RegistryLimits.readName(in), in.readLong());
             case CLOSE -> new RegistryCommand.Close(EpochId.read(in));
             case DECIDE -> new RegistryCommand.Decide(GlobalId.read(in), prepared(in));
+            case DELEGATE -> new RegistryCommand.Delegate(GlobalId.read(in), prepared(in), RegistryLimits.readName(in));
+            case SETTLE -> new RegistryCommand.Settle(GlobalId.read(in), in.readBoolean());
             case RESOLVE ->
                 new RegistryCommand.Resolve(
                         EpochId.read(in), atMost(RegistryLimits.RESOLVED_AT_ONCE, in.readList(GlobalId::read)));

@@ -13,7 +13,10 @@ public enum RegistryRule {
     NO_RECORD_FOR_ABORTS("R6", "A closed epoch keeps no entry for an abort without a heuristic outcome."),
     KEEP_UNFINISHED("R7", "An entry is removed only when all its branches are finished."),
     READ_THROUGH_LOG("R8", "Every answer of the registry is the result of a command in the log."),
-    BOUNDED("R9", "The numbers of realms, epochs, entries and branches are limited.");
+    BOUNDED("R9", "The numbers of realms, epochs, entries and branches are limited."),
+    MARKER_DECIDES(
+            "R10",
+            "A database without XA commits only after the registry points to it, and its marker is the outcome.");
 
     private final String id;
     private final String sentence;

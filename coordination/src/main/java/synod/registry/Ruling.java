@@ -16,5 +16,7 @@ public enum Ruling {
     /** This registry has not given the epoch, so it cannot know the outcome. */
     UNKNOWN,
     /** A limit is reached, and the command has changed nothing. */
-    FULL
+    FULL,
+    /** The commit marker in a database without XA has the outcome, and no manager has copied it yet. */
+    DELEGATED
 }

@@ -9,6 +9,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
+import javax.sql.CommonDataSource;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
@@ -25,17 +26,36 @@ final class EnlistingDataSource implements DataSource {
     private static final int CHECK_SECONDS = 5;
 
     /** A connection of the driver. Drivers differ in the effects of a second {@code getConnection}, so there is only one. */
-    record Physical(XAConnection pooled, XAResource xa, Connection sql) {}
+    record Physical(AutoCloseable closer, XAResource xa, Connection sql) {}
+
+    private interface Driver {
+        Physical connect() throws SQLException;
+    }
 
     private record Idle(Physical connection, long sinceNanos) {}
 
     private final SynodTransactions transactions;
     private final RecoverableResource resource;
-    private final XADataSource source;
+    private final CommonDataSource source;
+    private final Driver driver;
     private final LinkedBlockingDeque<Idle> idle = new LinkedBlockingDeque<>(IDLE_CONNECTIONS);
     private volatile boolean isClosed;
 
     EnlistingDataSource(SynodTransactions transactions, RecoverableResource resource, XADataSource source) {
+        this(transactions, resource, source, () -> connect(source));
+    }
+
+    /** Creates the data source for a database without XA. */
+    EnlistingDataSource(SynodTransactions transactions, RecoverableResource resource, MarkerTable markers) {
+        this(transactions, resource, markers.database(), () -> {
+            LocalConnection local = new LocalConnection(markers.database().getConnection(), markers);
+            return new Physical(local::close, local, local.sql());
+        });
+    }
+
+    private EnlistingDataSource(
+            SynodTransactions transactions, RecoverableResource resource, CommonDataSource source, Driver driver) {
+        this.driver = driver;
         this.transactions = transactions;
         this.resource = resource;
         this.source = source;
@@ -74,11 +94,15 @@ final class EnlistingDataSource implements DataSource {
                     || next.connection().sql().isValid(CHECK_SECONDS)) {
                 return next.connection();
             }
-            RecoverableResource.close(next.connection().pooled()::close);
+            RecoverableResource.close(next.connection().closer());
         }
+        return driver.connect();
+    }
+
+    private static Physical connect(XADataSource source) throws SQLException {
         XAConnection pooled = source.getXAConnection();
         try {
-            return new Physical(pooled, pooled.getXAResource(), pooled.getConnection());
+            return new Physical(pooled::close, pooled.getXAResource(), pooled.getConnection());
         } catch (SQLException | RuntimeException e) {
             RecoverableResource.close(pooled::close);
             throw e;
@@ -87,7 +111,7 @@ final class EnlistingDataSource implements DataSource {
 
     void giveBack(Physical connection, boolean isClean) {
         if (!isClean || !idle.offerFirst(new Idle(connection, System.nanoTime()))) {
-            RecoverableResource.close(connection.pooled()::close);
+            RecoverableResource.close(connection.closer());
         }
         if (isClosed) {
             close();
@@ -97,13 +121,14 @@ final class EnlistingDataSource implements DataSource {
     void close() {
         isClosed = true;
         for (Idle next = idle.pollFirst(); next != null; next = idle.pollFirst()) {
-            RecoverableResource.close(next.connection().pooled()::close);
+            RecoverableResource.close(next.connection().closer());
         }
     }
 
     @Override
     public Connection getConnection(String user, String password) throws SQLException {
-        throw new SQLFeatureNotSupportedException("set the user in the XADataSource, because recovery needs it too");
+        throw new SQLFeatureNotSupportedException(
+                "set the user in the driver's data source, because recovery needs it too");
     }
 
     @Override

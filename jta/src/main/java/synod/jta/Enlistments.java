@@ -77,6 +77,12 @@ final class Enlistments {
         if (branches.size() == RegistryLimits.BRANCHES) {
             throw new XAException("a transaction can have at most " + RegistryLimits.BRANCHES + " branches");
         }
+        for (Enlisted each : all) {
+            if (owner.resource().markers() != null && each.owner.resource().markers() != null) {
+                throw new XAException("a transaction can use only one database without XA, and this one uses "
+                        + each.owner.resource().name());
+            }
+        }
         XaBranch branch = new XaBranch(
                 BranchXid.of(realm, id, owner.resource().name(), branches.size()), owner.resource(), owner.driver());
         owner.start(branch.xid(), XAResource.TMNOFLAGS);

@@ -10,6 +10,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 import synod.registry.RegistryLimits;
+import synod.transactions.xa.CommitMarkers;
 import synod.transactions.xa.XaLink;
 import synod.transactions.xa.XaSource;
 
@@ -22,8 +23,14 @@ public final class RecoverableResource implements XaSource {
     private final String name;
     private final ResourceKind kind;
     private final Opener opener;
+    private final @Nullable MarkerTable markers;
 
     private RecoverableResource(String name, ResourceKind kind, Opener opener) {
+        this(name, kind, opener, null);
+    }
+
+    private RecoverableResource(String name, ResourceKind kind, Opener opener, @Nullable MarkerTable markers) {
+        this.markers = markers;
         this.name = RegistryLimits.checkName("a resource", name);
         this.kind = kind;
         this.opener = opener;
@@ -48,6 +55,18 @@ public final class RecoverableResource implements XaSource {
         });
     }
 
+    static RecoverableResource withoutXa(String name, MarkerTable markers) {
+        Opener never = () -> {
+            throw new IllegalStateException(name + " has no XA, so it has no branches to scan");
+        };
+        return new RecoverableResource(name, ResourceKind.OTHER, never, markers);
+    }
+
+    @Override
+    public @Nullable CommitMarkers markers() {
+        return markers;
+    }
+
     /** Returns the XA interface of a connection to this resource in the form that {@link Transaction#enlistResource} takes. */
     public XAResource wrap(XAResource connection) {
         return new NamedXaResource(this, connection, BranchConnection.FOREIGN);
@@ -64,7 +83,7 @@ public final class RecoverableResource implements XaSource {
 
     @Override
     public boolean mayVoteReadOnly() {
-        return kind.mayVoteReadOnly();
+        return markers == null && kind.mayVoteReadOnly();
     }
 
     @Override
@@ -81,7 +100,7 @@ public final class RecoverableResource implements XaSource {
         }
     }
 
-    private static XAException unavailable(Exception cause) {
+    static XAException unavailable(Exception cause) {
         XAException failure = new XAException(cause.toString());
         failure.errorCode = XAException.XAER_RMFAIL;
         failure.initCause(cause);

@@ -92,6 +92,20 @@ public final class SynodTransactions
         return enlisting;
     }
 
+    /**
+     * Does the same as {@link #dataSource(String, XADataSource)} for a database without XA. A transaction can use one such database,
+     * whose commit then decides it.
+     *
+     * @param database the data source of the driver, not a pool. It needs the table {@code synod_commit_markers (id VARCHAR(200) PRIMARY KEY)}
+     */
+    public DataSource dataSourceWithoutXa(String name, DataSource database) {
+        MarkerTable markers = new MarkerTable(database, runtime.realm());
+        EnlistingDataSource enlisting =
+                new EnlistingDataSource(this, recovery.add(RecoverableResource.withoutXa(name, markers)), markers);
+        dataSources.add(enlisting);
+        return enlisting;
+    }
+
     /** Registers a database for recovery. A pool such as Agroal provides the connections of the application. */
     public RecoverableResource register(String name, ResourceKind kind, XADataSource source) {
         return recovery.add(RecoverableResource.of(name, kind, source));

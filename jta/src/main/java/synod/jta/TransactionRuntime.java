@@ -189,9 +189,12 @@ final class TransactionRuntime implements XaHost {
     public @Nullable RegistryReply call(RegistryCommand command) {
         RegistryReply reply = registry.call(command);
         if (reply != null
-                && command instanceof RegistryCommand.Decide decide
                 && (reply.rulings().contains(Ruling.FENCED) || reply.rulings().contains(Ruling.UNKNOWN))) {
-            onEpochClosed(decide.id().epoch());
+            if (command instanceof RegistryCommand.Decide decide) {
+                onEpochClosed(decide.id().epoch());
+            } else if (command instanceof RegistryCommand.Delegate delegate) {
+                onEpochClosed(delegate.id().epoch());
+            }
         }
         return reply;
     }

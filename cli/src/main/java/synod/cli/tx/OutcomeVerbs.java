@@ -205,6 +205,11 @@ final class OutcomeVerbs {
                         REFUSED,
                         "transaction " + id + " is committed, and stays so. See: synod tx show " + realm + " " + id);
             }
+            if (ruling == Ruling.DELEGATED) {
+                return fail(
+                        REFUSED,
+                        "a database without XA decides transaction " + id + ". See: synod tx show " + realm + " " + id);
+            }
             if (ruling == Ruling.UNKNOWN) {
                 return fail(
                         REFUSED,
@@ -260,7 +265,10 @@ final class OutcomeVerbs {
 
     private static String head(OutcomeEntry entry) {
         long seconds = Math.max(0, System.currentTimeMillis() - entry.timeMillis()) / 1000;
-        return entry.id() + ": " + (entry.isCommitted() ? "committed " : "aborted ") + seconds + " s ago";
+        String outcome = entry.isCommitted() ? "committed " : "aborted ";
+        return entry.id() + ": "
+                + (entry.isDelegated() ? "left to the commit marker at " + entry.marker() + " " : outcome) + seconds
+                + " s ago";
     }
 
     private static String word(BranchState state) {

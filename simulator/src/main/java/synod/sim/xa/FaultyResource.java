@@ -5,10 +5,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.jspecify.annotations.Nullable;
+import synod.registry.GlobalId;
 import synod.transactions.xa.BranchXid;
+import synod.transactions.xa.CommitMarkers;
 import synod.transactions.xa.XaAnswer;
 import synod.transactions.xa.XaLink;
 import synod.transactions.xa.XaSource;
@@ -24,7 +30,9 @@ final class FaultyResource {
         /** Votes read-only, decides heuristically, and returns scans in pages. */
         STANDARD,
         /** Gives the code 0 for all errors. */
-        H2
+        H2,
+        /** Has only local transactions, and a table of commit markers. */
+        WITHOUT_XA
     }
 
     private final XaWorld world;
@@ -33,6 +41,8 @@ final class FaultyResource {
     private final Map<BranchXid, Link> owners = new LinkedHashMap<>();
     private final List<XaChecker.Work> all = new ArrayList<>();
 
+    private final Set<GlobalId> markers = new TreeSet<>();
+
     FaultyResource(XaWorld world, Habit habit) {
         this.world = world;
         this.habit = habit;
@@ -40,6 +50,10 @@ final class FaultyResource {
 
     String name() {
         return habit.name();
+    }
+
+    boolean hasXa() {
+        return habit != Habit.WITHOUT_XA;
     }
 
     XaSource source(SimulatedJta user) {
@@ -61,6 +75,11 @@ final class FaultyResource {
             @Override
             public boolean mayVoteReadOnly() {
                 return habit == Habit.STANDARD;
+            }
+
+            @Override
+            public @Nullable CommitMarkers markers() {
+                return hasXa() ? null : new Link(user);
             }
         };
     }
@@ -89,7 +108,7 @@ final class FaultyResource {
     }
 
     /** One connection. */
-    final class Link implements XAResource, XaLink {
+    final class Link implements XAResource, XaLink, CommitMarkers {
         private final SimulatedJta user;
         private final ArrayDeque<Xid> scan = new ArrayDeque<>();
         private boolean isClosed;
@@ -142,6 +161,10 @@ final class FaultyResource {
                 throw error(work.isCommitted ? XAException.XA_HEURCOM : XAException.XA_HEURRB);
             }
             world.note(isCommit ? "branch commits" : "branch rolls back", xid);
+            if (isCommit && !isOnePhase && !hasXa()) {
+                markers.add(work.xid.id());
+                world.checker.onMarker(work);
+            }
             world.checker.onFinish(work, isCommit, isOnePhase);
             open.remove(work.xid);
         }
@@ -159,8 +182,8 @@ final class FaultyResource {
                     }
                 } else {
                     world.note("branch prepares", xid);
-                    work.isPrepared = true;
-                    work.isListed = true;
+                    work.isPrepared = hasXa();
+                    work.isListed = hasXa();
                     work.hasVotedYes = true;
                 }
             });
@@ -214,6 +237,26 @@ final class FaultyResource {
                 throw error(XAException.XAER_RMFAIL);
             }
             return work.isCommitted ? Fate.COMMITTED : Fate.ROLLED_BACK;
+        }
+
+        @Override
+        public boolean isCommitted(GlobalId id) throws XAException {
+            boolean[] isFound = {false};
+            call(() -> {
+                for (XaChecker.Work work : open.values()) {
+                    Link owner = Objects.requireNonNull(owners.get(work.xid));
+                    if (work.xid.id().equals(id) && work.hasVotedYes && !owner.isClosed && !owner.user.isCrashed()) {
+                        throw error(XAException.XA_RETRY);
+                    }
+                }
+                isFound[0] = markers.contains(id);
+            });
+            return isFound[0];
+        }
+
+        @Override
+        public void delete(GlobalId id) throws XAException {
+            call(() -> markers.remove(id));
         }
 
         @Override

@@ -94,8 +94,13 @@ final class SimulatedJta implements XaHost, XaCommit.Timers {
         running.add(id);
         List<XaBranch> branches = new ArrayList<>();
         List<FaultyResource.Link> links = new ArrayList<>();
+        boolean hasLocalBranch = false;
         for (int count = 1 + world.choose(3); branches.size() < count; ) {
             FaultyResource resource = world.resources.get(world.choose(world.resources.size()));
+            if (hasLocalBranch && !resource.hasXa()) {
+                continue;
+            }
+            hasLocalBranch |= !resource.hasXa();
             FaultyResource.Link link = resource.new Link(this);
             XaBranch branch = new XaBranch(
                     BranchXid.of(realm(), id, resource.name(), branches.size()), resource.source(this), link);

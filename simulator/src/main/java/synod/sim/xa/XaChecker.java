@@ -71,6 +71,13 @@ final class XaChecker {
             reply.epochs().forEach(epoch -> check(epochs.add(epoch.id()), "R5: an epoch was given twice", epoch));
         } else if (command instanceof RegistryCommand.Decide decide) {
             onRuling(decide.id(), reply.rulings().get(0));
+        } else if (command instanceof RegistryCommand.Settle settle) {
+            Ruling ruling = reply.rulings().get(0);
+            check(
+                    ruling != Ruling.COMMITTED || decided.contains(settle.id()),
+                    "R10: committed without a marker",
+                    settle);
+            onRuling(settle.id(), ruling);
         } else if (command instanceof RegistryCommand.Abort abort) {
             onRuling(abort.id(), reply.rulings().get(0));
         } else if (command instanceof RegistryCommand.Resolve resolve) {
@@ -107,6 +114,11 @@ final class XaChecker {
                     id);
             excluded.add(id);
         }
+    }
+
+    /** The commit of a marker is the decision. */
+    void onMarker(Work work) {
+        onRuling(work.xid.id(), Ruling.COMMITTED);
     }
 
     void onFinish(Work work, boolean isCommit, boolean isOnePhase) {

@@ -17,7 +17,8 @@ final class XaPlantedBugTest {
     private static final String PHASE_TWO = XA + "PhaseTwo.java";
 
     static Stream<PlantedBug> bugs() {
-        return Stream.of(ofRegistry(), ofCoordinator(), ofRecovery()).flatMap(bugs -> bugs);
+        return Stream.of(ofRegistry(), ofCoordinator(), ofRecovery(), ofMarkers())
+                .flatMap(bugs -> bugs);
     }
 
     /** Also removes the assertions, so that the checker of the simulation has to find the bug. */
@@ -138,6 +139,36 @@ final class XaPlantedBugTest {
                         PHASE_TWO,
                         "isCommit ? BranchState.CLEARED : BranchState.HEURISTIC_COMMIT",
                         "BranchState.CLEARED"));
+    }
+
+    private static Stream<PlantedBug> ofMarkers() {
+        String settlement = XA + "Settlement.java";
+        return Stream.of(
+                bug(
+                        "R10: a marker commits without a pointer in the registry",
+                        COMMIT,
+                        "if (pointer != Ruling.DELEGATED) {",
+                        "if (pointer != null && pointer != Ruling.DELEGATED) {"),
+                bug(
+                        "R10: a marker is deleted before the registry has the outcome",
+                        settlement,
+                        "(ruling == Ruling.COMMITTED || ruling == Ruling.FENCED)",
+                        "ruling != Ruling.UNKNOWN"),
+                bug(
+                        "R10: a marker that cannot be read counts as missing",
+                        settlement,
+                        "            return null;",
+                        "isCommitted = false;"),
+                bug(
+                        "R10: a failed commit of the marker counts as a rollback",
+                        COMMIT,
+                        "Settlement.ask(host, markers, id)",
+                        "Settlement.settle(host, markers, id, false)"),
+                bug(
+                        "R10: a settled outcome is settled again",
+                        REALM,
+                        "entry == null || known(settle.id()) != Ruling.DELEGATED",
+                        "entry == null"));
     }
 
     @ParameterizedTest

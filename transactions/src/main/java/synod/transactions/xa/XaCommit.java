@@ -63,10 +63,54 @@ public final class XaCommit {
         if (timers.isExpired()) {
             return rollBack("its timeout has passed", null);
         }
+        XaBranch local = prepared.stream()
+                .filter(branch -> branch.source.markers() != null)
+                .findFirst()
+                .orElse(null);
+        if (local != null && prepared.size() == 1) {
+            return commitInOnePhase(local);
+        }
         if (!host.isConnected()) {
             return rollBack("there is no connection to the Synod ensemble", null);
         }
-        return decide(prepared, timers);
+        return local == null
+                ? decide(prepared, timers)
+                : commitByMarker(
+                        local,
+                        prepared.stream()
+                                .filter(branch -> !branch.equals(local))
+                                .toList());
+    }
+
+    /** Lets the commit at a database without XA decide. The registry first points to it, so that recovery presumes no abort. */
+    private XaResult commitByMarker(XaBranch local, List<XaBranch> prepared) {
+        RegistryReply reply = host.call(new RegistryCommand.Delegate(
+                id, prepared.stream().map(branch -> branch.record).toList(), local.source.name()));
+        Ruling pointer = reply == null ? null : reply.rulings().get(0);
+        if (pointer != Ruling.DELEGATED) {
+            // The command may still arrive, but the marker never commits.
+            return rollBack(
+                    pointer == null ? "the Synod ensemble did not answer" : "the registry has answered " + pointer,
+                    null);
+        }
+        RegistryRule.MARKER_DECIDES.check(pointer == Ruling.DELEGATED, id);
+        decisionsSent++;
+        CommitMarkers markers = Objects.requireNonNull(local.source.markers());
+        XaAnswer answer = XaAnswer.of(() -> local.xa.commit(local.xid, false));
+        // The rollback frees the key of the marker if the commit has not arrived.
+        if (answer.isOk() || XaAnswer.of(() -> local.xa.rollback(local.xid)).isOk()) {
+            local.record = local.record.with(BranchState.FINISHED, "");
+        }
+        ruling = answer.isOk() ? Settlement.settle(host, markers, id, true) : Settlement.ask(host, markers, id);
+        if (ruling == Ruling.COMMITTED) {
+            return commitPrepared(prepared);
+        }
+        if (answer.isOk()) {
+            // Recovery commits the other branches, unless it has done so already.
+            return result(XaResult.Kind.COMMITTED, "");
+        }
+        String reason = local.source.name() + " answered the commit with " + answer;
+        return ruling == Ruling.ABORTED ? rollBack(reason, answer.cause()) : unknown(reason);
     }
 
     private @Nullable XaBranch refusal() {
@@ -102,7 +146,7 @@ public final class XaCommit {
                 isOnlyCopy
                         ? rollBack("the outcome registry is full. See: synod tx list " + host.realm(), null)
                         : unknown("the outcome registry is full. See: synod tx list " + host.realm());
-            case UNKNOWN, IN_PROGRESS ->
+            case UNKNOWN, IN_PROGRESS, DELEGATED ->
                 isOnlyCopy
                         ? fenced("the ensemble does not know the epoch of this manager")
                         : unknown("the ensemble does not know the epoch of this manager");

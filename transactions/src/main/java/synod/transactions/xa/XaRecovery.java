@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
 import synod.registry.BranchRecord;
@@ -76,7 +77,7 @@ public final class XaRecovery {
         sweep.epochs().forEach(epoch -> open.add(epoch.id()));
         orderBeforeScans = sweep.order();
         try {
-            sources.forEach(this::recover);
+            sources.stream().filter(source -> source.markers() == null).forEach(this::recover);
             readEntries();
         } finally {
             links.values().forEach(XaLink::close);
@@ -176,7 +177,7 @@ public final class XaRecovery {
             for (OutcomeEntry entry : page.entries()) {
                 // A later entry can have branches that were prepared after the scans.
                 if (entry.order() <= orderBeforeScans && !isLeftAlone(entry.id())) {
-                    entry.branches().forEach(branch -> check(entry, branch, missing));
+                    check(entry, missing);
                 }
             }
             sendReports();
@@ -187,6 +188,22 @@ public final class XaRecovery {
                 XaEvent.RESOURCE_MISSING,
                 "transactions wait for the resource " + name
                         + ", which this manager does not have. Register it again. See: synod tx list " + host.realm()));
+    }
+
+    private void check(OutcomeEntry entry, Set<String> missing) {
+        if (!entry.isDelegated()) {
+            entry.branches().forEach(branch -> check(entry, branch, missing));
+            return;
+        }
+        // The next pass finishes the branches.
+        unfinished += entry.branches().size();
+        oldestMillis = oldestMillis == 0 ? entry.timeMillis() : Math.min(oldestMillis, entry.timeMillis());
+        sources.stream()
+                .filter(source -> source.name().equals(entry.marker()))
+                .flatMap(source -> Stream.ofNullable(source.markers()))
+                .findFirst()
+                .ifPresentOrElse(
+                        markers -> Settlement.ask(host, markers, entry.id()), () -> missing.add(entry.marker()));
     }
 
     private void check(OutcomeEntry entry, BranchRecord branch, Set<String> missing) {

@@ -1,6 +1,7 @@
 package synod.transactions.xa;
 
 import javax.transaction.xa.XAException;
+import org.jspecify.annotations.Nullable;
 
 /** A database or a message broker that recovery can connect to. */
 public interface XaSource {
@@ -12,6 +13,11 @@ public interface XaSource {
 
     /** Returns false if the resource never votes read-only, so that its vote is not worth a separate round. */
     boolean mayVoteReadOnly();
+
+    /** Returns the commit markers of a database without XA, and null for all other resources. */
+    default @Nullable CommitMarkers markers() {
+        return null;
+    }
 
     /** Returns true if {@code XA_RBROLLBACK} after a yes vote only means that the branch had no changes. */
     default boolean dropsEmptyBranches() {

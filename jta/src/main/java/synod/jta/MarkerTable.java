@@ -1,0 +1,65 @@
+package synod.jta;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import javax.transaction.xa.XAException;
+import synod.registry.GlobalId;
+import synod.transactions.xa.CommitMarkers;
+
+/** The commit markers of one realm in a database without XA. The primary key makes a second insert wait for the first one. */
+record MarkerTable(DataSource database, String realm) implements CommitMarkers {
+    /** A coordinator that is paused before its commit blocks the key for longer. */
+    private static final int WAIT_SECONDS = 5;
+
+    /** The class of SQL states for a violated constraint. */
+    private static final String VIOLATION = "23";
+
+    private void execute(Connection connection, String sql, GlobalId id) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.setQueryTimeout(WAIT_SECONDS);
+            statement.setString(1, realm + "/" + id);
+            statement.executeUpdate();
+        }
+    }
+
+    void insert(Connection connection, GlobalId id) throws SQLException {
+        execute(connection, "INSERT INTO synod_commit_markers (id) VALUES (?)", id);
+    }
+
+    void delete(Connection connection, GlobalId id) throws SQLException {
+        execute(connection, "DELETE FROM synod_commit_markers WHERE id = ?", id);
+    }
+
+    /** A query would not see the row of an open transaction, which can still commit. An insert waits for its end. */
+    @Override
+    public boolean isCommitted(GlobalId id) throws XAException {
+        try (Connection connection = database.getConnection()) {
+            connection.setAutoCommit(false);
+            try {
+                insert(connection, id);
+                return false;
+            } catch (SQLException e) {
+                if (!String.valueOf(e.getSQLState()).startsWith(VIOLATION)) {
+                    throw e;
+                }
+                return true;
+            } finally {
+                LocalConnection.rollBack(connection);
+            }
+        } catch (SQLException e) {
+            throw RecoverableResource.unavailable(e);
+        }
+    }
+
+    @Override
+    public void delete(GlobalId id) throws XAException {
+        try (Connection connection = database.getConnection()) {
+            connection.setAutoCommit(true);
+            delete(connection, id);
+        } catch (SQLException e) {
+            throw RecoverableResource.unavailable(e);
+        }
+    }
+}
