@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.arjPropertyManager;
+import com.arjuna.ats.arjuna.common.recoveryPropertyManager;
+import com.arjuna.ats.arjuna.recovery.RecoveryManager;
+import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
+import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import jakarta.transaction.TransactionManager;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -46,6 +51,7 @@ final class NarayanaComparisonIT {
     private static Contender narayana(Path folder) throws Exception {
         arjPropertyManager.getCoreEnvironmentBean().setNodeIdentifier("bench");
         arjPropertyManager.getCoordinatorEnvironmentBean().setTransactionStatusManagerEnable(false);
+        recoveryPropertyManager.getRecoveryEnvironmentBean().setRecoveryListener(false);
         BeanPopulator.getDefaultInstance(ObjectStoreEnvironmentBean.class).setObjectStoreDir(folder.toString());
         for (String store : List.of("communicationStore", "stateStore")) {
             BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
@@ -90,22 +96,54 @@ final class NarayanaComparisonIT {
         }
     }
 
-    /** Takes the servers, the two URLs and the realm. Stops after the decision, before the first commit. */
+    /**
+     * Takes the role, the servers or the folder of Narayana, the two URLs and the realm. A coordinator stops after the decision,
+     * before the first commit.
+     */
     public static void main(String[] arguments) throws Exception {
-        List<String> urls = List.of(arguments[1], arguments[2]);
-        Contender real = synod(
-                SynodTransactions.start(
-                        TransactionSettings.builder(arguments[0], arguments[3]).build()),
-                urls);
+        List<String> urls = List.of(arguments[2], arguments[3]);
+        String realm = arguments[4];
+        Contender real = arguments[0].equals("synod")
+                ? synod(
+                        SynodTransactions.start(
+                                TransactionSettings.builder(arguments[1], realm).build()),
+                        urls)
+                : narayana(Path.of(arguments[1]));
+        if (arguments[0].equals("recovery")) {
+            recoverWithNarayana(urls);
+            return;
+        }
         Steps.Action stop = step -> {
             if (step.startsWith("before commit")) {
                 System.out.println("decided");
                 System.exit(System.in.read());
             }
         };
-        Teller teller = new Teller(urls, arguments[3], 0);
-        teller.resources.replaceAll(xa -> Steps.wrap(XAResource.class, xa, "", stop));
+        Teller teller = new Teller(urls, realm, 0);
+        teller.resources.replaceAll(xa -> new PlainXaResource(Steps.wrap(XAResource.class, xa, "", stop)));
         teller.transfer(real);
+    }
+
+    /** Runs two rounds of recovery with the default pause within each. It does not wait the two minutes between them. */
+    private static void recoverWithNarayana(List<String> urls) throws SQLException {
+        XAResource[] resources = new XAResource[urls.size()];
+        for (int i = 0; i < resources.length; i++) {
+            resources[i] = Machines.xa(urls.get(i)).getXAConnection().getXAResource();
+        }
+        RecoveryManager recovery = RecoveryManager.manager(RecoveryManager.DIRECT_MANAGEMENT);
+        XARecoveryModule.getRegisteredXARecoveryModule().addXAResourceRecoveryHelper(new XAResourceRecoveryHelper() {
+            @Override
+            public boolean initialise(String properties) {
+                return true;
+            }
+
+            @Override
+            public XAResource[] getXAResources() {
+                return resources.clone();
+            }
+        });
+        recovery.scan();
+        recovery.scan();
     }
 
     private static double rate(Contender contender, List<Teller> tellers, AtomicLong total) throws Exception {
@@ -194,34 +232,47 @@ final class NarayanaComparisonIT {
                 SynodTransactions.start(machines.settings(realm).build())) {
             peer.dataSource("pg", Machines.xa(machines.postgres));
             peer.dataSource("maria", Machines.xa(machines.mariadb));
-            List<Double> seconds = new ArrayList<>();
+            List<Double> ofSynod = new ArrayList<>();
+            List<Double> ofNarayana = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
-                seconds.add(secondsInDoubt(machines, realm));
+                long killed = killAfterDecision(machines, realm, "synod", machines.servers);
+                ofSynod.add(secondsInDoubt(machines, killed));
+                String disk = machines.folder.resolve(realm + round).toString();
+                killed = killAfterDecision(machines, realm, "narayana", disk);
+                Program recovery = start(machines, realm, "recovery", disk);
+                try {
+                    ofNarayana.add(secondsInDoubt(machines, killed));
+                } finally {
+                    recovery.close();
+                }
             }
-            System.out.println("| in doubt, Synod | " + spread(seconds, "%.1f") + " |");
+            System.out.println("| in doubt | " + spread(ofSynod, "%.1f") + " | " + spread(ofNarayana, "%.1f") + " |");
         }
         for (String url : urls) {
             assertThat(Machines.number(url, "SELECT sum(balance) FROM " + realm))
-                    .isEqualTo(ROUNDS);
+                    .isEqualTo(2L * ROUNDS);
         }
     }
 
-    /** Kills a coordinator after its decision, and waits for a peer to finish the transaction. */
-    private static double secondsInDoubt(Machines machines, String realm) throws Exception {
-        try (Program coordinator = Program.java(
+    private static Program start(Machines machines, String realm, String role, String place) throws IOException {
+        return Program.java(
                 machines.log(realm + "-"),
                 System.getProperty("java.class.path"),
-                List.of(
-                        NarayanaComparisonIT.class.getName(),
-                        machines.servers,
-                        machines.postgres,
-                        machines.mariadb,
-                        realm))) {
+                List.of(NarayanaComparisonIT.class.getName(), role, place, machines.postgres, machines.mariadb, realm));
+    }
+
+    /** Returns the time of the kill. */
+    private static long killAfterDecision(Machines machines, String realm, String role, String place) throws Exception {
+        try (Program coordinator = start(machines, realm, role, place)) {
             coordinator.awaitOutput("decided");
         }
-        long start = System.nanoTime();
+        long killed = System.nanoTime();
         assertThat(machines.prepared()).isEqualTo(2);
+        return killed;
+    }
+
+    private static double secondsInDoubt(Machines machines, long killed) {
         Program.await("recovery", () -> machines.prepared() == 0);
-        return (System.nanoTime() - start) / 1e9;
+        return (System.nanoTime() - killed) / 1e9;
     }
 }
