@@ -37,6 +37,12 @@ import synod.transactions.xa.XaEvent;
 /** Tests the manager on the peculiarities of real drivers, and the commands for operators. */
 @Tag("full")
 final class RealResourcesIT {
+    static {
+        // H2 runs as in production. Its own assertion about old versions can fail when it closes after a recovered
+        // branch.
+        RealResourcesIT.class.getClassLoader().setPackageAssertionStatus("org.h2", false);
+    }
+
     private final Machines machines;
     private final String table;
     private final SynodTransactions transactions;
