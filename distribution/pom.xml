@@ -41,6 +41,8 @@
         <configuration>
           <!-- All classes test the same release, which the first one builds. -->
           <forkCount>1</forkCount>
+          <!-- The release is put together in memory. -->
+          <argLine>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
         </configuration>
       </plugin>
     </plugins>
