@@ -122,7 +122,8 @@ class AdminIT extends ConformanceTestCase {
             assertThat(connection.get("remote_socket_address").asText()).startsWith("127.0.0.1:");
             assertThat(ask("TRACE", "/commands").statusCode()).isEqualTo(403);
             assertThat(ask("PUT", "/commands/ruok").statusCode()).isEqualTo(405);
-            assertThat(ask("GET", "/").statusCode()).isEqualTo(404);
+            // Synod has its web console at the root.
+            assertThat(ask("GET", "/unknown").statusCode()).isEqualTo(404);
             assertThat(ask("GET", "/commands").body()).contains("href=\"/commands/monitor\"");
         }
     }
