@@ -25,6 +25,7 @@ final class DynamicConfigFiles {
 
     private final Path file;
     private volatile String written = "";
+    private boolean isClosed;
 
     /** @param file the configuration file of this server */
     DynamicConfigFiles(Path file) {
@@ -55,7 +56,10 @@ final class DynamicConfigFiles {
      *
      * @param members the content of {@code /zookeeper/config}
      */
-    void write(String members) {
+    synchronized void write(String members) {
+        if (isClosed || isCurrent(members)) {
+            return;
+        }
         int end = members.lastIndexOf(VERSION);
         Path dynamic =
                 file.resolveSibling(file.getFileName() + ".dynamic." + members.substring(end + VERSION.length()));
@@ -77,6 +81,12 @@ final class DynamicConfigFiles {
                     dynamic,
                     e.toString());
         }
+    }
+
+    /** Writes the members, and ignores later calls. These come from tasks that were queued earlier, with older members. */
+    synchronized void writeLast(String members) {
+        write(members);
+        isClosed = true;
     }
 
     private static void replace(Path target, String text) throws IOException {

@@ -35,6 +35,7 @@ public final class Main {
             """;
 
     private static final int SERVING_POLL_MILLIS = 20;
+    private static final int MEMBERS_POLL_MILLIS = 100;
     private static final int NAME_POLL_MILLIS = 1_000;
     private static final long SMALL_HEAP_BYTES = 40 << 20;
 
@@ -78,7 +79,7 @@ public final class Main {
             collectGarbageOfTheStart();
             server.readServerLinesFrom(() -> serverLines(log, arguments));
             if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
-                server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))));
+                server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))), MEMBERS_POLL_MILLIS);
             }
             StopSignal.onStop(() -> {
                 systemd.onStopping();

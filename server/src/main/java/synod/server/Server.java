@@ -70,6 +70,7 @@ public final class Server implements AutoCloseable {
     private final MirrorHost mirrors;
     private final @Nullable SaslPort logins;
     private final OpenPorts ports;
+    private volatile @Nullable DynamicConfigFiles memberFiles;
 
     private Server(
             ServerConfiguration configuration,
@@ -223,25 +224,28 @@ public final class Server implements AutoCloseable {
         node.readServerLinesFrom(source);
     }
 
-    /** Keeps the members in the configuration files up to date, as ZooKeeper does. */
+    /** Keeps the members in the configuration files up to date, as ZooKeeper does: at each interval, and in {@link #stopPolitely}. */
     // Ignore the future: the task ends with the event loop.
     @SuppressWarnings("FutureReturnValueIgnored")
-    void writeMembersTo(DynamicConfigFiles files) {
+    void writeMembersTo(DynamicConfigFiles files, long intervalMillis) {
+        memberFiles = files;
         sockets.loop()
                 .scheduleAtFixedRate(
                         () -> {
-                            String members = node.membershipText();
-                            boolean isReliable = DynamicConfigFiles.isReliable(
-                                    node.protocol(),
-                                    node.isServing(),
-                                    node.membership().contains(node.self()));
-                            if (isReliable && !files.isCurrent(members)) {
+                            String members = reliableMembers();
+                            if (!files.isCurrent(members)) {
                                 background.execute(() -> files.write(members));
                             }
                         },
-                        1,
-                        1,
-                        TimeUnit.SECONDS);
+                        intervalMillis,
+                        intervalMillis,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the content of {@code /zookeeper/config}; empty if it must not be written now. For the event loop only. */
+    private String reliableMembers() {
+        boolean isMember = node.membership().contains(node.self());
+        return DynamicConfigFiles.isReliable(node.protocol(), node.isServing(), isMember) ? node.membershipText() : "";
     }
 
     /** Returns true if clients are served now. */
@@ -389,6 +393,14 @@ public final class Server implements AutoCloseable {
             http.onStopping();
         }
         new PoliteStop(configuration, node, sockets).run();
+        // A script may stop this server right after a change of the members, and read the files before the next start.
+        DynamicConfigFiles files = memberFiles;
+        if (files != null) {
+            files.writeLast(sockets.loop()
+                    .submit(this::reliableMembers)
+                    .syncUninterruptibly()
+                    .getNow());
+        }
         close();
     }
 
