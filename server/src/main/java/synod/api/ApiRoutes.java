@@ -27,6 +27,7 @@ public final class ApiRoutes implements AutoCloseable {
     private final SideThread sums;
     private final SideThread lookups;
     private final SideThread replays;
+    private final SideThread backups;
     private final LastingAnswers lasting = new LastingAnswers();
 
     /** Creates the routes. Their threads start with their first task. */
@@ -39,6 +40,7 @@ public final class ApiRoutes implements AutoCloseable {
         this.sums = new SideThread("synod-top", sources.loop(), WAITING_SUMS);
         this.lookups = new SideThread("synod-member-lookups", sources.loop(), WAITING_SUMS);
         this.replays = new SideThread("synod-history", sources.loop(), WAITING_REPLAYS);
+        this.backups = new SideThread("synod-backup-checks", sources.loop(), WAITING_REPLAYS);
     }
 
     /**
@@ -57,10 +59,19 @@ public final class ApiRoutes implements AutoCloseable {
                 "sessions/",
                 ofMember(new SessionRoutes(report, sources.node().sessionHistory(), sources.data(), work)::answer));
         reading.put("locks", new LockRoute(work)::answer);
+        reading.put("guards", new LockRoute(work)::guards);
         reading.put("history/", new HistoryRoute(sources.journal(), sources.snapshots(), work, replays)::answer);
         List<AdminCommand> all = new ArrayList<>();
         reading.forEach((name, route) ->
                 all.add(new AdminCommand(List.of(ROOT + name), true, only.apply(AdminRole.VIEWER, handler(route)))));
+        AdminCommand.Handler ofBackups = handler(ofMember(new BackupRoute(sources.backups(), backups)::answer));
+        AdminCommand.Handler lists = only.apply(AdminRole.VIEWER, ofBackups);
+        AdminCommand.Handler verifies = only.apply(AdminRole.OPERATOR, ofBackups);
+        all.add(new AdminCommand(
+                List.of(ROOT + "backups/"),
+                true,
+                (request, then) ->
+                        (BackupRoute.nameIn(request.rest()).isEmpty() ? lists : verifies).handle(request, then)));
         int maxBytes = sources.maxFrameBytes();
         AdminCommand.Handler reads = only.apply(AdminRole.VIEWER, handler(new TreeReads(work)::answer));
         AdminCommand.Handler writes = only.apply(
@@ -127,5 +138,6 @@ public final class ApiRoutes implements AutoCloseable {
         sums.close();
         lookups.close();
         replays.close();
+        backups.close();
     }
 }

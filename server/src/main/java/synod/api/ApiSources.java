@@ -2,6 +2,7 @@ package synod.api;
 
 import java.nio.file.Path;
 import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
 import synod.admin.TokenFile;
 import synod.gateway.ClientGateway;
 import synod.gateway.FourLetterData;
@@ -14,6 +15,7 @@ import synod.runtime.NodeHost;
  * @param loop the event loop
  * @param journal the folder of the journal
  * @param snapshots the folder of the snapshots
+ * @param backups the folder of the scheduled backups; null if there is none
  * @param maxFrameBytes the maximum length of a client's request
  * @param settings the answer of {@code /api/v1/settings}
  */
@@ -24,6 +26,7 @@ public record ApiSources(
         FourLetterData data,
         Path journal,
         Path snapshots,
+        @Nullable Path backups,
         ClientRules rules,
         int maxFrameBytes,
         TokenFile tokens,

@@ -11,9 +11,10 @@ import synod.lock.LockSession;
 import synod.lock.LockTable;
 import synod.replica.Replica;
 import synod.replica.lock.LockService;
+import synod.tree.Guards;
 import synod.tree.Paths;
 
-/** Answers {@code GET /api/v1/locks} from the applied state of this server. For the event loop only. */
+/** Answers {@code GET /api/v1/locks} and {@code GET /api/v1/guards} from the applied state of this server. For the event loop only. */
 final class LockRoute {
     private static final int MAX_LOCKS = 1_000;
 
@@ -60,6 +61,28 @@ final class LockRoute {
             }
             return false;
         });
+    }
+
+    /** Lists the guards whose znodes the caller may read. */
+    void guards(ApiCall call) {
+        int limit = call.arguments().number("limit", 200, 1, MAX_LOCKS);
+        List<JsonObject> guards = new ArrayList<>();
+        if (work.node().tree().rows().find(Guards.ROOT) == null) {
+            call.answer(JsonObject.of("guards", guards).with("next", null));
+            return;
+        }
+        VisibleWalk.Visitor collect = row -> {
+            Bytes subtree = Guards.subject(row.path());
+            Bytes lock = row.data();
+            if (subtree == null || lock == null) {
+                return true;
+            }
+            return guards.size() < limit
+                    && guards.add(JsonObject.of("path", Paths.text(subtree)).with("lock", Paths.text(lock)));
+        };
+        VisibleWalk walk = new VisibleWalk(call, Guards.ROOT).resumed();
+        walk.run(
+                work, collect, () -> call.answer(JsonObject.of("guards", guards).with("next", walk.next())));
     }
 
     private static List<JsonObject> uses(List<LockHold> holds, LockTable table) {

@@ -34,8 +34,12 @@ final class VisibleWalk {
 
     /** Prepares a walk over the subtree in the URL. */
     VisibleWalk(ApiCall call) {
+        this(call, call.path());
+    }
+
+    VisibleWalk(ApiCall call, Bytes root) {
         this.call = call;
-        this.root = call.path();
+        this.root = root;
     }
 
     /** Continues after the path in the argument {@code after}, if there is one. */

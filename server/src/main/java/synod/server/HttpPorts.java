@@ -135,6 +135,7 @@ final class HttpPorts implements AutoCloseable {
                 .orElse(null);
         AdminTls secure = tls.admin();
         AdminSettings commands = configuration.admin();
+        BackupSettings backups = configuration.backups();
         ApiSources sources = new ApiSources(
                 node,
                 sockets.loop(),
@@ -142,6 +143,7 @@ final class HttpPorts implements AutoCloseable {
                 data,
                 data.folder().journal(),
                 data.folder().snapshots(),
+                backups == null ? null : backups.folder(),
                 configuration.rules(),
                 configuration.gateway().maxFrameBytes(),
                 tokens,

@@ -14,7 +14,9 @@ final class RouteDescriptions {
 
     /** One route per line: the page or command with an example of each argument, the role, and the purpose. */
     private static final String ROUTES = """
+            /api/v1/backups/ limit=100 member=1 | login | Lists the scheduled backups, or verifies the one after the prefix
             /api/v1/events now=true after=1-1 member=1 | login | Streams the events of a server
+            /api/v1/guards limit=200 | login | Lists the guarded subtrees with their locks
             /api/v1/history/ subtree=true limit=100 before=0x9-0 | login | Lists the changes of the znode after the prefix
             /api/v1/locks after=0 limit=200 | login | Lists the locks in use
             /api/v1/now series=true since=0 after=1-1 member=1 | login | Returns the state, figures and events of a server

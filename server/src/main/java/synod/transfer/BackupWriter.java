@@ -97,7 +97,7 @@ public final class BackupWriter implements AutoCloseable {
     }
 
     /** Checks all checksums of a backup with little memory. */
-    static void verify(Path backup) throws TransferException {
+    public static void verify(Path backup) throws TransferException {
         try (DiskFile file = FileDisk.readOnly(backup)) {
             SnapshotFile.read(file, backup.toString(), block -> {});
         } catch (DamagedSnapshotException | UnusableFormatException | DiskFailureException e) {

@@ -61,7 +61,12 @@ final class ConsolePagesIT {
         Files.createDirectories(PICTURES);
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
         try (ConsoleTab tab = ConsoleTab.start(folder);
-                ConsoleServers servers = new ConsoleServers(folder, 3, "synod.locks.port=0", "tickTime=2000");
+                ConsoleServers servers = new ConsoleServers(
+                        folder,
+                        3,
+                        "synod.locks.port=0",
+                        "tickTime=2000",
+                        "synod.backup.dir=" + folder.resolve("backups"));
                 ConsoleServers source = new ConsoleServers(Files.createDirectories(folder.resolve("source")), 1);
                 ZooKeeper shop = Clients.connect(servers.first().address(), 60_000, event -> {});
                 ZooKeeper checkout = Clients.connect(servers.first().address(), 30_000, event -> {})) {
@@ -80,6 +85,8 @@ final class ConsolePagesIT {
                     HeldLock billing = second.acquire("leaders/billing")) {
                 Future<?> waiting = threads.submit(() -> second.acquire("jobs/report"));
                 checkFirstPage(tab, servers);
+                addGuard(tab);
+                verifyBackup(tab);
                 lookAtAll(tab);
                 followLinkToPlayground(tab, servers);
                 waiting.cancel(true);
@@ -89,6 +96,23 @@ final class ConsolePagesIT {
             threads.shutdownNow();
         }
         assertThat(findings).isEmpty();
+    }
+
+    private static void verifyBackup(ConsoleTab tab) {
+        tab.go("storage");
+        tab.click("Verify");
+        tab.awaitText("good");
+    }
+
+    private static void addGuard(ConsoleTab tab) {
+        tab.value("""
+                import(new URL('core/api.js', document.querySelector('script[type=module]').src)).then(async ({post, treePath}) => {
+                  for (const [path, data] of [['/synod'], ['/synod/guards'], ['/synod/guards/shop%2Freports', '/jobs/report']]) {
+                    await post(treePath(path), {acl: 'world:anyone:r'}, data).catch(error => error.code === 'node_exists' || Promise.reject(error));
+                  }
+                })""");
+        tab.go("locks");
+        tab.awaitText("/shop/reports");
     }
 
     private static void fill(ZooKeeper shop, ZooKeeper checkout) throws Exception {

@@ -1,10 +1,10 @@
-// The named locks, with their holders and queues.
+// The named locks, with their holders and queues, and the subtrees that they guard.
 import {h} from '../core/view.js';
 import {count, plural, span} from '../core/format.js';
 import {live} from '../core/live.js';
 import {useAnswer} from '../core/requests.js';
 import {adjust, href} from '../core/route.js';
-import {Badge, Card, Empty, Filter, Loaded, Notice, Reload, Table, Time} from '../ui/parts.js';
+import {Badge, Card, Empty, Filter, Loaded, Notice, PathLink, Reload, Table, Time} from '../ui/parts.js';
 
 const EVERY_MILLIS = 5_000;
 
@@ -46,7 +46,20 @@ function Lock({lock, stuck}) {
         h(Table, {columns, rows, empty: 'This lock is free.'}));
 }
 
-export function LocksPage({query: {match = '', after}}) {
+function Guards({match, after}) {
+    const answer = useAnswer('api/v1/guards', {after}, EVERY_MILLIS);
+    const columns = [
+        ['Subtree', guard => h(PathLink, {path: guard.path}), 'main'],
+        ['Only the holder of this lock may write', guard => h('a.mono', {href: href('locks', {match: guard.lock})}, guard.lock)],
+    ];
+    const empty = match ? 'No guard has such a subtree or lock.' : 'No subtree is guarded. To add a guard, run bin/synod guard add.';
+    return h(Card, {title: 'Guards'}, h(Loaded, {answer}, ({guards, next}) => [
+        h(Table, {columns, empty, rows: guards.filter(guard => guard.path.includes(match) || guard.lock.includes(match))}),
+        next != null && h('div.tools', h('a.button', {href: href('locks', {match, guardsAfter: next})}, 'More guards')),
+    ]));
+}
+
+export function LocksPage({query: {match = '', after, guardsAfter}}) {
     const hasPort = live.use(state => state.now.server.hasLocks);
     const answer = useAnswer('api/v1/locks', {after}, EVERY_MILLIS);
     const filter = h('div.tools', h(Filter, {label: 'Path or client', value: match, onChange: text => adjust({match: text})}));
@@ -62,5 +75,6 @@ export function LocksPage({query: {match = '', after}}) {
                 next != null && h('div.tools', h('a.button', {href: href('locks', {match, after: next})}, 'Next page')),
             ];
         })),
+        h(Guards, {match, after: guardsAfter}),
     ];
 }

@@ -1,12 +1,12 @@
 // The disks of one server, its snapshots and its backups.
-import {h, useState} from '../core/view.js';
-import {commandPath, send} from '../core/api.js';
+import {h, useEffect, useState} from '../core/view.js';
+import {commandPath, get, send} from '../core/api.js';
 import {amount, bytes, capital, count, millis, percent} from '../core/format.js';
 import {live} from '../core/live.js';
-import {useAction} from '../core/requests.js';
+import {useAction, useAnswer} from '../core/requests.js';
 import {Chart} from '../ui/chart.js';
 import {announce, Dialog} from '../ui/dialog.js';
-import {Badge, Bar, Card, download, Facts, Time} from '../ui/parts.js';
+import {Badge, Bar, Card, download, Facts, Failure, Loaded, Reload, Table, Time} from '../ui/parts.js';
 
 /** The command snapshot answers like that of ZooKeeper, with a status and no text. */
 const BACKUP_FAILURES = {
@@ -44,6 +44,39 @@ function BackupDialog({server, onClose}) {
         h('p', 'The file contains all znodes, whatever their access lists say. This needs the role operator.'));
 }
 
+function Verification({name, member}) {
+    const action = useAction();
+    const [result, setResult] = useState(null);
+    const verify = () => action.run(async () => setResult(await get(`api/v1/backups/${name}`, {member}, null)));
+    return [
+        h('div.tools',
+            h('button.small', {onClick: verify, 'aria-disabled': action.isBusy, title: name}, action.isBusy ? 'Reading…' : 'Verify'),
+            h('span', {role: 'status'}, result && h(Badge, {level: result.good ? 'ok' : 'critical'}, result.good ? 'good' : 'damaged'))),
+        result?.damage && h('p', `${capital(result.damage)}. Use another backup.`),
+        h(Failure, {error: action.error}),
+    ];
+}
+
+function BackupList({member, newest}) {
+    // The list is read again after each new backup.
+    const answer = useAnswer('api/v1/backups', {member});
+    useEffect(() => {
+        if (answer.data) {
+            answer.reload();
+        }
+    }, [newest]);
+    const columns = [
+        ['Time', backup => h(Time, {at: backup.timeMillis}), 'main'],
+        ['Zxid', backup => h('span.mono', backup.zxid)],
+        ['Size', backup => bytes(backup.bytes)],
+        ['Checksums', backup => h(Verification, {name: backup.name, member}), 'wide'],
+    ];
+    return h(Card, {title: 'Scheduled backups', tools: h(Reload, {answer})}, h(Loaded, {answer}, ({backups, total}) => [
+        h(Table, {columns, rows: backups, keyOf: backup => backup.name, empty: 'The folder of synod.backup.dir has no backups at this server.'}),
+        total > backups.length && h('p.muted', `These are the newest of ${count(total)} backups.`),
+    ]));
+}
+
 export function StoragePage({query}) {
     const {storage, server} = live.use().now;
     const {backups} = storage;
@@ -65,9 +98,10 @@ export function StoragePage({query}) {
             })),
             h(Card, {title: 'Backups', tools: !query.member && h('button', {onClick: () => setSaving(true)}, 'Take a backup')},
                 backups
-                    ? h(Facts, {rows: [['Last by this server', h(Time, {at: backups.lastMillis})], ['Failures', count(backups.failures)]]})
+                    ? h(Facts, {rows: [['Last backup', h(Time, {at: backups.lastMillis})], ['Failures', count(backups.failures)]]})
                     : h('p', 'This server takes no scheduled backups. Set synod.backup.dir to start them.'),
-                h('p.muted', 'To check a backup, run bin/synod backup verify FILE.'))),
+                h('p.muted', 'To check a downloaded backup, run bin/synod backup verify FILE.'))),
+        backups && h(BackupList, {member: query.member, newest: backups.lastMillis}),
         isSaving && h(BackupDialog, {server, onClose: () => setSaving(false)}),
     ];
 }
