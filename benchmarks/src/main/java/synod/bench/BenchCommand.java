@@ -89,7 +89,7 @@ public final class BenchCommand {
             pages     Measures the processor time of an idle server with and without ten open pages of the console.
                       Options: --rounds, --seconds, --warm-up, --java-options and --folder.
             mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
-                      slow, stopped or gone, and without one. They take about 3 minutes each.
+                      slow, stopped or gone, and without one. They take about 3 and 6 minutes.
                       --rate N           writes per second (20000)
                       --rounds N         interleaved rounds (10)
                       Also --seconds (3), --warm-up (15), --java-options and --folder.
@@ -118,6 +118,10 @@ public final class BenchCommand {
             "--folder",
             "--output",
             "--home");
+
+    /** The options of the servers whose processor times are compared. A compiler thread that ends would hide its time. */
+    private static final String COST_OPTIONS =
+            "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch -XX:-UseDynamicNumberOfCompilerThreads";
 
     private static final int OK = 0;
     private static final int FAILED = 1;
@@ -202,7 +206,7 @@ public final class BenchCommand {
                 List.of(synod),
                 List.of(LoadScenario.of(id).orElseThrow()),
                 options.count("--rounds", 10),
-                options.text("--java-options", "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch"));
+                options.text("--java-options", COST_OPTIONS));
         if (feature.equals("pages")) {
             PagesCost.run(settings, out);
         } else if (feature.equals("top")) {
@@ -225,7 +229,7 @@ public final class BenchCommand {
                 List.of(synod),
                 List.of(),
                 options.count("--rounds", 10),
-                options.text("--java-options", "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch"));
+                options.text("--java-options", COST_OPTIONS));
         MirrorBench bench = new MirrorBench(
                 synod,
                 settings.folder(),

@@ -172,19 +172,21 @@ final class FlowCost {
     static LoadResult load(
             Comparison.Settings settings, RunningEnsemble server, long warmUpMillis, long millis, int rate)
             throws IOException {
-        return LoadGenerator.run(
-                new LoadPlan(
-                        server.servers(),
-                        settings.scenarios().get(0),
-                        "flow",
-                        settings.keys(),
-                        0,
-                        settings.payloadBytes(),
-                        warmUpMillis,
-                        millis,
-                        server.pids(),
-                        ""),
-                rate);
+        return LoadGenerator.run(plan(settings, server, warmUpMillis, millis), rate);
+    }
+
+    static LoadPlan plan(Comparison.Settings settings, RunningEnsemble server, long warmUpMillis, long millis) {
+        return new LoadPlan(
+                server.servers(),
+                settings.scenarios().get(0),
+                "flow",
+                settings.keys(),
+                0,
+                settings.payloadBytes(),
+                warmUpMillis,
+                millis,
+                server.pids(),
+                "");
     }
 
     private static long delayed(int metricsPort) throws IOException {

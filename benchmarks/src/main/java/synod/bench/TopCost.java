@@ -10,25 +10,27 @@ import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadResult;
 import synod.bench.load.Spread;
-import synod.bench.system.Contender;
 import synod.bench.system.RunningEnsemble;
 
 /**
  * Measures the processor time per request of a server that {@code synod top} watches, and of one without an HTTP port, which takes no
- * samples. The method is that of {@link FlowCost}: two new servers for each pair, and alternating slices at a fixed rate.
+ * samples. Each pair has two new servers, and their load {@linkplain LoadGenerator#alternate alternates}.
  */
 final class TopCost {
     static final String LOGIN = "digest super:test";
 
     private static final long MILLIS = 1_000;
 
-    /** The default interval of {@code synod top} is two slices. */
-    private static final int SLICES_PER_REPORT = 2;
+    /** {@code synod top} asks every two seconds, and the server has load for half of the time. */
+    private static final int REPORT_SECONDS = 4;
 
     /** A server whose operator has watched it for some minutes has compiled the code for the reports. */
     private static final int WARM_UP_REPORTS = 100;
@@ -45,7 +47,7 @@ final class TopCost {
     void run(PrintStream out) throws IOException, InterruptedException {
         List<FlowCost.Pair> pairs = new ArrayList<>();
         for (int round = 1; round <= settings.rounds(); round++) {
-            FlowCost.Pair pair = measure(round);
+            FlowCost.Pair pair = measure();
             pairs.add(pair);
             out.println(pair.line(round));
         }
@@ -62,33 +64,35 @@ final class TopCost {
                 FlowCost.mean(pairs).show());
     }
 
-    private FlowCost.Pair measure(int round) throws IOException, InterruptedException {
+    private FlowCost.Pair measure() throws IOException, InterruptedException {
         int port = RunningEnsemble.freePorts(1).get(0);
         try (RunningEnsemble off = start(List.of());
                 RunningEnsemble on = start(httpLines(port))) {
-            List<RunningEnsemble> servers = List.of(off, on);
             long half = settings.warmUpSeconds() * MILLIS / 2;
-            load(off, 0, half, 0);
-            load(on, 0, half, 0);
+            FlowCost.load(settings, off, 0, half / 2, 0);
+            FlowCost.load(settings, on, 0, half / 2, 0);
             for (int i = 0; i < WARM_UP_REPORTS; i++) {
                 report(port);
             }
-            for (int side : Contender.order(2, round)) {
-                load(servers.get(side), 0, half, perSecond);
-            }
-            List<List<LoadResult>> slices = List.of(new ArrayList<>(), new ArrayList<>());
-            for (int slice = 0; slice < settings.seconds(); slice++) {
-                for (int side : Contender.order(2, round + slice)) {
-                    boolean reports = side == 1 && slice % SLICES_PER_REPORT == 0;
-                    Executor duringSlice = CompletableFuture.delayedExecutor(MILLIS * 2 / 3, TimeUnit.MILLISECONDS);
-                    CompletableFuture<Void> asked = reports
-                            ? CompletableFuture.runAsync(() -> report(port), duringSlice)
-                            : CompletableFuture.allOf();
-                    slices.get(side).add(load(servers.get(side), MILLIS / 10, MILLIS, perSecond));
-                    asked.join();
+            ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+            try {
+                Future<?> reports = timer.scheduleAtFixedRate(() -> report(port), 0, REPORT_SECONDS, TimeUnit.SECONDS);
+                long millis = settings.seconds() * MILLIS;
+                List<LoadResult> results = LoadGenerator.alternate(
+                        FlowCost.plan(settings, off, half, millis),
+                        FlowCost.plan(settings, on, half, millis),
+                        perSecond);
+                if (reports.isDone()) {
+                    // Only an exception ends the reports.
+                    reports.get();
                 }
+                return new FlowCost.Pair(
+                        new FlowCost.Side(List.of(results.get(0)), 0), new FlowCost.Side(List.of(results.get(1)), 0));
+            } catch (ExecutionException e) {
+                throw new IOException("a report has failed", e.getCause());
+            } finally {
+                timer.shutdownNow();
             }
-            return new FlowCost.Pair(new FlowCost.Side(slices.get(0), 0), new FlowCost.Side(slices.get(1), 0));
         }
     }
 
@@ -103,10 +107,6 @@ final class TopCost {
 
     private RunningEnsemble start(List<String> lines) throws IOException, InterruptedException {
         return RunningEnsemble.start(settings.contenders().get(0), 1, settings.folder(), settings.javaOptions(), lines);
-    }
-
-    private LoadResult load(RunningEnsemble server, long warmUpMillis, long millis, int rate) throws IOException {
-        return FlowCost.load(settings, server, warmUpMillis, millis, rate);
     }
 
     /** Sends the requests of one report of {@code synod top}. */

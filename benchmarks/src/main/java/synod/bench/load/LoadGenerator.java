@@ -45,6 +45,9 @@ public final class LoadGenerator implements AutoCloseable {
     /** Pause of a paced load. The timeout of a selector is too coarse. */
     private static final long NAP_NANOS = 100_000;
 
+    /** Length of a slice of {@link #alternate}. It does not divide a second, so timers fire during the slices of both plans. */
+    private static final long SLICE_MILLIS = 47;
+
     private final LoadPlan plan;
     private final int perSecond;
     private final Bytes payload;
@@ -60,6 +63,10 @@ public final class LoadGenerator implements AutoCloseable {
     private int turn;
     private long now;
     private long beginNanos;
+
+    /** Number of requests that were sent before {@link #beginNanos}. */
+    private long issuedBefore;
+
     private boolean isIssuing;
 
     private LoadGenerator(LoadPlan plan, int perSecond) throws IOException {
@@ -98,6 +105,64 @@ public final class LoadGenerator implements AutoCloseable {
             generator.connect();
             generator.prepare();
             return generator.load();
+        }
+    }
+
+    /**
+     * Runs two plans at the same fixed rate, in alternating slices of {@value #SLICE_MILLIS} ms. The speed of a machine changes
+     * from second to second, and such short slices give both plans the same speeds.
+     *
+     * <p>The times of the first plan apply to both. The processor time of a server includes the slices of the other one, so it
+     * includes work that the server has put off. Work that a timer starts counts twice. The time of Java's compiler
+     * does not count: it is no cost of a request, and in the first minutes it comes in bursts of several seconds.
+     *
+     * @return the result of each plan
+     */
+    public static List<LoadResult> alternate(LoadPlan onePlan, LoadPlan otherPlan, int perSecond) throws IOException {
+        if (perSecond < 1) {
+            throw new IllegalArgumentException("alternating slices need a rate above 0");
+        }
+        try (LoadGenerator one = new LoadGenerator(onePlan, perSecond);
+                LoadGenerator other = new LoadGenerator(otherPlan, perSecond)) {
+            List<LoadGenerator> both = List.of(one, other);
+            for (LoadGenerator generator : both) {
+                generator.makeZnodes();
+                generator.connect();
+                generator.prepare();
+            }
+            runSlices(one, other, onePlan.warmUpMillis());
+            both.forEach(generator -> generator.latencies.reset());
+            List<Usage> first = List.of(one.usageWithoutCompiler(), other.usageWithoutCompiler());
+            long nanos = runSlices(one, other, onePlan.measureMillis());
+            List<Usage> last = List.of(one.usageWithoutCompiler(), other.usageWithoutCompiler());
+            List<LoadResult> results = new ArrayList<>();
+            for (int i = 0; i < both.size(); i++) {
+                LoadGenerator generator = both.get(i);
+                Histogram measured = generator.latencies;
+                results.add(generator.result(measured.getTotalCount(), measured, nanos, first.get(i), last.get(i)));
+                generator.drain();
+            }
+            return results;
+        }
+    }
+
+    /** Runs whole slices for at least the given time of each generator. Returns the nanoseconds of one generator's slices. */
+    private static long runSlices(LoadGenerator one, LoadGenerator other, long millis) throws IOException {
+        long slices = (millis + SLICE_MILLIS - 1) / SLICE_MILLIS;
+        for (long i = 0; i < slices; i++) {
+            one.runSlice();
+            other.runSlice();
+        }
+        return TimeUnit.MILLISECONDS.toNanos(slices * SLICE_MILLIS);
+    }
+
+    private void runSlice() throws IOException {
+        now = System.nanoTime();
+        beginNanos = now;
+        issuedBefore = issued;
+        turnUntil(now + TimeUnit.MILLISECONDS.toNanos(SLICE_MILLIS));
+        while (inFlight > 0) {
+            turn();
         }
     }
 
@@ -283,6 +348,13 @@ public final class LoadGenerator implements AutoCloseable {
                 plan.device().isEmpty() ? 0 : new BlockDevice(Path.of(plan.device())).writtenBytes());
     }
 
+    private Usage usageWithoutCompiler() throws IOException {
+        Usage all = usage();
+        double compiler =
+                plan.pids().stream().mapToDouble(ProcessUsage::compilerSeconds).sum();
+        return new Usage(all.serverCpuSeconds - compiler, all.ownCpuSeconds, all.writtenBytes);
+    }
+
     private void turnUntil(long deadline) throws IOException {
         while (System.nanoTime() - deadline < 0) {
             if (perSecond == 0) {
@@ -298,7 +370,7 @@ public final class LoadGenerator implements AutoCloseable {
 
     /** Sends the requests that are due at the fixed rate. One session sends as many as it may, and then the next one. */
     private void issueDue() throws IOException {
-        long due = 1 + (long) ((now - beginNanos) / 1e9 * perSecond);
+        long due = issuedBefore + 1 + (long) ((now - beginNanos) / 1e9 * perSecond);
         for (int i = 0; i < connections.size() && issued < due; i++) {
             LoadConnection connection = connections.get(turn);
             turn = (turn + 1) % connections.size();

@@ -96,19 +96,12 @@ final class BenchSite implements AutoCloseable {
 
     /** Writes values of 100 bytes at a fixed rate; as fast as possible for the rate 0. */
     LoadResult load(long warmUpMillis, long millis, int perSecond) throws IOException {
-        return LoadGenerator.run(
-                new LoadPlan(
-                        server.servers(),
-                        LoadScenario.of("set").orElseThrow(),
-                        "mirror",
-                        1_000,
-                        0,
-                        100,
-                        warmUpMillis,
-                        millis,
-                        server.pids(),
-                        ""),
-                perSecond);
+        return LoadGenerator.run(plan(warmUpMillis, millis), perSecond);
+    }
+
+    LoadPlan plan(long warmUpMillis, long millis) {
+        LoadScenario writes = LoadScenario.SET;
+        return new LoadPlan(server.servers(), writes, "mirror", 1_000, 0, 100, warmUpMillis, millis, server.pids(), "");
     }
 
     @Override

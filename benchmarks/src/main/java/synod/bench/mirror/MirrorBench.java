@@ -6,11 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -19,7 +17,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import synod.bench.load.LoadResult;
 import synod.bench.load.Spread;
 import synod.bench.system.Contender;
@@ -43,18 +40,6 @@ public record MirrorBench(
         int seconds,
         int warmUpSeconds) {
     private static final long MILLIS = 1_000;
-
-    /** The state of the mirror during a measurement of the source. */
-    private enum State {
-        /** The source has no subscriber, and so no change log. */
-        NONE,
-        /** The line passes a small part of the changes. */
-        SLOW,
-        /** The mirror's process is stopped, and its connection stays open. */
-        STOPPED,
-        /** The mirror has no connection. */
-        GONE
-    }
 
     /** Prints the lag at three rates, and the speed after a pause. */
     public void lag(PrintStream out) throws IOException, InterruptedException {
@@ -85,7 +70,13 @@ public record MirrorBench(
         }
     }
 
-    private static <T> String show(String format, List<T> rows, ToDoubleFunction<T> value) {
+    /** Prints the rate, the p99 and the processor time of a source whose mirror is slow, stopped or gone, and without a mirror. */
+    public void cost(PrintStream out) throws IOException, InterruptedException {
+        new MirrorCost(this).run(out);
+    }
+
+    /** Returns the median of a value, with its range. */
+    static <T> String show(String format, List<T> rows, ToDoubleFunction<T> value) {
         Spread spread = Spread.of(rows.stream().mapToDouble(value).toArray());
         return String.format(
                 Locale.ROOT,
@@ -141,73 +132,5 @@ public record MirrorBench(
         mirror.command("mirror_control?name=main&io=true");
         mirror.awaitEqual(source);
         return entries * 1e9 / (System.nanoTime() - began);
-    }
-
-    /** Prints the rate, the p99 and the processor time of a source whose mirror is slow, stopped or gone, and without a mirror. */
-    public void cost(PrintStream out) throws IOException, InterruptedException {
-        Map<State, List<LoadResult>> results = new EnumMap<>(State.class);
-        try (BenchSite source = new BenchSite(synod, folder, javaOptions);
-                BenchSite mirror = new BenchSite(synod, folder, javaOptions);
-                SlowLine line = new SlowLine(source.httpPort)) {
-            mirror.command("mirror_add?name=main&from=127.0.0.1:" + line.port());
-            mirror.awaitEqual(source);
-            source.load(0, warmUpSeconds * MILLIS, 2 * perSecond);
-            // Round 0 only lets Java compile the code for all states.
-            for (int round = 0; round <= rounds; round++) {
-                List<State> states = new ArrayList<>(List.of(State.values()));
-                Collections.rotate(states, round);
-                for (State state : states) {
-                    LoadResult result = measure(state, source, mirror, line);
-                    if (round > 0) {
-                        results.computeIfAbsent(state, key -> new ArrayList<>()).add(result);
-                    }
-                }
-            }
-        }
-        List<LoadResult> none = Objects.requireNonNull(results.get(State.NONE));
-        out.println(
-                "| Mirror | Writes per second | p99, us | Change | Processor time per write, ns | Change |\n| --- | ---: | ---: | ---: | ---: | ---: |");
-        ToDoubleFunction<LoadResult> nanos = result -> 1e9 * result.serverCpuSeconds() / result.operations();
-        results.forEach((state, rows) -> out.printf(
-                "| %s | %s | %s | %s | %s | %s |%n",
-                state.name().toLowerCase(Locale.ROOT),
-                show("%,.0f", rows, LoadResult::operationsPerSecond),
-                show("%,.0f", rows, LoadResult::p99Micros),
-                state == State.NONE ? "" : change(none, rows, LoadResult::p99Micros),
-                show("%,.0f", rows, nanos),
-                state == State.NONE ? "" : change(none, rows, nanos)));
-    }
-
-    private String change(List<LoadResult> before, List<LoadResult> after, ToDoubleFunction<LoadResult> value) {
-        return show(
-                "%+.1f %%",
-                IntStream.range(0, rounds).boxed().toList(),
-                round -> 100 * (value.applyAsDouble(after.get(round)) / value.applyAsDouble(before.get(round)) - 1));
-    }
-
-    private LoadResult measure(State state, BenchSite source, BenchSite mirror, SlowLine line)
-            throws IOException, InterruptedException {
-        mirror.command("mirror_control?name=main&io=true");
-        mirror.awaitEqual(source);
-        line.setSlow(state == State.SLOW);
-        if (state == State.NONE || state == State.GONE) {
-            mirror.command("mirror_control?name=main&io=false");
-        }
-        while (state == State.NONE && !source.status("links").equals("0")) {
-            Thread.sleep(10);
-        }
-        if (state == State.NONE) {
-            source.command("mirror_forget?id=" + source.status("id"));
-        }
-        if (state == State.STOPPED) {
-            mirror.server.signal(0, "STOP");
-        }
-        try {
-            // The warm-up also fills the window of the link.
-            return source.load(MILLIS, seconds * MILLIS, perSecond);
-        } finally {
-            line.setSlow(false);
-            mirror.server.signal(0, "CONT");
-        }
     }
 }

@@ -3,7 +3,9 @@ package synod.bench.system;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -24,6 +26,34 @@ public final class ProcessUsage {
     /** Returns the sum for several processes. */
     public static double cpuSeconds(List<Long> pids) {
         return pids.stream().mapToDouble(ProcessUsage::cpuSeconds).sum();
+    }
+
+    /**
+     * Returns the processor time of the compiler threads of a Java process. With many cores, Java ends such threads when they are
+     * idle, unless it has the option {@code -XX:-UseDynamicNumberOfCompilerThreads}.
+     */
+    public static double compilerSeconds(long pid) {
+        double seconds = 0;
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", String.valueOf(pid), "task"))) {
+            for (Path thread : threads) {
+                seconds += compilerSeconds(thread);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot list the threads of process " + pid + ": has it ended?", e);
+        }
+        return seconds;
+    }
+
+    private static double compilerSeconds(Path thread) throws IOException {
+        try {
+            return Files.readString(thread.resolve("comm")).contains("CompilerThre")
+                    ? Long.parseLong(Files.readString(thread.resolve("schedstat"))
+                                    .split(" ", -1)[0])
+                            / 1e9
+                    : 0;
+        } catch (NoSuchFileException ended) {
+            return 0;
+        }
     }
 
     /** Reads fields 14 and 15 of {@code /proc/PID/stat}. The second field is a name in brackets and may contain spaces. */

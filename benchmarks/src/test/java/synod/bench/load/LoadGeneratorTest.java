@@ -54,6 +54,21 @@ class LoadGeneratorTest {
     }
 
     @Test
+    void alternatingPlansHaveTheirOwnResults() throws IOException {
+        try (ScriptedServer one = new ScriptedServer(ScriptedServer.Fault.NONE);
+                ScriptedServer other = new ScriptedServer(ScriptedServer.Fault.NONE)) {
+            List<LoadResult> results =
+                    LoadGenerator.alternate(plan(one, LoadScenario.GET, 1), plan(other, LoadScenario.SET, 2), 1_000);
+            assertThat(results).hasSize(2).allSatisfy(result -> {
+                assertThat(result.seconds()).isEqualTo(0.094);
+                assertThat(result.operations()).isBetween(0L, result.allOperations());
+            });
+            assertThat(one.closedSessions).hasValue(2);
+            assertThat(other.closedSessions).hasValue(3);
+        }
+    }
+
+    @Test
     void refusesErrors() throws IOException {
         assertFails(ScriptedServer.Fault.ERROR_CODE, "with error -101");
     }
