@@ -89,7 +89,7 @@ public final class BenchCommand {
             pages     Measures the processor time of an idle server with and without ten open pages of the console.
                       Options: --rounds, --seconds, --warm-up, --java-options and --folder.
             mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
-                      slow, stopped or gone, and without one. They take about 3 and 6 minutes.
+                      slow, stopped or gone, and without one. They take about 3 and 7 minutes.
                       --rate N           writes per second (20000)
                       --rounds N         interleaved rounds (10)
                       Also --seconds (3), --warm-up (15), --java-options and --folder.

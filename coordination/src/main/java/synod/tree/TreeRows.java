@@ -27,7 +27,7 @@ public final class TreeRows {
 
     void record(ZnodeRow.Kind kind, Bytes path, byte[] record, int children) {
         if (recording != null) {
-            ZnodeRow.of(kind, path, record, children, tree.acl(record)).write(recording);
+            ZnodeRow.write(kind, path, record, children, tree.acl(record), recording);
         }
     }
 

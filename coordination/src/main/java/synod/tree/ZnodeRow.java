@@ -185,13 +185,45 @@ public record ZnodeRow(
         out.writeInt(aversion);
         out.writeInt(creates);
         out.writeInt(children);
-        out.writeList(AclTable.isOpen(acl) ? List.<Acl>of() : acl, (entry, to) -> {
-            to.writeInt(entry.perms());
-            to.writeSized(orEmpty(entry.scheme()));
-            to.writeSized(orEmpty(entry.id()));
-        });
+        write(acl, out);
         out.writeInt(data == null ? -1 : data.length());
         out.write(orEmpty(data));
+    }
+
+    /** Appends the bytes of a row without creating it. A source does this for each write. */
+    static void write(Kind kind, Bytes path, byte[] record, int children, List<Acl> acl, ByteWriter out) {
+        out.writeConstant(kind);
+        out.writeSized(path);
+        out.writeLong(ZnodeRecord.czxid(record));
+        out.writeLong(ZnodeRecord.mzxid(record));
+        out.writeLong(ZnodeRecord.pzxid(record));
+        out.writeLong(ZnodeRecord.ctime(record));
+        out.writeLong(ZnodeRecord.mtime(record));
+        out.writeLong(ZnodeRecord.owner(record));
+        out.writeInt(ZnodeRecord.version(record));
+        out.writeInt(ZnodeRecord.aversion(record));
+        out.writeInt(ZnodeRecord.creates(record));
+        out.writeInt(children);
+        write(acl, out);
+        if (kind.hasData() && ZnodeRecord.hasData(record)) {
+            int length = ZnodeRecord.dataLength(record);
+            out.writeInt(length);
+            out.write(record, record.length - length, length);
+        } else {
+            out.writeInt(-1);
+        }
+    }
+
+    private static void write(List<Acl> acl, ByteWriter out) {
+        if (AclTable.isOpen(acl)) {
+            out.writeInt(0);
+        } else {
+            out.writeList(acl, (entry, to) -> {
+                to.writeInt(entry.perms());
+                to.writeSized(orEmpty(entry.scheme()));
+                to.writeSized(orEmpty(entry.id()));
+            });
+        }
     }
 
     /** Reads a row. Its path and data are slices of the input. */

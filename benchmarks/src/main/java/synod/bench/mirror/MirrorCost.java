@@ -128,10 +128,10 @@ final class MirrorCost {
         }
         List<LoadResult> results;
         try {
-            // The warm-up also fills the window of the link.
+            // The warm-up fills the window of the link. Until then the source sends as it does to a fast mirror.
             long millis = bench.seconds() * MILLIS / 2;
             results = LoadGenerator.alternate(
-                    link.source.plan(MILLIS / 2, millis), alone.plan(MILLIS / 2, millis), bench.perSecond());
+                    link.source.plan(MILLIS, millis), alone.plan(MILLIS, millis), bench.perSecond());
         } finally {
             link.line.setSlow(false);
             link.mirror.server.signal(0, "CONT");

@@ -7,10 +7,10 @@ import java.net.Socket;
 
 /** A TCP proxy on this machine that can limit the bytes from its target. */
 final class SlowLine implements AutoCloseable {
-    /** The line passes one buffer per pause: about 40 kB per second. */
+    /** The line passes one buffer per pause: about 40 kB per second of load, because a source has load for half of the time. */
     private static final int SLOW_BYTES = 4_096;
 
-    private static final int PAUSE_MILLIS = 100;
+    private static final int PAUSE_MILLIS = 200;
 
     private final ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
     private volatile boolean isSlow;

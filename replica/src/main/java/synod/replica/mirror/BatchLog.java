@@ -15,7 +15,7 @@ final class BatchLog {
     private static final int MAX_UNWRITTEN_WINDOWS = 16;
 
     /** Nobody waits for the files of a change log, so it has few and long writes. */
-    private static final int BATCHES_PER_WRITE = 6;
+    private static final int BATCHES_PER_WRITE = 15;
 
     private static final long RELAY_WRITE_NANOS = 100 * TaskContext.MILLISECOND;
 
@@ -131,6 +131,8 @@ final class BatchLog {
         boolean isDue = context.now - writtenAt >= interval || hasFullWrite();
         if (writes == 0 && isDue) {
             write(neededZxid, isRelay() && unwrittenBytes > 0);
+        } else if (writes == 0 && unwrittenBytes > 0) {
+            context.wake(writtenAt + interval - context.now);
         }
     }
 

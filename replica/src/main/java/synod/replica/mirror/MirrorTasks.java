@@ -251,8 +251,11 @@ public final class MirrorTasks implements ServerTask {
         dumps.removeIf(DumpTask::isClosed);
         mirrors.values().forEach(RunningMirror::step);
         watchFences();
-        if (changes != null || !dumps.isEmpty() || !mirrors.isEmpty() || !fences.isEmpty()) {
+        if (!mirrors.isEmpty() || !fences.isEmpty() || semiSync.state() != ShippingStatus.Acknowledgement.ASYNC) {
             context.wake(STEP_NANOS);
+        } else if (changes != null || !dumps.isEmpty()) {
+            // A source asks for its urgent steps itself. Each other step adds to the cost of its writes.
+            context.wake(TaskContext.SECOND);
         }
     }
 
