@@ -4,12 +4,20 @@ import java.util.List;
 import java.util.function.Function;
 import synod.lab.draw.Markup;
 
-/** Builds a JSON object. A library would be too large for the script. */
+/**
+ * Builds a JSON object. A library would be too large for the script.
+ *
+ * <p>It joins texts with {@link String#concat}, which copies nothing in the script. A {@link StringBuilder} or the operator {@code +}
+ * would copy each character once for each level of the JSON.
+ */
 final class JsonBuilder {
-    private final StringBuilder out = new StringBuilder("{");
+    private String out = "{";
 
     private JsonBuilder raw(String name, String json) {
-        out.append(out.length() == 1 ? "\"" : ",\"").append(name).append("\":").append(json);
+        out = out.concat(out.length() == 1 ? "\"" : ",\"")
+                .concat(name)
+                .concat("\":")
+                .concat(json);
         return this;
     }
 
@@ -31,14 +39,14 @@ final class JsonBuilder {
 
     /** Adds an array. The function returns the JSON of one element. */
     <T> JsonBuilder list(String name, List<T> values, Function<T, String> json) {
-        StringBuilder array = new StringBuilder("[");
+        String array = "[";
         for (T value : values) {
-            array.append(array.length() == 1 ? "" : ",").append(json.apply(value));
+            array = array.concat(array.length() == 1 ? "" : ",").concat(json.apply(value));
         }
-        return raw(name, array.append(']').toString());
+        return raw(name, array.concat("]"));
     }
 
     String json() {
-        return out + "}";
+        return out.concat("}");
     }
 }

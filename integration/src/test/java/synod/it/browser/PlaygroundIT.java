@@ -24,6 +24,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -51,14 +52,19 @@ final class PlaygroundIT {
     private static final String ALL_MOMENTS =
             "page.run.moments.map((unused, at) => page.run.engine('moment', String(at)))";
 
-    /** Returns the milliseconds from the start of a frame to the first task after its painting. */
+    /** Makes a step as Play does. Returns the milliseconds from the start of the frame to the first task after its painting. */
     private static final String FRAME_WITH_A_STEP = """
             new Promise(done => setTimeout(requestAnimationFrame, 100, () => {
               const [begin, channel] = [performance.now(), new MessageChannel()];
-              byId('step').click();
+              page.step(100);
               channel.port1.onmessage = () => done(performance.now() - begin);
               channel.port2.postMessage(0);
             }))""";
+
+    /** Without work, a step would pass two seconds of heartbeats and draw nothing. */
+    private static final String WRITE_IF_IDLE = """
+            page.run.moments.at(-1).messages.length === 0 && document.querySelector('.leads:not(.down)') !== null
+              && Boolean(byId('requests').querySelector('[data-line]')?.click())""";
 
     private Path site;
     private Browser browser;
@@ -152,12 +158,15 @@ final class PlaygroundIT {
         solve(challenge(name), device);
     }
 
-    /** Prints the figures of docs/playground.md: the work of the main thread for each step after the crash of a leader. */
+    /** Prints the figures of docs/playground.md: the work of the main thread for each step of an election and of writes. */
     @Tag("full")
     @EnabledIfSystemProperty(named = "synod.measure", matches = "true")
-    @ParameterizedTest
-    @ValueSource(strings = {"multipaxos", "zab"})
-    void timeOfAFrame(String protocol) {
+    @RepeatedTest(5)
+    void timeOfAFrame() {
+        List.of("multipaxos", "zab").forEach(this::printTimeOfAFrame);
+    }
+
+    private void printTimeOfAFrame(String protocol) {
         page.use(Device.MOUSE, false);
         browser.call("Emulation.setEmulatedMedia", "features", List.of());
         page.open("play.html#" + protocol);
@@ -166,6 +175,7 @@ final class PlaygroundIT {
                 + page.value("document.querySelector('.leads').dataset.name").asText());
         double[] millis = new double[60];
         for (int i = 0; i < millis.length; i++) {
+            page.value(WRITE_IF_IDLE);
             millis[i] = page.value(FRAME_WITH_A_STEP).asDouble();
         }
         Arrays.sort(millis);

@@ -13,7 +13,7 @@ import org.teavm.model.instructions.InvokeInstruction;
 import org.teavm.model.instructions.NullConstantInstruction;
 
 /**
- * Redirects calls to {@link MissingMethods} while TeaVM compiles, so that the production code needs no change. Synod uses a
+ * Redirects calls to {@link MissingMethods} and {@link ScriptStrings} while TeaVM compiles, so that the production code needs no change. Synod uses a
  * {@code VarHandle} only as a big-endian view of a byte array.
  */
 public final class CallRedirection implements ClassHolderTransformer {
@@ -42,6 +42,13 @@ public final class CallRedirection implements ClassHolderTransformer {
                     "java.lang.invoke.VarHandle.set" -> redirect(call, target.getName());
             case "java.lang.invoke.VarHandle.get" ->
                 redirect(call, target.getReturnType().equals(ValueType.LONG) ? "getLong" : "getInt");
+            case "java.lang.String.concat" -> {
+                call.setMethod(
+                        new MethodReference(ScriptStrings.class, "concat", String.class, String.class, String.class));
+                call.setArguments(call.getInstance(), call.getArguments().get(0));
+                call.setType(InvocationType.SPECIAL);
+                call.setInstance(null);
+            }
             case "java.lang.invoke.MethodHandles.byteArrayViewVarHandle" -> {
                 NullConstantInstruction none = new NullConstantInstruction();
                 none.setReceiver(call.getReceiver());

@@ -2,7 +2,7 @@
 
 /** Fills the parts of the page around the stage. Each function reads the state of the page and changes none of it. */
 const panels = {
-  LOG_LENGTH: 60,
+  LOG_LENGTH: 20,
   KEYS: {deliver: "D", drop: "L", hold: "H", unhold: "H", duplicate: "C"},
   /** The page about each protocol, by the start of its name. */
   PAGES: [["paxos-commit", "paxos-commit"], ["paxos", "paxos"], ["multipaxos", "multi-paxos"], ["zab", "zab"],
@@ -127,21 +127,20 @@ const panels = {
       || moment.caption[0].toUpperCase() + moment.caption.slice(1) + ".";
   },
 
-  /** Lists the latest events. After one step it adds only one row, which keeps a frame short. */
-  log({run, index, viewer, exercise}, isNext) {
+  /** Lists the latest events. It keeps the rows that have not changed, because new text is slow to lay out. */
+  log({run, index, viewer, exercise}) {
+    const log = byId("log");
+    const old = [...log.children];
     const row = at => {
       const moment = run.moments[at];
       const text = exercise.kind === "tour" && moment.note ? "" : panels.sentences(moment, viewer);
       const isBroken = viewer < 0 && moment.events.some(event => event.kind === "rule-broken");
-      return text ? [element("li", {value: at, class: isBroken ? "rule-broken" : ""}, text)] : [];
+      const kept = old.find(each => each.value === at && each.textContent === text);
+      return text ? [kept ?? element("li", {value: at, class: isBroken ? "rule-broken" : ""}, text)] : [];
     };
-    const log = byId("log");
-    if (isNext) {
-      log.prepend(...row(index));
-      log.children[panels.LOG_LENGTH]?.remove();
-    } else {
-      log.replaceChildren(...Array.from({length: Math.min(index + 1, panels.LOG_LENGTH)}, (unused, back) => row(index - back)).flat());
-    }
+    const rows = Array.from({length: Math.min(index + 1, panels.LOG_LENGTH)}, (unused, back) => row(index - back)).flat();
+    old.filter(each => !rows.includes(each)).forEach(each => each.remove());
+    rows.forEach((each, place) => log.children[place] === each || log.insertBefore(each, log.children[place] ?? null));
     byId("checker").hidden = viewer >= 0;
   },
 

@@ -3,6 +3,7 @@
 /** The state of the page, and its reactions to the person. */
 const page = {
   STEP_MILLIS: 1100,
+  LOG_DELAY_MILLIS: 40,
   NO_EXERCISE: {name: "", kind: "", goals: [], misses: [], without: [], hints: []},
 
   stage: new Stage(),
@@ -22,6 +23,7 @@ const page = {
   openings: 0,
   timer: 0,
   addressTimer: 0,
+  logTimer: 0,
   /** The card or chip whose menu is open. */
   owner: null,
 
@@ -160,7 +162,15 @@ const page = {
     panels.task(page);
     panels.above(page);
     panels.time(page);
-    panels.log(page, isNext);
+    if (isNext) {
+      // The list is a large part of the work, so it gets a frame of its own.
+      page.logTimer ||= setTimeout(() => {
+        page.logTimer = 0;
+        panels.log(page);
+      }, page.LOG_DELAY_MILLIS);
+    } else {
+      panels.log(page);
+    }
     const later = before && moment.events.length > 0 && moment.millis - before.millis >= 20 ? `${moment.millis - before.millis} ms later: ` : "";
     const isTold = page.exercise.kind === "tour" && moment.note;
     page.say(isTold ? "Press Next to continue." : later + (panels.sentences(moment, page.viewer) || "This process notices nothing."));
@@ -419,8 +429,9 @@ const page = {
       page.tryToOpen(() => page.openLink(location.hash.slice(1) || "first-value"));
     };
     addEventListener("hashchange", follow);
-    addEventListener("resize", () =>
+    const sizes = new ResizeObserver(() =>
       page.run && page.stage.draw(page.run.moments[page.index], page.run.moments[page.index - 1], page.viewer, 0));
+    ["upper", "air", "lower"].forEach(id => sizes.observe(byId(id)));
     document.addEventListener("click", page.onClick);
     document.addEventListener("keydown", page.onKey);
     byId("chips").addEventListener("pointerover", event => page.stage.emphasize(event.target.closest(".chip")?.dataset.message));

@@ -29,6 +29,7 @@ class Stage {
   constructor() {
     this.cards = [];
     this.chips = new Map();
+    this.wires = new Map();
     this.pen = document.createElement("canvas").getContext("2d");
     this.stillness = matchMedia("(prefers-reduced-motion: reduce)");
     this.narrowness = matchMedia("(max-width: 54rem)");
@@ -60,7 +61,10 @@ class Stage {
    */
   draw(moment, before, viewer, millis) {
     moment.nodes.forEach((node, index) => this.drawCard(moment, before, index, viewer));
-    this.measure();
+    // A step seldom changes a size, and to measure would cost a second layout. The page draws again if a size changes.
+    if (millis === 0) {
+      this.measure();
+    }
     const all = viewer < 0 ? moment.messages : [];
     const messages = all.slice(0, Stage.MAX_MESSAGES);
     const duration = this.stillness.matches ? 0 : millis;
@@ -73,7 +77,7 @@ class Stage {
     drawn.forEach(message => this.drawChip(message, moment.nodes, places.get(message.number), duration));
     this.removeChips(moment, drawn, 0);
     byId("wires").classList.toggle("many", drawn.length > 8);
-    byId("wires").innerHTML = drawn.map(message => this.wire(message, places.get(message.number))).join("");
+    this.drawWires(drawn.map(message => this.wire(message, places.get(message.number))));
     return all.length - drawn.length;
   }
 
@@ -189,6 +193,21 @@ class Stage {
     return [lean(from, to, -.07), lean(to, from, .07)];
   }
 
+  /** Draws the arrows with this SVG, and keeps those that have not changed. */
+  drawWires(sources) {
+    for (const [source, group] of this.wires) {
+      if (!sources.includes(source)) {
+        group.remove();
+        this.wires.delete(source);
+      }
+    }
+    for (const source of sources.filter(each => !this.wires.has(each))) {
+      const group = byId("wires").appendChild(document.createElementNS(byId("wires").namespaceURI, "g"));
+      group.innerHTML = source;
+      this.wires.set(source, group);
+    }
+  }
+
   /** Returns the SVG of an arrow through the chip. It contains only numbers and names of tones. */
   wire(message, place) {
     const [from, to] = this.ends(message);
@@ -217,7 +236,7 @@ class Stage {
     fill(chip, [place.title, place.route], () => [place.title, element("small", {}, place.route)]);
     Object.assign(chip.style, {width: place.width + "px", height: place.height + "px", transform: Stage.at(place, place)});
     if (isNew && duration > 0) {
-      chip.animate({transform: [Stage.at(this.ends(message)[0], place) + " scale(.4)", chip.style.transform], opacity: [0, 1]},
+      chip.animate([{offset: 0, transform: Stage.at(this.ends(message)[0], place) + " scale(.4)", opacity: 0}],
         {duration: duration * .5, delay: duration * .4, fill: "backwards", easing: "ease-out"});
     }
   }

@@ -24,6 +24,14 @@ public final class Markup {
 
     /** Returns a JSON string with its quotes. It is also safe inside a script element. */
     public static String json(String text) {
+        int plain = 0;
+        while (plain < text.length() && !needsEscape(text.charAt(plain))) {
+            plain++;
+        }
+        if (plain == text.length()) {
+            // In the playground, this is much faster than a StringBuilder.
+            return "\"".concat(text).concat("\"");
+        }
         StringBuilder out = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -32,7 +40,7 @@ public final class Markup {
                 case '\\' -> out.append("\\\\");
                 case '\n' -> out.append("\\n");
                 default -> {
-                    if (c < ' ' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029') {
+                    if (needsEscape(c)) {
                         out.append("\\u").append(hex(c));
                     } else {
                         out.append(c);
@@ -41,6 +49,10 @@ public final class Markup {
             }
         }
         return out.append('"').toString();
+    }
+
+    private static boolean needsEscape(char c) {
+        return c < ' ' || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029';
     }
 
     private static String hex(char c) {
