@@ -23,7 +23,8 @@ import synod.bench.system.Contender;
 import synod.bench.system.RunningEnsemble;
 
 /**
- * Implements {@code bin/synod bench locks}. All systems have three servers, and their clients use the leader.
+ * Implements {@code bin/synod bench locks}. All systems have three servers, and their clients use the leader. Curator also runs at
+ * a follower, because a ZooKeeper client chooses its server at random.
  *
  * @param folder the parent of the servers' folders
  * @param seconds the measured time of each system and round
@@ -79,13 +80,18 @@ public record LockBench(
             LockSystem.Leaders leaders = new LockSystem.Leaders(
                     lockPorts(ensemble).get(ensemble.leader()),
                     "127.0.0.1:" + ensemble.address(ensemble.leader()).getPort(),
-                    ofEtcd);
+                    ofEtcd,
+                    "127.0.0.1:" + ensemble.servers().get(1).getPort());
             Map<LockSystem, List<Round>> results = new EnumMap<>(LockSystem.class);
             for (int passed = 0; passed < warmUpSeconds; passed += seconds) {
                 out.println("warming up the Java processes, " + (warmUpSeconds - passed) + " s left for each client");
                 // Separate locks give the compiler many more calls in the same time.
                 takeTurns(LockSystem.SYNOD, leaders, 1, WARM_UP_LOCKS);
-                takeTurns(LockSystem.CURATOR, leaders, 1, WARM_UP_LOCKS);
+                takeTurns(
+                        passed / seconds % 2 == 0 ? LockSystem.CURATOR : LockSystem.CURATOR_AT_FOLLOWER,
+                        leaders,
+                        1,
+                        WARM_UP_LOCKS);
             }
             for (int round = 1; round <= rounds; round++) {
                 List<Histogram> alone = freeLocks(leaders);

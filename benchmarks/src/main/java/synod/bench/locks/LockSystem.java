@@ -3,11 +3,12 @@ package synod.bench.locks;
 /** A system in the comparison of locks. */
 enum LockSystem {
     SYNOD("Synod"),
-    CURATOR("Curator on Synod"),
+    CURATOR("Curator at the leader"),
+    CURATOR_AT_FOLLOWER("Curator at a follower"),
     ETCD("etcd");
 
-    /** The address of the leader for each protocol. */
-    record Leaders(String locks, String znodes, String etcd) {}
+    /** The address of the leader for each protocol, and the client port of one follower. */
+    record Leaders(String locks, String znodes, String etcd, String follower) {}
 
     final String title;
 
@@ -19,6 +20,7 @@ enum LockSystem {
         return switch (this) {
             case SYNOD -> new SynodUser(leaders, leaseSeconds);
             case CURATOR -> new CuratorUser(leaders.znodes(), leaseSeconds);
+            case CURATOR_AT_FOLLOWER -> new CuratorUser(leaders.follower(), leaseSeconds);
             case ETCD -> new EtcdUser(leaders.etcd(), leaseSeconds);
         };
     }

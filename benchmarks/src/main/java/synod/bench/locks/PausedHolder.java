@@ -20,10 +20,11 @@ public final class PausedHolder {
         return "paused-" + system + "-" + number;
     }
 
-    /** Runs the holder. The arguments are the system and the three addresses. */
+    /** Runs the holder. The arguments are the system and the four addresses. */
     public static void main(String[] args) throws Exception {
         LockSystem system = LockSystem.valueOf(args[0]);
-        try (LockUser user = system.connect(new LockSystem.Leaders(args[1], args[2], args[3]), LEASE_SECONDS)) {
+        try (LockUser user =
+                system.connect(new LockSystem.Leaders(args[1], args[2], args[3], args[4]), LEASE_SECONDS)) {
             List<LockUser.Held> locks = new ArrayList<>();
             for (int i = 0; i < LOCKS; i++) {
                 locks.add(user.acquire(name(system, i)));
@@ -54,7 +55,8 @@ public final class PausedHolder {
                             system.name(),
                             leaders.locks(),
                             leaders.znodes(),
-                            leaders.etcd())
+                            leaders.etcd(),
+                            leaders.follower())
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             try (BufferedReader lines = holder.inputReader(StandardCharsets.UTF_8)) {
