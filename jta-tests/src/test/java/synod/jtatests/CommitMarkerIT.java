@@ -8,16 +8,20 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
+import org.apache.derby.jdbc.EmbeddedDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import synod.jta.SynodTransactions;
 import synod.registry.OutcomeEntry;
@@ -170,6 +174,75 @@ final class CommitMarkerIT {
         add(local, withXa);
         transactions.commit();
         assertEnd(transactions, 1);
+    }
+
+    /** Derby reports a lock timeout while it reads rows, and then continues in a new local transaction. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE blocked SET id = 2", "SELECT id FROM blocked"})
+    void c96_rollbackByTheDatabaseEndsTheTransaction(String blocked) throws Exception {
+        EmbeddedDataSource derby = new EmbeddedDataSource();
+        derby.setDatabaseName("memory:" + table);
+        derby.setCreateDatabase("create");
+        Machines.update(derby, "CALL SYSCS_UTIL.SYSCS_SET_DATABASE_PROPERTY('derby.locks.waitTimeout', '0')");
+        Machines.update(derby, "CREATE TABLE synod_commit_markers (id VARCHAR(200) PRIMARY KEY)");
+        Machines.update(derby, "CREATE TABLE blocked (id INT)");
+        Machines.update(derby, "CREATE TABLE " + table + " (balance INT)");
+        DataSource embedded = transactions.dataSourceWithoutXa("derby", derby);
+        try (Connection other = derby.getConnection();
+                Statement blocking = other.createStatement()) {
+            other.setAutoCommit(false);
+            blocking.execute("INSERT INTO blocked VALUES (1)");
+            add(embedded, withXa);
+            try (Connection connection = embedded.getConnection();
+                    Statement statement = connection.createStatement()) {
+                assertThatThrownBy(() -> assertThat(statement.execute(blocked)
+                                        && statement.getResultSet().next())
+                                .isFalse())
+                        .isInstanceOf(SQLTransactionRollbackException.class);
+            }
+            other.rollback();
+        }
+        assertThatThrownBy(transactions::commit).isInstanceOf(RollbackException.class);
+        assertEnd(transactions, 0);
+    }
+
+    @Test
+    void c96_markerInAnotherSchemaIsRefused() throws Exception {
+        add(local, withXa);
+        Machines.update(local, "CREATE SCHEMA " + table + "; SET search_path = " + table);
+        Machines.update(local, "CREATE TABLE synod_commit_markers (id VARCHAR(200) PRIMARY KEY)");
+        assertThatThrownBy(transactions::commit).isInstanceOf(RollbackException.class);
+        assertEnd(transactions, 0);
+    }
+
+    @Test
+    void refusedCommitOfTheOnlyDatabaseIsARollback() throws Exception {
+        add(local);
+        Machines.update(local, "CREATE TABLE " + table + "_late (id INT UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+        Machines.update(local, "INSERT INTO " + table + "_late VALUES (1), (1)");
+        assertThatThrownBy(transactions::commit).isInstanceOf(RollbackException.class);
+        assertEnd(transactions, 0);
+    }
+
+    @Test
+    void readOnlyTransactionCommits() throws Exception {
+        transactions.begin();
+        try (Connection connection = local.getConnection()) {
+            connection.setReadOnly(true);
+        }
+        Machines.update(local, "SELECT balance FROM " + table);
+        transactions.commit();
+        assertEnd(transactions, 0);
+    }
+
+    @Test
+    void laterCommitsOpenNoConnection() throws Exception {
+        add(local, withXa);
+        transactions.commit();
+        once.put("before getConnection", () -> null);
+        add(local, withXa);
+        transactions.commit();
+        assertThat(once).containsKey("before getConnection");
     }
 
     @Test

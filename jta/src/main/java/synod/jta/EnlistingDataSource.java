@@ -48,8 +48,8 @@ final class EnlistingDataSource implements DataSource {
     /** Creates the data source for a database without XA. */
     EnlistingDataSource(SynodTransactions transactions, RecoverableResource resource, MarkerTable markers) {
         this(transactions, resource, markers.database(), () -> {
-            LocalConnection local = new LocalConnection(markers.database().getConnection(), markers);
-            return new Physical(local::close, local, local.sql());
+            LocalConnection local = LocalConnection.open(markers);
+            return new Physical(local::close, local, local.sql);
         });
     }
 
@@ -65,7 +65,7 @@ final class EnlistingDataSource implements DataSource {
     public Connection getConnection() throws SQLException {
         SynodTransaction transaction = transactions.transaction();
         if (transaction == null) {
-            return new LentConnection(this, resource.kind(), take(), false).handle();
+            return withoutTransaction();
         }
         synchronized (transaction) {
             if (transaction.isWorking() && transaction.values().get(this) instanceof LentConnection known) {
@@ -86,6 +86,11 @@ final class EnlistingDataSource implements DataSource {
             transaction.values().put(this, lent);
             return lent.handle();
         }
+    }
+
+    /** Returns a connection that commits each statement, also if this thread has a transaction. */
+    Connection withoutTransaction() throws SQLException {
+        return new LentConnection(this, resource.kind(), take(), false).handle();
     }
 
     private Physical take() throws SQLException {

@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
@@ -32,6 +33,9 @@ final class LentConnection implements BranchConnection {
     private volatile boolean isRevoked;
     private volatile boolean isReusable = true;
 
+    /** The error with which the database has rolled back the work. Later statements may run in a new local transaction. */
+    private volatile @Nullable SQLException rollback;
+
     LentConnection(
             EnlistingDataSource pool, ResourceKind kind, EnlistingDataSource.Physical physical, boolean isEnlisted) {
         this.pool = pool;
@@ -51,6 +55,11 @@ final class LentConnection implements BranchConnection {
 
     @Override
     public String mark() throws SQLException {
+        SQLException cause = rollback;
+        if (cause != null) {
+            throw new SQLException(
+                    "the database has rolled back the work: " + cause.getMessage(), cause.getSQLState(), cause);
+        }
         return kind.mark(physical.sql());
     }
 
@@ -103,17 +112,39 @@ final class LentConnection implements BranchConnection {
             if (!isEnlisted) {
                 isReusable = false;
             }
-            throw Objects.requireNonNullElse(e.getCause(), e);
+            throw noted(e);
         } finally {
             inUse.unlock();
         }
+    }
+
+    /** Returns the exception of the driver, and remembers it if it ends the work. */
+    private Throwable noted(InvocationTargetException failure) {
+        if (failure.getCause() instanceof SQLException cause && SqlStates.isRollback(cause)) {
+            rollback = cause;
+        }
+        return Objects.requireNonNullElse(failure.getCause(), failure);
+    }
+
+    /** A database can also roll back while it reads rows. One with XA would then refuse to prepare. */
+    private ResultSet watched(ResultSet rows, Object statement) {
+        return proxy(ResultSet.class, (proxy, method, arguments) -> {
+            if (method.getDeclaringClass() == Object.class) {
+                return identity(proxy, method, arguments);
+            }
+            try {
+                return method.getName().equals("getStatement") ? statement : method.invoke(rows, arguments);
+            } catch (InvocationTargetException e) {
+                throw noted(e);
+            }
+        });
     }
 
     private static Object identity(Object proxy, Method method, Object @Nullable [] arguments) {
         return switch (method.getName()) {
             case "hashCode" -> System.identityHashCode(proxy);
             case "equals" -> isSame(proxy, Objects.requireNonNull(arguments)[0]);
-            default -> "a connection or statement of SynodTransactions";
+            default -> "a JDBC object of SynodTransactions";
         };
     }
 
@@ -197,7 +228,9 @@ final class LentConnection implements BranchConnection {
                     }
                 }
                 default -> {
-                    return call(statement, method, arguments);
+                    Object result = call(statement, method, arguments);
+                    boolean hasNoXa = isEnlisted && physical.xa() instanceof LocalConnection;
+                    return hasNoXa && result instanceof ResultSet rows ? watched(rows, proxy) : result;
                 }
             }
             return null;

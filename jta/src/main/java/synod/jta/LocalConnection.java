@@ -2,6 +2,9 @@ package synod.jta;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -9,9 +12,40 @@ import synod.registry.GlobalId;
 import synod.transactions.xa.BranchXid;
 
 /** Runs a branch as a local transaction of a database without XA. Its {@code prepare} inserts the commit marker. */
-record LocalConnection(Connection sql, MarkerTable markers) implements XAResource {
+final class LocalConnection implements XAResource {
     private interface Work {
         void run() throws SQLException;
+    }
+
+    final Connection sql;
+
+    private final MarkerTable markers;
+
+    /** The catalog and the schema in which recovery looks for markers. */
+    private final String home;
+
+    private volatile boolean hasMarker;
+
+    private LocalConnection(Connection sql, MarkerTable markers) throws SQLException {
+        this.sql = sql;
+        this.markers = markers;
+        this.home = place();
+    }
+
+    static LocalConnection open(MarkerTable markers) throws SQLException {
+        Connection sql = markers.database().getConnection();
+        try {
+            return new LocalConnection(sql, markers);
+        } catch (SQLException | RuntimeException e) {
+            RecoverableResource.close(sql);
+            throw e;
+        }
+    }
+
+    private String place() throws SQLException {
+        return Stream.of(sql.getCatalog(), sql.getSchema())
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining("."));
     }
 
     private static void call(Work work) throws XAException {
@@ -47,6 +81,7 @@ record LocalConnection(Connection sql, MarkerTable markers) implements XAResourc
 
     @Override
     public void start(Xid xid, int flags) throws XAException {
+        hasMarker = false;
         call(() -> sql.setAutoCommit(false));
     }
 
@@ -55,25 +90,44 @@ record LocalConnection(Connection sql, MarkerTable markers) implements XAResourc
 
     @Override
     public int prepare(Xid xid) throws XAException {
-        call(() -> markers.insert(sql, id(xid)));
+        call(() -> {
+            String place = place();
+            if (!place.equals(home)) {
+                throw new SQLException(
+                        "the connection has moved to " + place + ", and recovery looks for commit markers in " + home
+                                + ". Use qualified names, or one data source for each schema");
+            }
+            markers.insert(sql, id(xid));
+        });
+        hasMarker = true;
         return XA_OK;
     }
 
     @Override
     public void commit(Xid xid, boolean isOnePhase) throws XAException {
         if (isOnePhase) {
-            // The statement also fails in a transaction that PostgreSQL would roll back silently.
             try {
-                markers.delete(sql, id(xid));
+                if (hasMarker) {
+                    markers.delete(sql, id(xid));
+                } else {
+                    markers.touch(sql, id(xid));
+                }
             } catch (SQLException e) {
-                rollback(xid);
-                throw (XAException) new XAException(XAException.XA_RBROLLBACK).initCause(e);
+                throw rolledBack(xid, e);
             }
         }
-        call(() -> {
+        try {
             sql.commit();
-            sql.setAutoCommit(true);
-        });
+        } catch (SQLException e) {
+            boolean isRefused = SqlStates.isRollback(e) || SqlStates.isViolation(e);
+            throw isOnePhase && isRefused ? rolledBack(xid, e) : RecoverableResource.unavailable(e);
+        }
+        call(() -> sql.setAutoCommit(true));
+    }
+
+    private XAException rolledBack(Xid xid, SQLException cause) throws XAException {
+        rollback(xid);
+        return (XAException) new XAException(XAException.XA_RBROLLBACK).initCause(cause);
     }
 
     @Override

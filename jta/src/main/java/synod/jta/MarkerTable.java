@@ -9,18 +9,39 @@ import synod.registry.GlobalId;
 import synod.transactions.xa.CommitMarkers;
 
 /** The commit markers of one realm in a database without XA. The primary key makes a second insert wait for the first one. */
-record MarkerTable(DataSource database, String realm) implements CommitMarkers {
+final class MarkerTable implements CommitMarkers {
+    /** Provides a connection outside any transaction. */
+    interface Lender {
+        Connection lend() throws SQLException;
+    }
+
     /** A coordinator that is paused before its commit blocks the key for longer. */
     private static final int WAIT_SECONDS = 5;
 
-    /** The class of SQL states for a violated constraint. */
-    private static final String VIOLATION = "23";
+    private final DataSource database;
+    private final String realm;
+    private volatile Lender lender;
+
+    MarkerTable(DataSource database, String realm) {
+        this.database = database;
+        this.realm = realm;
+        this.lender = database::getConnection;
+    }
+
+    DataSource database() {
+        return database;
+    }
+
+    /** Deletes markers with the connections of a pool, because the other branches keep their locks meanwhile. */
+    void deleteWith(Lender pool) {
+        lender = pool;
+    }
 
     private void execute(Connection connection, String sql, GlobalId id) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setQueryTimeout(WAIT_SECONDS);
             statement.setString(1, realm + "/" + id);
-            statement.executeUpdate();
+            statement.execute();
         }
     }
 
@@ -32,6 +53,11 @@ record MarkerTable(DataSource database, String realm) implements CommitMarkers {
         execute(connection, "DELETE FROM synod_commit_markers WHERE id = ?", id);
     }
 
+    /** Runs a statement that changes nothing. It fails in a transaction that PostgreSQL would roll back silently. */
+    void touch(Connection connection, GlobalId id) throws SQLException {
+        execute(connection, "SELECT id FROM synod_commit_markers WHERE id = ?", id);
+    }
+
     /** A query would not see the row of an open transaction, which can still commit. An insert waits for its end. */
     @Override
     public boolean isCommitted(GlobalId id) throws XAException {
@@ -41,7 +67,7 @@ record MarkerTable(DataSource database, String realm) implements CommitMarkers {
                 insert(connection, id);
                 return false;
             } catch (SQLException e) {
-                if (!String.valueOf(e.getSQLState()).startsWith(VIOLATION)) {
+                if (!SqlStates.isViolation(e)) {
                     throw e;
                 }
                 return true;
@@ -55,8 +81,10 @@ record MarkerTable(DataSource database, String realm) implements CommitMarkers {
 
     @Override
     public void delete(GlobalId id) throws XAException {
-        try (Connection connection = database.getConnection()) {
-            connection.setAutoCommit(true);
+        try (Connection connection = lender.lend()) {
+            if (!connection.getAutoCommit()) {
+                connection.setAutoCommit(true);
+            }
             delete(connection, id);
         } catch (SQLException e) {
             throw RecoverableResource.unavailable(e);

@@ -102,6 +102,7 @@ public final class SynodTransactions
         MarkerTable markers = new MarkerTable(database, runtime.realm());
         EnlistingDataSource enlisting =
                 new EnlistingDataSource(this, recovery.add(RecoverableResource.withoutXa(name, markers)), markers);
+        markers.deleteWith(enlisting::withoutTransaction);
         dataSources.add(enlisting);
         return enlisting;
     }

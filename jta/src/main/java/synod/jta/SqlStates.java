@@ -1,0 +1,19 @@
+package synod.jta;
+
+import java.sql.SQLException;
+
+/** The classes of SQL states that the manager acts on. */
+final class SqlStates {
+    private SqlStates() {}
+
+    /** Returns true if the database has rolled back the whole transaction. The state 40003 means that the result is unknown. */
+    static boolean isRollback(SQLException failure) {
+        String state = String.valueOf(failure.getSQLState());
+        return state.startsWith("40") && !state.equals("40003");
+    }
+
+    /** Returns true if a constraint is violated. */
+    static boolean isViolation(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).startsWith("23");
+    }
+}
