@@ -180,6 +180,7 @@ final class CommitMarkerIT {
     @ParameterizedTest
     @ValueSource(strings = {"UPDATE blocked SET id = 2", "SELECT id FROM blocked"})
     void c96_rollbackByTheDatabaseEndsTheTransaction(String blocked) throws Exception {
+        System.setProperty("derby.system.home", machines.folder.toString());
         EmbeddedDataSource derby = new EmbeddedDataSource();
         derby.setDatabaseName("memory:" + table);
         derby.setCreateDatabase("create");
@@ -211,7 +212,9 @@ final class CommitMarkerIT {
         add(local, withXa);
         Machines.update(local, "CREATE SCHEMA " + table + "; SET search_path = " + table);
         Machines.update(local, "CREATE TABLE synod_commit_markers (id VARCHAR(200) PRIMARY KEY)");
-        assertThatThrownBy(transactions::commit).isInstanceOf(RollbackException.class);
+        assertThatThrownBy(transactions::commit)
+                .isInstanceOf(RollbackException.class)
+                .hasStackTraceContaining("the connection has moved to");
         assertEnd(transactions, 0);
     }
 
