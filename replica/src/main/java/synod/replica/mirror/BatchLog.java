@@ -121,8 +121,11 @@ final class BatchLog {
 
     /** Returns true if so many bytes wait for the disk that the next step writes them. */
     boolean hasFullWrite() {
-        return unwrittenBytes >= (isRelay() ? 1L : BATCHES_PER_WRITE) * context.settings.batchBytes()
-                && error() == null;
+        long batch = context.settings.batchBytes();
+        // The limits of the files are checked between writes. They hold within one segment if a write is shorter than
+        // that.
+        long ofChanges = Math.min(BATCHES_PER_WRITE * batch, 3L * context.settings.segmentBytes() / 4);
+        return unwrittenBytes >= (isRelay() ? batch : ofChanges) && error() == null;
     }
 
     /** Writes to the disk if it is time. The entries after {@code neededZxid} should stay. */

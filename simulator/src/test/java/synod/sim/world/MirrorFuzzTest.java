@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.Bytes;
 import synod.replica.Replica;
 import synod.replica.mirror.MirrorSettings;
+import synod.replica.shipping.MirrorControl;
 import synod.replica.shipping.ShippingCommand;
 import synod.tree.Paths;
 
@@ -42,7 +43,7 @@ final class MirrorFuzzTest {
         for (int round = 0; round < 40; round++) {
             pair.sites.run(700 * MILLISECOND);
             if (round % 4 == 0 || !pair.state().failure().isEmpty()) {
-                pair.mirror.submit(new ShippingCommand.Repair("a", Paths.ROOT, random.nextBoolean()));
+                repair(pair, random.nextBoolean());
             }
             restartFromSnapshot(random.nextInt(8) == 0 ? pair.source : pair.mirror);
         }
@@ -51,8 +52,16 @@ final class MirrorFuzzTest {
         pair.heal();
         writer.stop();
         pair.sites.run(SECOND);
-        pair.mirror.submit(new ShippingCommand.Repair("a", Paths.ROOT, true));
+        repair(pair, true);
         pair.awaitEqual();
+    }
+
+    /** Does what {@code mirror repair} does. A damaged position can look like a source that was set back, which stops the I/O task. */
+    private static void repair(SitePair pair, boolean startsOver) {
+        pair.mirror.submit(new ShippingCommand.Repair("a", Paths.ROOT, startsOver));
+        if (startsOver) {
+            pair.mirror.submit(new ShippingCommand.Control("a", MirrorControl.RUNNING));
+        }
     }
 
     private static void restartFromSnapshot(Site site) {
