@@ -94,7 +94,7 @@ public final class BenchCommand {
                       --rounds N         interleaved rounds (10)
                       Also --seconds (3), --warm-up (15), --java-options and --folder.
             locks     compare (default): latency, fairness and late writes of the lock service, Curator and etcd. It needs etcd
-                      on the PATH. fail-over: kills the master of many sessions. They take 6 and 2 minutes.
+                      on the PATH. fail-over: kills the master of many sessions. They take 7 and 2 minutes.
                       --sessions N       sessions of the fail-over (10000)
                       --unary            one gRPC call per KeepAlive, instead of one stream per connection
                       Also --rounds, --seconds (at most 30), --warm-up, --java-options and --folder.

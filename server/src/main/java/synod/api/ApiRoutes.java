@@ -18,6 +18,7 @@ public final class ApiRoutes implements AutoCloseable {
     private static final int FIRST_EVENTS = 50;
     private static final int WAITING_SUMS = 16;
     private static final int WAITING_REPLAYS = 4;
+    private static final int WAITING_BACKUP_READS = 4;
 
     private final ApiSources sources;
     private final EventFeed events;
@@ -40,7 +41,7 @@ public final class ApiRoutes implements AutoCloseable {
         this.sums = new SideThread("synod-top", sources.loop(), WAITING_SUMS);
         this.lookups = new SideThread("synod-member-lookups", sources.loop(), WAITING_SUMS);
         this.replays = new SideThread("synod-history", sources.loop(), WAITING_REPLAYS);
-        this.backups = new SideThread("synod-backup-checks", sources.loop(), WAITING_REPLAYS);
+        this.backups = new SideThread("synod-backup-checks", sources.loop(), WAITING_BACKUP_READS);
     }
 
     /**
@@ -58,8 +59,9 @@ public final class ApiRoutes implements AutoCloseable {
         reading.put(
                 "sessions/",
                 ofMember(new SessionRoutes(report, sources.node().sessionHistory(), sources.data(), work)::answer));
-        reading.put("locks", new LockRoute(work)::answer);
-        reading.put("guards", new LockRoute(work)::guards);
+        LockRoute locks = new LockRoute(work);
+        reading.put("locks", locks::answer);
+        reading.put("guards", locks::guards);
         reading.put("history/", new HistoryRoute(sources.journal(), sources.snapshots(), work, replays)::answer);
         List<AdminCommand> all = new ArrayList<>();
         reading.forEach((name, route) ->

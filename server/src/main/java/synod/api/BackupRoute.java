@@ -51,7 +51,7 @@ final class BackupRoute {
     private static JsonObject json(BackupFolder.Entry entry) {
         return JsonObject.of("name", entry.name().toString())
                 .with("timeMillis", entry.name().timeMillis())
-                .with("zxid", "0x" + Long.toHexString(entry.name().zxid()))
+                .with("zxid", JsonObject.hex(entry.name().zxid()))
                 .with("bytes", entry.bytes());
     }
 

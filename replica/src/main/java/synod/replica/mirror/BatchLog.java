@@ -122,8 +122,7 @@ final class BatchLog {
     /** Returns true if so many bytes wait for the disk that the next step writes them. */
     boolean hasFullWrite() {
         long batch = context.settings.batchBytes();
-        // The limits of the files are checked between writes. They hold within one segment if a write is shorter than
-        // that.
+        // The limits of the files are checked only between writes, so a write must be shorter than a segment.
         long ofChanges = Math.min(BATCHES_PER_WRITE * batch, 3L * context.settings.segmentBytes() / 4);
         return unwrittenBytes >= (isRelay() ? batch : ofChanges) && error() == null;
     }
