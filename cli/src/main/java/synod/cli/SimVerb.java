@@ -29,6 +29,7 @@ import synod.sim.run.SimMain.Subject;
             "  locks        holders of locks that pause, fenced resources and caches",
             "  mirror       ensembles that ship their logs to each other, with promotions",
             "  xa           transaction managers, faulty databases and the outcome registry",
+            "  registry     complete servers with clients of the outcome registry",
             "  commit       two-phase commit, three-phase commit and Paxos Commit, with 60",
             "               small runs per seed and protocol",
             "",
@@ -43,7 +44,8 @@ import synod.sim.run.SimMain.Subject;
 final class SimVerb implements Callable<Integer> {
     @Parameters(
             paramLabel = "SUBJECT",
-            description = "paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa or commit.")
+            description =
+                    "paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa, registry or commit.")
     private String subject = "";
 
     @Option(
@@ -92,6 +94,6 @@ final class SimVerb implements Callable<Integer> {
         }
         throw new UserErrorException(
                 "\"" + word
-                        + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa or commit");
+                        + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa, registry or commit");
     }
 }

@@ -29,6 +29,10 @@ public final class OutcomeRegistry implements StateMachine {
     private final RegistryLimits limits;
     private final LongPredicate isSessionOpen;
     private Results results = (xid, reply) -> {};
+
+    /** False if a log feeds this registry, and no command of it is being applied. */
+    private boolean mayExecute = true;
+
     private long digest;
     private int items;
 
@@ -38,9 +42,10 @@ public final class OutcomeRegistry implements StateMachine {
         this.isSessionOpen = isSessionOpen;
     }
 
-    /** Registers the receiver of results. */
+    /** Registers the receiver of results. From now on the registry executes only commands of the log (R8). */
     public void setResults(Results receiver) {
         results = receiver;
+        mayExecute = false;
     }
 
     /** Writes the command for a request that {@link RegistryRequest#decode} has accepted. */
@@ -56,17 +61,21 @@ public final class OutcomeRegistry implements StateMachine {
         int xid = command.readInt();
         long session = command.readLong();
         long ensemble = command.readLong();
-        results.onResult(
-                xid, execute(RegistryRequest.decode(command.readSized()), session, ensemble, turn.timeMillis()));
+        RegistryRequest request = RegistryRequest.decode(command.readSized());
+        mayExecute = true;
+        RegistryReply reply = execute(request, session, ensemble, turn.timeMillis());
+        mayExecute = false;
+        results.onResult(xid, reply);
     }
 
     /**
-     * Executes a request.
+     * Executes a request on a registry without a log.
      *
      * @param session the session of the sender
      * @param ensemble the random id of the ensemble
      */
     public RegistryReply execute(RegistryRequest request, long session, long ensemble, long timeMillis) {
+        RegistryRule.READ_THROUGH_LOG.check(mayExecute, request.command());
         RealmState realm = realms.get(request.realm());
         if (realm == null
                 && request.command() instanceof RegistryCommand.Open open

@@ -55,6 +55,12 @@ final class OutcomeRegistryTest {
     }
 
     @Test
+    void r8_registryOfAServerAnswersNothingOutsideTheLog() {
+        registry.setResults((xid, reply) -> {});
+        assertThatThrownBy(this::entries).hasMessageContaining("rule R8");
+    }
+
+    @Test
     void r1_secondWriterGetsTheFirstOutcome() {
         EpochId epoch = open("m");
         assertThat(decide(epoch, 1)).isEqualTo(Ruling.COMMITTED);

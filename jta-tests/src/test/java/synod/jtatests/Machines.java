@@ -93,7 +93,10 @@ final class Machines {
                         "sh",
                         "-c",
                         as + "postgres -D pg -h 127.0.0.1 -k '' -p " + ports[0]
-                                + " -c max_prepared_transactions=200 -c max_connections=300"));
+                                + " -c max_prepared_transactions=200 -c max_connections=300"
+                                // A session that sets synchronous_commit waits in its commit for a standby that does
+                                // not exist.
+                                + " -c synchronous_standby_names=nobody -c synchronous_commit=local"));
         postgres = "jdbc:postgresql://127.0.0.1:" + ports[0] + "/postgres?user=postgres";
         Files.createDirectory(folder.resolve("maria"));
         // New files of InnoDB survive a kill only after one clean shutdown.

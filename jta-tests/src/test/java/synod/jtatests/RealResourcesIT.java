@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
@@ -116,6 +117,35 @@ final class RealResourcesIT {
         awaitEnd();
         assertThat(balance(machines.postgres)).isOne();
         assertThat(transactions.metrics().count(XaEvent.RECOVERED_COMMIT)).isOne();
+    }
+
+    @Test
+    void c76_commitEndsAfterPostgresHasEndedTheConnectionDuringIt() throws Exception {
+        RecoverableResource pg = transactions.register("pg", ResourceKind.POSTGRESQL, Machines.xa(machines.postgres));
+        XAConnection session = Machines.xa(machines.postgres).getXAConnection();
+        Statement statement = session.getConnection().createStatement();
+        FutureTask<Object> termination = new FutureTask<>(() -> {
+            String terminate = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+            Program.await(
+                    "COMMIT PREPARED",
+                    () -> !Machines.column(machines.postgres, terminate).isEmpty());
+            return terminate;
+        });
+        once.put("before commit pg", () -> {
+            new Thread(termination).start();
+            return statement.execute("SET synchronous_commit = on");
+        });
+        add(mariadb());
+        Objects.requireNonNull(transactions.getTransaction())
+                .enlistResource(pg.wrap(Steps.wrap(XAResource.class, session.getXAResource(), "pg", this::at)));
+        statement.execute("UPDATE " + table + " SET balance = 1 WHERE id = 0");
+        transactions.commit();
+        termination.get();
+        awaitEnd();
+        assertThat(balance(machines.postgres)).isOne();
+        assertThat(balance(machines.mariadb)).isOne();
+        assertThat(transactions.metrics().count(XaEvent.HEURISTIC)).isZero();
+        session.close();
     }
 
     @Test

@@ -15,6 +15,7 @@ import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
 import synod.sim.world.LockWorld;
 import synod.sim.world.MirrorWorld;
+import synod.sim.world.RegistryWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
@@ -47,6 +48,8 @@ public final class SimMain {
         MIRROR,
         /** Transaction managers, faulty XA resources and the outcome registry. */
         XA,
+        /** Complete servers with clients of the outcome registry. */
+        REGISTRY,
         /** The commit protocols. */
         COMMIT;
 
@@ -153,6 +156,10 @@ public final class SimMain {
                 case REPLICA -> runReplica(seed);
                 case LOCKS ->
                     report(Subject.LOCKS, LockWorld.run(seed, options.nodes, options.trace ? out::println : null));
+                case REGISTRY ->
+                    report(
+                            Subject.REGISTRY,
+                            RegistryWorld.run(seed, options.nodes, options.trace ? out::println : null));
                 case MIRROR ->
                     report(Subject.MIRROR, MirrorWorld.run(seed, options.nodes, options.trace ? out::println : null));
                 case MULTIPAXOS -> {

@@ -89,6 +89,10 @@ final class SimClient implements SimConnection {
         return number % 4 == 3;
     }
 
+    boolean isConnected() {
+        return server != null && isConnected;
+    }
+
     int answers() {
         return answers;
     }

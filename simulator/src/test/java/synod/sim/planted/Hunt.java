@@ -20,6 +20,7 @@ import synod.sim.world.LockWorld;
 import synod.sim.world.MirrorScripts;
 import synod.sim.world.MirrorWorld;
 import synod.sim.world.MixedLevelWorld;
+import synod.sim.world.RegistryWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
@@ -36,6 +37,11 @@ public final class Hunt {
     /** Runs transaction managers with the outcome registry. */
     public static @Nullable String xa(long seed) {
         return XaWorld.run(seed, line -> {}).failure();
+    }
+
+    /** Simulates whole replicas with clients of the outcome registry. Returns the first error, or null. */
+    public static @Nullable String registry(long seed) {
+        return RegistryWorld.run(seed, 0, null).failure();
     }
 
     /** Simulates an ensemble of whole replicas. Returns the first error, or null. */

@@ -177,6 +177,33 @@ final class XaPlantedBugTest {
         BugSearch.assertFound("xa", bug);
     }
 
+    @Test
+    void answerFromTheStateOfOneServerIsFound() throws Exception {
+        String clients = "replica/src/main/java/synod/replica/registry/RegistryClients.java";
+        String submit = "log.submit(caller.connection());";
+        String answer = "calls.answer(log.waiter(), xid, reply.encode());";
+        String field = "private final CommandLog log;";
+        // The server looks the outcome up when the question arrives, and sends that answer in the turn of the question.
+        PlantedBug bug = bug("R8: a server answers a question from its own state", clients, submit, submit + """
+                        try {
+                            RegistryRequest asked = RegistryRequest.decode(body);
+                            if (asked.command() instanceof RegistryCommand.Resolve) {
+                                early.put(caller.connection(), state.execute(asked, 0, ensemble.getAsLong(), 0).encode());
+                            }
+                        } catch (MalformedBytesException e) {
+                            throw new AssertionError(e);
+                        }""")
+                .and(
+                        clients,
+                        answer,
+                        "calls.answer(log.waiter(), xid, early.containsKey(log.waiter()) ? early.remove(log.waiter()) : reply.encode());")
+                .and(
+                        clients,
+                        field,
+                        field + "private final java.util.Map<Long, Bytes> early = new java.util.HashMap<>();");
+        BugSearch.assertFound("registry", bug);
+    }
+
     /** The sources pass without their assertions. */
     @Test
     void findsNothingWithoutBug() throws Exception {

@@ -6,6 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.sim.world.RegistryWorld;
+import synod.sim.world.WorldResult;
 
 /** Runs transaction managers with faults. */
 final class XaSimTest {
@@ -30,6 +32,25 @@ final class XaSimTest {
                         "transaction interrupted",
                         "recovery interrupted",
                         "application told HEURISTIC_MIXED");
+    }
+
+    @Test
+    @Tag("larger")
+    void r8_completeServersNeverGiveAnOldAnswer() {
+        Set<String> seen = new TreeSet<>();
+        for (long seed = 1; seed <= Integer.getInteger("synod.worlds", 200) / 10; seed++) {
+            WorldResult result = RegistryWorld.run(seed, 0, null);
+            assertThat(result.failure())
+                    .as("bin/synod sim registry --seed %d", seed)
+                    .isNull();
+            seen.addAll(result.effects().keySet());
+        }
+        assertThat(seen)
+                .contains(
+                        "registry answers COMMITTED",
+                        "registry answers ABORTED",
+                        "registry answers IN_PROGRESS",
+                        "registry call lost");
     }
 
     @Test

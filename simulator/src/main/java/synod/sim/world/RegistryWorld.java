@@ -1,0 +1,155 @@
+package synod.sim.world;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.registry.BranchRecord;
+import synod.registry.BranchState;
+import synod.registry.EpochId;
+import synod.registry.GlobalId;
+import synod.registry.RegistryCommand;
+import synod.registry.RegistryReply;
+import synod.registry.RegistryRequest;
+import synod.registry.Ruling;
+import synod.tree.CreateMode;
+import synod.tree.ErrorCode;
+import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.ReplyDecoder;
+
+/**
+ * Clients that decide, abort and look up transactions in the outcome registry of complete servers, under faults. A transaction
+ * must never have two outcomes (R1). A question that is sent after any client got the outcome must get that outcome too (R8).
+ */
+public final class RegistryWorld implements WorldVariant {
+    private static final long SECOND = 1_000_000_000L;
+    private static final String REALM = "sim";
+    private static final List<BranchRecord> BRANCHES = List.of(new BranchRecord(0, "a", BranchState.PENDING, ""));
+
+    /** Questions are about the newest transactions, because only their outcomes can be missing at a server. */
+    private static final int RECENT = 4;
+
+    private final SplittableRandom random;
+    private final List<GlobalId> begun = new ArrayList<>();
+
+    /** The outcomes that a client has received; true is a commit. No branch finishes, so every commit stays in the registry. */
+    private final Map<GlobalId, Boolean> outcomes = new HashMap<>();
+
+    private boolean isStopped;
+
+    private RegistryWorld(long seed) {
+        random = new SplittableRandom(seed ^ 0x7e9L);
+    }
+
+    /** Runs the world of a seed. With 0 nodes the seed decides their number. */
+    public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
+        WorldSettings settings = new WorldSettings(nodes, 3, 20 * SECOND, 60 * SECOND, 15, true, true);
+        return new World(settings, seed, trace, new RegistryWorld(seed)).run();
+    }
+
+    @Override
+    public void onFormed(World world) {
+        world.clients().forEach(client -> new Coordinator(world, client).act());
+    }
+
+    @Override
+    public void onHealed(World world) {
+        isStopped = true;
+    }
+
+    /** Sends one command at a time over the connection of a client. */
+    private final class Coordinator {
+        private final World world;
+        private final SimClient client;
+        private @Nullable EpochId epoch;
+        private boolean isWaiting;
+
+        Coordinator(World world, SimClient client) {
+            this.world = world;
+            this.client = client;
+        }
+
+        void act() {
+            if (isStopped) {
+                return;
+            }
+            world.timeline().after(1 + random.nextLong(SECOND / 10), this::act);
+            if (isWaiting || !client.isConnected()) {
+                return;
+            }
+            if (epoch == null) {
+                open();
+                return;
+            }
+            if (begun.isEmpty() || random.nextInt(4) == 0) {
+                begun.add(new GlobalId(epoch, begun.size()));
+            }
+            GlobalId id = begun.get(begun.size() - 1 - random.nextInt(Math.min(RECENT, begun.size())));
+            if (id.epoch().equals(epoch)) {
+                ask(id, new RegistryCommand.Decide(id, BRANCHES));
+            } else if (random.nextInt(4) == 0) {
+                ask(id, new RegistryCommand.Abort(id, "operator"));
+            } else {
+                ask(id, new RegistryCommand.Resolve(epoch, List.of(id)));
+            }
+        }
+
+        private void open() {
+            for (String path : List.of(RegistryRequest.REALMS, RegistryRequest.path(REALM))) {
+                client.send(
+                        new ClientRequest.Write(SimRequests.create(path, "", CreateMode.PERSISTENT)),
+                        ReplyHandler.NONE);
+            }
+            send(
+                    new RegistryCommand.Open(client.toString().replace(' ', '-'), 1),
+                    reply -> epoch = reply.epochs().get(0).id());
+        }
+
+        private void ask(GlobalId id, RegistryCommand command) {
+            Boolean knownAtSend = outcomes.get(id);
+            send(command, reply -> {
+                Ruling ruling = reply.rulings().get(0);
+                world.count("registry answers " + ruling);
+                if (ruling == Ruling.FENCED && id.epoch().equals(epoch)) {
+                    epoch = null;
+                }
+                if (ruling == Ruling.COMMITTED || ruling == Ruling.ABORTED || ruling == Ruling.FENCED) {
+                    Boolean earlier = outcomes.put(id, ruling == Ruling.COMMITTED);
+                    if (earlier != null && earlier != (ruling == Ruling.COMMITTED)) {
+                        throw new ViolationException("R1: " + id + " is " + ruling + " after the opposite outcome");
+                    }
+                } else if (knownAtSend != null || ruling == Ruling.UNKNOWN) {
+                    throw new ViolationException("R8: " + client + " gets the old answer " + ruling + " for " + id);
+                }
+            });
+        }
+
+        private void send(RegistryCommand command, Consumer<RegistryReply> onReply) {
+            isWaiting = true;
+            Bytes body = new RegistryRequest(REALM, command).encode();
+            client.send(new ClientRequest.ServiceCall(RegistryRequest.SERVICE, body), new ReplyHandler() {
+                @Override
+                public void onReply(ReplyDecoder reply) throws MalformedBytesException {
+                    isWaiting = false;
+                    if (reply.error() == ErrorCode.OK.code()) {
+                        onReply.accept(RegistryReply.decode(Objects.requireNonNull(reply.readBuffer())));
+                    } else {
+                        world.count("registry call refused with " + reply.error());
+                    }
+                }
+
+                @Override
+                public void onLost() {
+                    isWaiting = false;
+                    world.count("registry call lost");
+                }
+            });
+        }
+    }
+}
