@@ -5,9 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.stream.Stream;
 import synod.lab.Library;
-import synod.lab.play.PlayableProtocol;
 import synod.lab.play.Scenario;
 
 /** The included exercises, and the other texts that the page of the playground needs. */
@@ -68,13 +66,7 @@ public final class Exercises {
                                 .text("name", name)
                                 .text("scenario", String.valueOf(Library.text(name)))
                                 .json())
-                .texts("messages", messages)
-                .texts(
-                        "needServers",
-                        Stream.of(PlayableProtocol.values())
-                                .filter(PlayableProtocol::needsServers)
-                                .map(PlayableProtocol::word)
-                                .toList());
+                .texts("messages", messages);
         return "const synodLibrary = " + library.json() + ";\n";
     }
 

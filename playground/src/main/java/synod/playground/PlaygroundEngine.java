@@ -9,7 +9,6 @@ import synod.lab.play.Moment;
 import synod.lab.play.Moment.Move;
 import synod.lab.play.Moment.Party;
 import synod.lab.play.Moment.Transit;
-import synod.lab.play.RunFactory;
 import synod.lab.play.Scenario;
 import synod.lab.play.ScenarioException;
 import synod.lab.trace.Trace.Verdict;
@@ -19,14 +18,8 @@ import synod.playground.Narration.Sentence;
 public final class PlaygroundEngine {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final RunFactory factory;
     private @Nullable LiveRun run;
     private List<String> names = List.of();
-
-    /** Creates an engine for the protocols of a factory. */
-    public PlaygroundEngine(RunFactory factory) {
-        this.factory = factory;
-    }
 
     /**
      * Answers one request. If it fails, the answer has only the field {@code error}, and the run has no new moments.
@@ -65,7 +58,7 @@ public final class PlaygroundEngine {
         int end = argument.indexOf('\n');
         List<String> first = List.of(argument.substring(0, end).split(";", -1));
         Scenario scenario = Scenario.parse(argument.substring(end + 1));
-        run = new LiveRun(scenario, Long.parseLong(first.get(0)), first.subList(1, first.size()), factory);
+        run = new LiveRun(scenario, Long.parseLong(first.get(0)), first.subList(1, first.size()));
         names = scenario.nodes();
         return size(run)
                 .text("title", scenario.title())

@@ -13,7 +13,6 @@ import synod.lab.Lab;
 import synod.lab.play.LiveRun;
 import synod.lab.play.Moment;
 import synod.lab.play.Moment.Move;
-import synod.lab.play.RunFactory;
 import synod.lab.play.Scenario;
 import synod.lab.trace.Trace.Finding;
 
@@ -46,7 +45,7 @@ class ExercisesTest {
 
     private static LiveRun open(String text, List<String> conditions) {
         Scenario scenario = Scenario.parse(text);
-        return new LiveRun(scenario, 0, conditions, RunFactory.of(scenario.protocol()));
+        return new LiveRun(scenario, 0, conditions);
     }
 
     private static Moment last(LiveRun run) {

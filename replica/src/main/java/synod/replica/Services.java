@@ -18,8 +18,8 @@ import synod.replica.log.Service;
 import synod.replica.migration.LogSwitcher;
 import synod.replica.mirror.MirrorPort;
 import synod.replica.mirror.MirrorTasks;
-import synod.replica.registry.RegistryClients;
 import synod.replica.registry.RegistryService;
+import synod.replica.zookeeper.ServiceCalls;
 import synod.replica.zookeeper.ZooKeeperClients;
 import synod.replica.zookeeper.ZooKeeperCommands;
 import synod.replica.zookeeper.ZooKeeperService;
@@ -38,10 +38,15 @@ public final class Services {
 
     /** Returns all services of a server, with empty states. */
     public static Services all(ZooKeeperSettings settings) {
+        Services services = treeAndLocks(settings);
+        return services.with(
+                new RegistryService(session -> services.zookeeper().sessions().contains(session)));
+    }
+
+    /** Returns the services that the lab uses. Its script for browsers then needs no code of the others. */
+    public static Services treeAndLocks(ZooKeeperSettings settings) {
         Services services = new Services(settings);
-        return services.with(new LockService(new ZnodeFences(services.zookeeper::state)))
-                .with(new RegistryService(
-                        session -> services.zookeeper().sessions().contains(session)));
+        return services.with(new LockService(new ZnodeFences(services.zookeeper::state)));
     }
 
     /** Creates the ZooKeeper service with an empty state. */
@@ -93,8 +98,8 @@ public final class Services {
         for (HostedService<?> other : all.subList(1, all.size())) {
             ClientSide side = other.clientSide(logs.apply(other.id()), ports.clientsOf(other.id()), start);
             sides.add(other.id(), side);
-            if (side instanceof RegistryClients registry) {
-                registry.serve(clients.serviceCalls(), zookeeper().tree(), log::ensembleId);
+            if (side instanceof ServiceCalls.Served served) {
+                served.serve(clients.serviceCalls(), zookeeper().tree(), log::ensembleId);
             }
         }
         MirrorPort mirrors = ports.mirrors();

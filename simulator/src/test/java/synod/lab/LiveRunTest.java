@@ -10,7 +10,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.lab.play.LiveRun;
 import synod.lab.play.Moment;
-import synod.lab.play.RunFactory;
 import synod.lab.play.Scenario;
 import synod.lab.play.ScenarioException;
 
@@ -22,7 +21,7 @@ class LiveRunTest {
 
     private static LiveRun open(String text, String... conditions) {
         Scenario scenario = Scenario.parse(text);
-        return new LiveRun(scenario, 0, List.of(conditions), RunFactory.of(scenario.protocol()));
+        return new LiveRun(scenario, 0, List.of(conditions));
     }
 
     private static Moment last(LiveRun run) {

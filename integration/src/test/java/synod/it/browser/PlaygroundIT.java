@@ -39,7 +39,6 @@ import synod.it.cluster.JavaCommand;
 import synod.lab.Lab;
 import synod.lab.Library;
 import synod.lab.play.PlayableProtocol;
-import synod.lab.play.RunFactory;
 import synod.lab.play.Scenario;
 import synod.playground.Exercise;
 import synod.playground.Exercises;
@@ -102,7 +101,7 @@ final class PlaygroundIT {
     /** Compares all moments of the run in the page with those that the JVM computes from a scenario. */
     private void assertSameAsOnTheJvm(String opening) {
         Scenario scenario = Scenario.parse(opening.substring(opening.indexOf('\n')));
-        PlaygroundEngine engine = new PlaygroundEngine(RunFactory.of(scenario.protocol()));
+        PlaygroundEngine engine = new PlaygroundEngine();
         JsonNode moments = page.value(ALL_MOMENTS);
         assertThat(engine.answer("open", opening)).as(opening).startsWith("{\"size\":" + moments.size() + ",");
         for (int at = 0; at < moments.size(); at++) {
@@ -384,10 +383,9 @@ final class PlaygroundIT {
                 .allSatisfy(target -> assertThat(target).isRegularFile());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"cores.js", "servers.js"})
-    void thePlaygroundLoadsLessThan400Kilobytes(String script) throws IOException {
-        List<String> files = new ArrayList<>(List.of("play.html", script));
+    @Test
+    void thePlaygroundLoadsLessThan400Kilobytes() throws IOException {
+        List<String> files = new ArrayList<>(List.of("play.html", "engine.js"));
         LINK.matcher(Files.readString(site.resolve("play.html"))).results().forEach(link -> files.add(link.group(1)));
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (String file : files.stream()

@@ -30,15 +30,13 @@ public final class SiteBuild {
 
     private SiteBuild() {}
 
-    /** Takes three folders: the documentation, a folder that keeps the compiled scripts, and the site. */
+    /** Takes three folders: the documentation, a folder that keeps the compiled script, and the site. */
     public static void main(String[] args) throws IOException, TeaVMToolException {
         if (args.length != 3) {
             throw new IllegalArgumentException("expected the folders DOCS CACHE SITE");
         }
         Map<String, String> files = pages(Path.of(args[0]));
-        for (Path script : ScriptCompiler.scripts(Files.createDirectories(Path.of(args[1])))) {
-            files.put(String.valueOf(script.getFileName()), Files.readString(script));
-        }
+        files.put("engine.js", Files.readString(ScriptCompiler.script(Files.createDirectories(Path.of(args[1])))));
         files.put("files.txt", String.join("\n", files.keySet()) + "\n");
         Path site = Files.createDirectories(Path.of(args[2]));
         try (Stream<Path> old = Files.walk(site)) {
@@ -53,7 +51,7 @@ public final class SiteBuild {
         }
     }
 
-    /** Returns all files except the compiled scripts, by their paths. */
+    /** Returns all files except the compiled script, by their paths. */
     private static Map<String, String> pages(Path docs) throws IOException {
         TreeMap<String, String> files = new TreeMap<>();
         PAGE_FILES.forEach(name -> files.put(name, Exercises.resource("page/" + name)));

@@ -1,5 +1,6 @@
 package synod.playground.teavm;
 
+import java.util.stream.Stream;
 import org.teavm.model.BasicBlock;
 import org.teavm.model.ClassHolder;
 import org.teavm.model.ClassHolderTransformer;
@@ -8,6 +9,8 @@ import org.teavm.model.Instruction;
 import org.teavm.model.MethodHolder;
 import org.teavm.model.MethodReference;
 import org.teavm.model.ValueType;
+import org.teavm.model.emit.ProgramEmitter;
+import org.teavm.model.emit.ValueEmitter;
 import org.teavm.model.instructions.InvocationType;
 import org.teavm.model.instructions.InvokeInstruction;
 import org.teavm.model.instructions.NullConstantInstruction;
@@ -20,6 +23,18 @@ public final class CallRedirection implements ClassHolderTransformer {
     @Override
     public void transformClass(ClassHolder type, ClassHolderTransformerContext context) {
         for (MethodHolder method : type.getMethods()) {
+            if (isAppendOfAFraction(method)) {
+                // TeaVM generates the calls in the toString methods of records later, so the method itself is replaced.
+                ProgramEmitter body = ProgramEmitter.create(method, context.getHierarchy());
+                ValueEmitter text = body.var(0, StringBuilder.class);
+                body.invoke(
+                                ScriptStrings.class,
+                                "append",
+                                StringBuilder.class,
+                                text,
+                                body.var(1, method.parameterType(0)))
+                        .returnValue();
+            }
             if (type.getName().startsWith("synod.") && method.hasProgram()) {
                 for (BasicBlock block : method.getProgram().getBasicBlocks()) {
                     for (Instruction instruction : block) {
@@ -30,6 +45,12 @@ public final class CallRedirection implements ClassHolderTransformer {
                 }
             }
         }
+    }
+
+    private static boolean isAppendOfAFraction(MethodHolder method) {
+        return Stream.of(double.class, float.class)
+                .map(number -> new MethodReference(StringBuilder.class, "append", number, StringBuilder.class))
+                .anyMatch(method.getReference()::equals);
     }
 
     private static void redirect(InvokeInstruction call) {

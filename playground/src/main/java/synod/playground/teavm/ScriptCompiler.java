@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.teavm.backend.javascript.JSModuleType;
+import org.teavm.backend.javascript.codegen.MinifyingAliasProvider;
 import org.teavm.tooling.ConsoleTeaVMToolLog;
 import org.teavm.tooling.TeaVMProblemRenderer;
 import org.teavm.tooling.TeaVMTargetType;
@@ -18,40 +19,39 @@ import org.teavm.tooling.TeaVMTool;
 import org.teavm.tooling.TeaVMToolException;
 import org.teavm.vm.TeaVMOptimizationLevel;
 
-/** Compiles each entry point in {@link ScriptEntry}, and all code that it reaches, to a script. */
+/** Compiles {@link ScriptEntry}, and all code that it reaches, to a script. */
 public final class ScriptCompiler {
     private ScriptCompiler() {}
 
     /**
-     * Returns the scripts. Compiles them only if a class or a library has changed since the last call with this folder.
+     * Returns the script. Compiles it only if a class or a library has changed since the last call with this folder.
      *
-     * @param folder keeps the scripts between builds
+     * @param folder keeps the script between builds
      */
-    public static List<Path> scripts(Path folder) throws IOException, TeaVMToolException {
+    public static Path script(Path folder) throws IOException, TeaVMToolException {
         List<Path> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(Path::of)
                 .filter(Files::exists)
                 .toList();
-        Path cores = folder.resolve("cores.js");
-        Path servers = folder.resolve("servers.js");
+        Path script = folder.resolve("engine.js");
         Path stamp = folder.resolve("inputs.txt");
         String inputs = describe(classPath);
         if (!Files.exists(stamp) || !Files.readString(stamp).equals(inputs)) {
             Files.deleteIfExists(stamp);
-            compile(ScriptEntry.Cores.class, classPath, cores);
-            compile(ScriptEntry.Servers.class, classPath, servers);
+            compile(classPath, script);
+            Files.writeString(script, MinifyingAliasProvider.finish(Files.readString(script)));
             Files.writeString(stamp, inputs);
         }
-        return List.of(cores, servers);
+        return script;
     }
 
-    private static void compile(Class<?> entry, List<Path> classPath, Path script) throws TeaVMToolException {
+    private static void compile(List<Path> classPath, Path script) throws TeaVMToolException {
         ConsoleTeaVMToolLog log = new ConsoleTeaVMToolLog(false);
         TeaVMTool tool = new TeaVMTool();
         tool.setTargetType(TeaVMTargetType.JAVASCRIPT);
         // A browser does not load modules from a file.
         tool.setJsModuleType(JSModuleType.UMD);
-        tool.setMainClass(entry.getName());
+        tool.setMainClass(ScriptEntry.class.getName());
         tool.setEntryPointName("synodStart");
         tool.setTargetDirectory(script.toAbsolutePath().toFile().getParentFile());
         tool.setTargetFileName(String.valueOf(script.getFileName()));

@@ -54,7 +54,7 @@ const page = {
     const conditions = [...exercise.goals, ...exercise.misses].map(each => each.expectation);
     const opening = ++page.openings;
     document.body.setAttribute("aria-busy", "true");
-    const engine = await Run.engineFor(scenario).finally(() => document.body.removeAttribute("aria-busy"));
+    const engine = await Run.engine().finally(() => document.body.removeAttribute("aria-busy"));
     if (opening !== page.openings) {
       return;
     }

@@ -4,27 +4,24 @@
 class Run {
   static MAX_LINK = 4000;
 
-  /** The promise of the engine in each script. */
-  static engines = new Map();
+  /** The promise of the engine, or null before the first run and after a failed download. */
+  static loading = null;
 
-  /** Loads the script with the protocol of a scenario, and returns its engine. */
-  static engineFor(text) {
-    const file = synodLibrary.needServers.includes(/^\s*protocol\s+([\w-]+)/m.exec(text)?.[1]) ? "servers.js" : "cores.js";
-    if (!Run.engines.has(file)) {
-      Run.engines.set(file, new Promise((resolve, reject) => {
-        const script = document.head.appendChild(document.createElement("script"));
-        script.onload = () => {
-          synodStart([]);
-          resolve(synodEngine);
-        };
-        script.onerror = () => {
-          Run.engines.delete(file);
-          reject(new Error(file + " did not load; check the connection and try again"));
-        };
-        script.src = file;
-      }));
-    }
-    return Run.engines.get(file);
+  /** Loads the compiled script, and returns its engine. */
+  static engine() {
+    Run.loading ??= new Promise((resolve, reject) => {
+      const script = document.head.appendChild(document.createElement("script"));
+      script.onload = () => {
+        synodStart([]);
+        resolve(synodEngine);
+      };
+      script.onerror = () => {
+        Run.loading = null;
+        reject(new Error("engine.js did not load; check the connection and try again"));
+      };
+      script.src = "engine.js";
+    });
+    return Run.loading;
   }
 
   /** Opens a scenario. Throws an error with the message of the engine if it cannot be played. */

@@ -20,7 +20,7 @@ import synod.tree.Tree;
 import synod.tree.Znode;
 
 /** Checks the requests for the outcome registry, submits them, and returns the results. It has no connections of its own. */
-public final class RegistryClients implements ClientSide {
+final class RegistryClients implements ClientSide, ServiceCalls.Served {
     private final OutcomeRegistry state;
     private final CommandLog log;
     private final Znode realm = new Znode();
@@ -30,11 +30,7 @@ public final class RegistryClients implements ClientSide {
         this.log = log;
     }
 
-    /**
-     * Takes the calls of the clients of the ZooKeeper service from now on.
-     *
-     * @param ensemble supplies the random id of the ensemble
-     */
+    @Override
     public void serve(ServiceCalls calls, Tree tree, LongSupplier ensemble) {
         calls.register(RegistryRequest.SERVICE, (caller, body) -> {
             ErrorCode refusal = refusal(tree, caller.identities(), body);

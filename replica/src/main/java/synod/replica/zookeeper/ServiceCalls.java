@@ -2,9 +2,11 @@ package synod.replica.zookeeper;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import synod.kernel.Bytes;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
+import synod.tree.Tree;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ReplyEncoder;
 
@@ -17,6 +19,16 @@ public final class ServiceCalls {
     public interface Receiver {
         /** Submits a command with the connection as its waiter and returns OK, or submits nothing and returns the reason. */
         ErrorCode submit(Sender caller, Bytes body);
+    }
+
+    /** The client side of a service that has no port of its own. */
+    public interface Served {
+        /**
+         * Takes the calls of the clients of the ZooKeeper service from now on.
+         *
+         * @param ensemble supplies the random id of the ensemble
+         */
+        void serve(ServiceCalls calls, Tree tree, LongSupplier ensemble);
     }
 
     private final TreeMap<Integer, Receiver> receivers = new TreeMap<>();

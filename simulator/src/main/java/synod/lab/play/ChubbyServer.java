@@ -23,6 +23,7 @@ import synod.replica.NodeStorage;
 import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.ReplicaStart;
+import synod.replica.Services;
 import synod.replica.Status;
 import synod.replica.lock.LockReply;
 import synod.replica.lock.LockService;
@@ -49,7 +50,7 @@ final class ChubbyServer extends LabPorts implements ChubbyProcess {
 
     ChubbyServer(ReplicaSettings settings, SimDisk disk, long now, long coin) {
         this.settings = settings;
-        ReplicaStart start = new ReplicaStart(settings);
+        ReplicaStart start = new ReplicaStart(settings, Services.treeAndLocks(settings.zookeeper()));
         storage = NodeStorage.open(disk, disk, JournalSettings.tiny(), start);
         replica = start.start(storage.opened(), this, now, 0, coin);
     }

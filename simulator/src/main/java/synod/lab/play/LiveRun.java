@@ -27,7 +27,6 @@ public final class LiveRun {
 
     private final Scenario header;
     private final long seed;
-    private final RunFactory factory;
     private final List<Line> conditions = new ArrayList<>();
     private final List<Line> lines = new ArrayList<>();
     private final List<Place> places = new ArrayList<>();
@@ -41,12 +40,11 @@ public final class LiveRun {
      * @param conditions expectations without the word {@code expect}; each moment has their results
      * @throws ScenarioException if the scenario or a condition has an error
      */
-    public LiveRun(Scenario scenario, long seed, List<String> conditions, RunFactory factory) {
-        this.factory = factory;
+    public LiveRun(Scenario scenario, long seed, List<String> conditions) {
         this.header = scenario;
         this.seed = seed;
         conditions.forEach(condition -> this.conditions.add(line(0, condition)));
-        this.runner = new ScenarioRunner(scenario, seed, false, factory);
+        this.runner = new ScenarioRunner(scenario, seed, false);
         keep(emptyStep("the run begins"), WHOLE_LINE);
         runner.observe(this::stepped);
         scenario.lines().forEach(this::execute);
@@ -127,7 +125,7 @@ public final class LiveRun {
         lines.clear();
         lines.addAll(kept);
         stepsInAll = 0;
-        runner = new ScenarioRunner(header, seed, false, factory);
+        runner = new ScenarioRunner(header, seed, false);
         runner.observe(step -> count());
         for (Line line : kept) {
             stepsOfLine = 0;

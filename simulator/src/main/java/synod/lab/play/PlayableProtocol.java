@@ -61,11 +61,6 @@ public enum PlayableProtocol {
         return this == MULTI_PAXOS || this == ZAB || this == CHUBBY || this == SHIPPING;
     }
 
-    /** Returns true for protocols that run on complete servers, with a journal and all services. */
-    public boolean needsServers() {
-        return this == CHUBBY || this == SHIPPING;
-    }
-
     /** Returns the names of all protocols, as used on the command line. */
     public static List<String> words() {
         List<String> words = new ArrayList<>();

@@ -64,15 +64,18 @@ public final class ScenarioRunner {
      * @param isLenient true to skip lines that do not apply to this protocol
      */
     ScenarioRunner(Scenario scenario, long seed, boolean isLenient) {
-        this(scenario, seed, isLenient, RunFactory.of(scenario.protocol()));
-    }
-
-    ScenarioRunner(Scenario scenario, long seed, boolean isLenient, RunFactory factory) {
         this.scenario = scenario;
         this.isLenient = isLenient;
         this.seed = seed;
         this.recorder = new Recorder(scenario.nodes());
-        this.run = factory.create(scenario, recorder, seed);
+        this.run = switch (scenario.protocol()) {
+            case PAXOS -> new PaxosRun(scenario, recorder, seed);
+            case MULTI_PAXOS -> new MultiPaxosRun(scenario, recorder, seed);
+            case ZAB -> new ZabRun(scenario, recorder, seed);
+            case CHUBBY -> new ChubbyRun(scenario, recorder, seed);
+            case SHIPPING -> new ShippingRun(scenario, recorder, seed);
+            default -> CommitRun.of(scenario, recorder, seed);
+        };
     }
 
     /**

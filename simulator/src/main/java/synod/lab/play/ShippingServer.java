@@ -25,6 +25,7 @@ import synod.replica.NodeStorage;
 import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.ReplicaStart;
+import synod.replica.Services;
 import synod.replica.Status;
 import synod.replica.log.CloseReason;
 import synod.replica.mirror.MirrorLink;
@@ -86,7 +87,7 @@ final class ShippingServer extends LabPorts
         this.run = run;
         this.settings = settings;
         this.disks = disks;
-        ReplicaStart start = new ReplicaStart(settings);
+        ReplicaStart start = new ReplicaStart(settings, Services.treeAndLocks(settings.zookeeper()));
         storage = NodeStorage.open(disks.get(0), disks.get(0), JournalSettings.tiny(), start);
         replica = start.start(storage.opened(), this, run.now(), millis(run.now()), run.coin());
         shownValues = values();
