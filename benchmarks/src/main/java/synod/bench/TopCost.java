@@ -5,8 +5,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,8 +21,10 @@ import synod.bench.load.Spread;
 import synod.bench.system.RunningEnsemble;
 
 /**
- * Measures the processor time per request of a server that {@code synod top} watches, and of one without an HTTP port, which takes no
- * samples. Each pair has two new servers, and their load {@linkplain LoadGenerator#alternate alternates}.
+ * Measures the processor time per request of a server that {@code synod top} watches, and of one that takes no samples.
+ *
+ * <p>The load {@linkplain LoadGenerator#alternate alternates} between two servers. Each pair has two halves, and each server is
+ * watched in one of them, because Java compiles the code a little differently in each process.
  */
 final class TopCost {
     static final String LOGIN = "digest super:test";
@@ -35,6 +37,12 @@ final class TopCost {
     /** A server whose operator has watched it for some minutes has compiled the code for the reports. */
     private static final int WARM_UP_REPORTS = 100;
 
+    /** The warm-up of each server in a half. Both together fill the ten seconds of the table. */
+    private static final long FILL_MILLIS = 5 * MILLIS;
+
+    /** A server and its HTTP port. */
+    private record Watched(RunningEnsemble ensemble, int port) {}
+
     private final Comparison.Settings settings;
     private final int perSecond;
 
@@ -46,10 +54,18 @@ final class TopCost {
     /** Prints one line for each pair, and the summary. */
     void run(PrintStream out) throws IOException, InterruptedException {
         List<FlowCost.Pair> pairs = new ArrayList<>();
-        for (int round = 1; round <= settings.rounds(); round++) {
-            FlowCost.Pair pair = measure();
-            pairs.add(pair);
-            out.println(pair.line(round));
+        List<Integer> ports = RunningEnsemble.freePorts(2);
+        try (RunningEnsemble first = start(httpLines(ports.get(0)));
+                RunningEnsemble second = start(httpLines(ports.get(1)))) {
+            Watched one = new Watched(first, ports.get(0));
+            Watched other = new Watched(second, ports.get(1));
+            warmUp(one);
+            warmUp(other);
+            for (int round = 1; round <= settings.rounds(); round++) {
+                FlowCost.Pair pair = measure(one, other);
+                pairs.add(pair);
+                out.println(pair.line(round));
+            }
         }
         double[] percents =
                 pairs.stream().mapToDouble(FlowCost.Pair::percent).sorted().toArray();
@@ -64,35 +80,42 @@ final class TopCost {
                 FlowCost.mean(pairs).show());
     }
 
-    private FlowCost.Pair measure() throws IOException, InterruptedException {
-        int port = RunningEnsemble.freePorts(1).get(0);
-        try (RunningEnsemble off = start(List.of());
-                RunningEnsemble on = start(httpLines(port))) {
-            long half = settings.warmUpSeconds() * MILLIS / 2;
-            FlowCost.load(settings, off, 0, half / 2, 0);
-            FlowCost.load(settings, on, 0, half / 2, 0);
-            for (int i = 0; i < WARM_UP_REPORTS; i++) {
-                report(port);
+    private void warmUp(Watched server) throws IOException {
+        FlowCost.load(settings, server.ensemble, 0, settings.warmUpSeconds() * MILLIS, 0);
+        for (int i = 0; i < WARM_UP_REPORTS; i++) {
+            report(server.port);
+        }
+    }
+
+    private FlowCost.Pair measure(Watched one, Watched other) throws IOException, InterruptedException {
+        List<LoadResult> first = measureHalf(one, other);
+        List<LoadResult> second = measureHalf(other, one);
+        return new FlowCost.Pair(
+                new FlowCost.Side(List.of(first.get(0), second.get(0)), 0),
+                new FlowCost.Side(List.of(first.get(1), second.get(1)), 0));
+    }
+
+    private List<LoadResult> measureHalf(Watched off, Watched on) throws IOException, InterruptedException {
+        request(off.port, "POST", "top?sampling=false");
+        request(on.port, "POST", "top?sampling=true");
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            Future<?> reports = timer.scheduleAtFixedRate(() -> report(on.port), 0, REPORT_SECONDS, TimeUnit.SECONDS);
+            // A whole number of reports falls into the measurement.
+            long millis = Math.max(1, 2 * settings.seconds() / REPORT_SECONDS) * REPORT_SECONDS * MILLIS / 2;
+            List<LoadResult> results = LoadGenerator.alternate(
+                    FlowCost.plan(settings, off.ensemble, FILL_MILLIS, millis),
+                    FlowCost.plan(settings, on.ensemble, FILL_MILLIS, millis),
+                    perSecond);
+            if (reports.isDone()) {
+                // Only an exception ends the reports.
+                reports.get();
             }
-            ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-            try {
-                Future<?> reports = timer.scheduleAtFixedRate(() -> report(port), 0, REPORT_SECONDS, TimeUnit.SECONDS);
-                long millis = settings.seconds() * MILLIS;
-                List<LoadResult> results = LoadGenerator.alternate(
-                        FlowCost.plan(settings, off, half, millis),
-                        FlowCost.plan(settings, on, half, millis),
-                        perSecond);
-                if (reports.isDone()) {
-                    // Only an exception ends the reports.
-                    reports.get();
-                }
-                return new FlowCost.Pair(
-                        new FlowCost.Side(List.of(results.get(0)), 0), new FlowCost.Side(List.of(results.get(1)), 0));
-            } catch (ExecutionException e) {
-                throw new IOException("a report has failed", e.getCause());
-            } finally {
-                timer.shutdownNow();
-            }
+            return results;
+        } catch (ExecutionException e) {
+            throw new IOException("a report has failed", e.getCause());
+        } finally {
+            timer.shutdownNow();
         }
     }
 
@@ -109,20 +132,23 @@ final class TopCost {
         return RunningEnsemble.start(settings.contenders().get(0), 1, settings.folder(), settings.javaOptions(), lines);
     }
 
-    /** Sends the requests of one report of {@code synod top}. */
+    /** Sends the request of one report of {@code synod top}. */
     private static void report(int port) {
-        for (String route : List.of("now?series=false", "top?by=clients&limit=100")) {
-            try {
-                URLConnection connection = URI.create("http://127.0.0.1:" + port + "/api/v1/" + route)
-                        .toURL()
-                        .openConnection();
-                connection.setRequestProperty("Authorization", LOGIN);
-                try (InputStream answer = connection.getInputStream()) {
-                    answer.transferTo(OutputStream.nullOutputStream());
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        try {
+            request(port, "GET", "top?now=true&by=clients&limit=100");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void request(int port, String method, String route) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + port + "/api/v1/" + route)
+                .toURL()
+                .openConnection();
+        connection.setRequestMethod(method);
+        connection.setRequestProperty("Authorization", LOGIN);
+        try (InputStream answer = connection.getInputStream()) {
+            answer.transferTo(OutputStream.nullOutputStream());
         }
     }
 }

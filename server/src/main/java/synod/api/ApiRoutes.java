@@ -54,7 +54,6 @@ public final class ApiRoutes implements AutoCloseable {
         reading.put("now", ofMember(this::now));
         reading.put("events", ofMember(this::stream));
         reading.put("settings", ofMember(call -> call.answer(sources.settings())));
-        reading.put("top", ofMember(new TopRoute(sources.gateway().sampleTraffic(), work, sums)::answer));
         GatewayReport report = sources.gateway().report(sources.data());
         reading.put(
                 "sessions/",
@@ -66,6 +65,14 @@ public final class ApiRoutes implements AutoCloseable {
         List<AdminCommand> all = new ArrayList<>();
         reading.forEach((name, route) ->
                 all.add(new AdminCommand(List.of(ROOT + name), true, only.apply(AdminRole.VIEWER, handler(route)))));
+        sources.gateway().setSampling(true);
+        TopRoute top = new TopRoute(sources.gateway(), work, sums, events::picture);
+        all.add(new AdminCommand(
+                List.of(ROOT + "top"),
+                true,
+                byMethod(
+                        only.apply(AdminRole.VIEWER, handler(ofMember(top::answer))),
+                        only.apply(AdminRole.OPERATOR, handler(top::control)))));
         AdminCommand.Handler ofBackups = handler(ofMember(new BackupRoute(sources.backups(), backups)::answer));
         AdminCommand.Handler lists = only.apply(AdminRole.VIEWER, ofBackups);
         AdminCommand.Handler verifies = only.apply(AdminRole.OPERATOR, ofBackups);
@@ -79,17 +86,16 @@ public final class ApiRoutes implements AutoCloseable {
         AdminCommand.Handler writes = only.apply(
                 AdminRole.OPERATOR,
                 handler(new TreeWrites(work, new WriteSender(sources.gateway(), maxBytes), maxBytes)::answer));
-        all.add(new AdminCommand(
-                List.of(ROOT + "tree/"),
-                true,
-                false,
-                maxBytes,
-                (request, then) -> (request.method().equals("GET")
-                                        || request.method().equals("HEAD")
-                                ? reads
-                                : writes)
-                        .handle(request, then)));
+        all.add(new AdminCommand(List.of(ROOT + "tree/"), true, false, maxBytes, byMethod(reads, writes)));
         return all;
+    }
+
+    private static AdminCommand.Handler byMethod(AdminCommand.Handler reads, AdminCommand.Handler writes) {
+        return (request, then) -> (request.method().equals("GET")
+                                || request.method().equals("HEAD")
+                        ? reads
+                        : writes)
+                .handle(request, then);
     }
 
     private AdminCommand.Handler handler(Consumer<ApiCall> route) {

@@ -3,22 +3,32 @@ package synod.api;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import synod.admin.AdminArguments;
+import synod.gateway.ClientGateway;
 import synod.gateway.SampleRing;
 import synod.gateway.TrafficSampler;
 
-/** Answers {@code GET /api/v1/top}. Another thread sums the samples, and the event loop then checks the permissions. */
+/** Answers {@code /api/v1/top}. Another thread sums the samples, and the event loop then checks the permissions. */
 final class TopRoute {
     private static final int MAX_ROWS = 1_000;
 
-    private final TrafficSampler traffic;
+    private final ClientGateway gateway;
     private final SlicedWork work;
     private final SideThread thread;
+    private final Supplier<JsonObject> picture;
 
-    TopRoute(TrafficSampler traffic, SlicedWork work, SideThread thread) {
-        this.traffic = traffic;
+    TopRoute(ClientGateway gateway, SlicedWork work, SideThread thread, Supplier<JsonObject> picture) {
+        this.picture = picture;
+        this.gateway = gateway;
         this.work = work;
         this.thread = thread;
+    }
+
+    /** Starts or stops the samples of this server, until its next start. */
+    void control(ApiCall call) {
+        gateway.setSampling(call.arguments().flag("sampling", gateway.traffic() != null));
+        call.answer(JsonObject.of("sampling", gateway.traffic() != null));
     }
 
     void answer(ApiCall call) {
@@ -28,13 +38,20 @@ final class TopRoute {
         int depth = arguments.number("depth", 2, 1, 99);
         String order = arguments.word("order", "ops", "bytes", "writes");
         int limit = arguments.number("limit", 20, 1, MAX_ROWS);
-        SampleRing samples = traffic.copy(window);
+        boolean withPicture = arguments.flag("now", false);
+        TrafficSampler traffic = gateway.traffic();
+        if (traffic == null) {
+            throw ApiException.unavailable(
+                    "an operator has stopped the samples: POST /api/v1/top?sampling=true starts them");
+        }
+        SampleRing samples = traffic.copy(window, TopTable.hasPaths(by));
         long now = System.nanoTime();
         thread.run(call, () -> {
             TopTable table = new TopTable(samples, by, depth, now);
             List<TopTable.Row> sorted = table.sorted(order);
+            JsonObject summary = table.summary().with("windowSeconds", window);
             return () -> select(
-                    call, table, sorted.iterator(), limit, table.summary().with("windowSeconds", window));
+                    call, table, sorted.iterator(), limit, withPicture ? summary.with("now", picture.get()) : summary);
         });
     }
 

@@ -2,6 +2,7 @@ package synod.api;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,10 @@ public final class TopTable {
     private final int depth;
     private final double seconds;
     private final Map<Object, Row> rows = new HashMap<>();
+
+    /** The samples of a connection share one object for its address, so most of them need no decoding. */
+    private final IdentityHashMap<Bytes, Row> rowsOfConnections = new IdentityHashMap<>();
+
     private final Row total = new Row(Bytes.EMPTY);
     private int samples;
 
@@ -65,6 +70,10 @@ public final class TopTable {
     }
 
     boolean hasPaths() {
+        return hasPaths(by);
+    }
+
+    static boolean hasPaths(String by) {
         return by.equals("paths") || by.equals("watches");
     }
 
@@ -78,14 +87,19 @@ public final class TopTable {
         if (by.equals("sessions")) {
             row = rows.computeIfAbsent(sample.session(), id -> new Row(Paths.of(JsonObject.hex(sample.session()))));
             row.address = sample.address();
+        } else if (hasPaths()) {
+            row = row(folded(sample.path()));
         } else {
-            Bytes name = hasPaths() ? folded(sample.path()) : sample.address();
-            // Unlike bytes, strings stay fast in a map if a client chooses paths with equal hashes.
-            row = rows.computeIfAbsent(Paths.text(name), text -> new Row(name));
+            row = rowsOfConnections.computeIfAbsent(sample.address(), this::row);
         }
         samples++;
         row.add(sample, isWatches || !isEvent);
         total.add(sample, isWatches || !isEvent);
+    }
+
+    private Row row(Bytes name) {
+        // Unlike bytes, strings stay fast in a map if a client chooses paths with equal hashes.
+        return rows.computeIfAbsent(Paths.text(name), text -> new Row(name));
     }
 
     private Bytes folded(Bytes path) {

@@ -554,14 +554,15 @@ public final class ClientGateway implements Clients {
         return times;
     }
 
-    /** Begins to take samples of the requests. Call it before {@link #start}. */
-    public TrafficSampler sampleTraffic() {
-        traffic = new TrafficSampler(System.nanoTime());
-        return traffic;
+    /** Begins or ends the samples of the requests. Call it before {@link #start} or on the event loop. */
+    public void setSampling(boolean isOn) {
+        if (isOn != (traffic != null)) {
+            traffic = isOn ? new TrafficSampler(System.nanoTime()) : null;
+        }
     }
 
-    @Nullable
-    TrafficSampler traffic() {
+    /** Returns the samples, or null if the gateway takes none. For the event loop only. */
+    public @Nullable TrafficSampler traffic() {
         return traffic;
     }
 

@@ -36,6 +36,9 @@ public final class SampleRing {
     private long estimateInStep;
     private int weight = 1;
 
+    /** The logarithm of the probability that a request becomes no sample. */
+    private double logOfMiss;
+
     /** The number of requests up to the next sample. */
     private int gap = 1;
 
@@ -56,7 +59,7 @@ public final class SampleRing {
     }
 
     /** Copies the samples of another ring. */
-    SampleRing(SampleRing other) {
+    SampleRing(SampleRing other, boolean withPaths) {
         windowNanos = other.windowNanos;
         startNanos = other.startNanos;
         random = other.random;
@@ -69,7 +72,7 @@ public final class SampleRing {
         addresses = other.addresses.clone();
         kinds = other.kinds.clone();
         pathLengths = other.pathLengths.clone();
-        paths = other.paths.clone();
+        paths = withPaths ? other.paths.clone() : new byte[0];
     }
 
     /** Counts a request. Returns true if the caller must {@link #add} it. */
@@ -82,7 +85,7 @@ public final class SampleRing {
 
     private void beginStep(long now) {
         boolean wasIdle = now - stepEndNanos >= windowNanos / STEPS;
-        weight = wasIdle ? 1 : weightFor(estimateInStep);
+        setWeight(wasIdle ? 1 : weightFor(estimateInStep));
         estimateInStep = 0;
         stepEndNanos = now + windowNanos / STEPS;
         drawGap();
@@ -92,9 +95,14 @@ public final class SampleRing {
         return (int) Math.max(1, (requests + budget - 1) / budget);
     }
 
+    private void setWeight(int requestsPerSample) {
+        weight = requestsPerSample;
+        logOfMiss = Math.log1p(-1.0 / weight);
+    }
+
     /** Draws from the geometric distribution, which equals one random decision for each request. */
     private void drawGap() {
-        gap = weight == 1 ? 1 : 1 + (int) (Math.log(1 - random.nextDouble()) / Math.log1p(-1.0 / weight));
+        gap = weight == 1 ? 1 : 1 + (int) (Math.log(1 - random.nextDouble()) / logOfMiss);
     }
 
     /** Adds a sample and returns its index. The caller then sets its path. */
@@ -109,7 +117,7 @@ public final class SampleRing {
         estimateInStep += weight;
         if (estimateInStep > 2L * budget * weight) {
             // The load has risen within this step.
-            weight *= 4;
+            setWeight(4 * weight);
         }
         drawGap();
         return at;
@@ -144,7 +152,7 @@ public final class SampleRing {
     public void forEach(long now, Consumer<TrafficSample> visitor) {
         for (int i = 0; i < Math.min(added, times.length); i++) {
             if (now - times[i] <= windowNanos) {
-                Bytes path = Bytes.wrap(paths, i * PATH_BYTES, pathLengths[i]);
+                Bytes path = paths.length == 0 ? Bytes.EMPTY : Bytes.wrap(paths, i * PATH_BYTES, pathLengths[i]);
                 visitor.accept(new TrafficSample(kinds[i], addresses[i], sessions[i], path, lengths[i], weights[i]));
             }
         }

@@ -25,11 +25,14 @@ public final class TrafficSampler {
 
     private final SampleRing[] rings = new SampleRing[WINDOWS.size()];
     private final long[] pendingKeys = new long[PENDING];
+
+    /** One bit for each used place of the table. Most replies read only these two lines of the processor's cache. */
+    private final long[] usedPlaces = new long[PENDING / Long.SIZE];
+
     private final int[] pendingSamples = new int[PENDING * rings.length];
 
     /** @param now monotonic nanoseconds */
     TrafficSampler(long now) {
-
         SplittableRandom random = new SplittableRandom(now);
         for (int i = 0; i < rings.length; i++) {
             rings[i] = new SampleRing(
@@ -39,7 +42,6 @@ public final class TrafficSampler {
 
     /** Counts a request. Its frame has a header, and any bytes after it. */
     void onRequest(Bytes address, long session, Bytes frame, long now) {
-
         if (ClientConnection.intAt(frame.array(), frame.offset() + Integer.BYTES) != OpCode.PING) {
             int due = (rings[0].isDue(now) ? 1 : 0) | (rings[1].isDue(now) ? 2 : 0) | (rings[2].isDue(now) ? 4 : 0);
             if (due != 0) {
@@ -69,6 +71,7 @@ public final class TrafficSampler {
         long key = key(session, ClientConnection.intAt(array, frame.offset()));
         int place = (int) key & (PENDING - 1);
         pendingKeys[place] = key;
+        usedPlaces[place / Long.SIZE] |= 1L << place;
         for (int i = 0; i < rings.length; i++) {
             int sample = -1;
             if ((due & 1 << i) != 0) {
@@ -93,8 +96,8 @@ public final class TrafficSampler {
     void onReply(long session, int xid, int length) {
         long key = key(session, xid);
         int place = (int) key & (PENDING - 1);
-        if (pendingKeys[place] == key) {
-            pendingKeys[place] = ~key;
+        if ((usedPlaces[place / Long.SIZE] & 1L << place) != 0 && pendingKeys[place] == key) {
+            usedPlaces[place / Long.SIZE] &= ~(1L << place);
             for (int i = 0; i < rings.length; i++) {
                 rings[i].addBytes(pendingSamples[place * rings.length + i], session, length);
             }
@@ -114,8 +117,12 @@ public final class TrafficSampler {
         }
     }
 
-    /** Returns a copy of the samples of one of the {@link #WINDOWS}. Another thread may read it. */
-    public SampleRing copy(int windowSeconds) {
-        return new SampleRing(rings[WINDOWS.indexOf(windowSeconds)]);
+    /**
+     * Returns a copy of the samples of one of the {@link #WINDOWS}. Another thread may read it.
+     *
+     * @param withPaths false for empty paths, which saves three quarters of the bytes
+     */
+    public SampleRing copy(int windowSeconds, boolean withPaths) {
+        return new SampleRing(rings[WINDOWS.indexOf(windowSeconds)], withPaths);
     }
 }

@@ -24,8 +24,8 @@ final class RouteDescriptions {
             /api/v1/sessions/ ended=false match=10.0. after=0x0 limit=100 member=1 | login | Lists sessions, or shows the one \
             after the prefix
             /api/v1/settings member=1 | login | Returns all settings, without secrets
-            /api/v1/top by=paths window=10 depth=2 order=ops match=app limit=20 member=1 | login | Lists the busiest clients, \
-            paths, watches or sessions
+            /api/v1/top by=paths window=10 depth=2 order=ops match=app limit=20 member=1 now=true sampling=true | login | Lists the \
+            busiest clients, paths, watches or sessions; a POST stops or starts the samples
             /api/v1/tree/ op=children after=a match=b limit=500 text=c in=both | login | Reads the znode after the prefix; op is \
             read, children, search, count or export
             /changes path=/app from=now format=jsonl values=true | login | Streams the changes of a subtree

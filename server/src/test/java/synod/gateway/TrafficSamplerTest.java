@@ -42,7 +42,7 @@ final class TrafficSamplerTest {
     }
 
     private static List<JsonObject> rows(TrafficSampler sampler, int window, String by, long now) {
-        return new TopTable(sampler.copy(window), by, 2, now).first(10);
+        return new TopTable(sampler.copy(window, true), by, 2, now).first(10);
     }
 
     private static double number(JsonObject row, String name) {
@@ -91,7 +91,7 @@ final class TrafficSamplerTest {
         TrafficSampler sampler = new TrafficSampler(0);
         load(sampler, 0, 55, 1_000, 0);
         load(sampler, 55 * SECOND, 5, 100_000, 1);
-        double seconds = sampler.copy(60).coveredNanos(60 * SECOND) / 1e9;
+        double seconds = sampler.copy(60, true).coveredNanos(60 * SECOND) / 1e9;
         assertThat(seconds).isGreaterThan(20);
         assertThat(number(rows(sampler, 60, "sessions", 60 * SECOND).get(0), "ops") * seconds)
                 .isBetween(400_000.0, 600_000.0);

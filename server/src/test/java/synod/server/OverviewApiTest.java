@@ -56,6 +56,21 @@ final class OverviewApiTest extends ApiTestCase {
     }
 
     @Test
+    void operatorStopsAndStartsTheSamples() throws IOException {
+        Server server = alone("");
+        assertThat(ask(server, viewer, "POST top?sampling=false").status()).isEqualTo(403);
+        ok(server, viewer, "GET top");
+        assertThat(ok(server, operator, "POST top?sampling=false").field("sampling"))
+                .isEqualTo("false");
+        assertRefused(ask(server, viewer, "GET top"), 503, "unavailable");
+        assertThat(ok(server, operator, "POST top").field("sampling")).isEqualTo("false");
+        assertThat(ok(server, operator, "POST top?sampling=true").field("sampling"))
+                .isEqualTo("true");
+        assertThat(ok(server, viewer, "GET top?now=true").body())
+                .contains("\"now\":{\"timeMillis\"", "\"server\":{\"id\"");
+    }
+
+    @Test
     void loadingServerDoesNotCallALoginWrong() throws IOException {
         int port = freePort();
         List<String> answers = new CopyOnWriteArrayList<>();

@@ -46,7 +46,9 @@ public final class ProcessUsage {
 
     private static double compilerSeconds(Path thread) throws IOException {
         try {
-            return Files.readString(thread.resolve("comm")).contains("CompilerThre")
+            String name = Files.readString(thread.resolve("comm"));
+            // The sweeper of Java 17 removes the code that the compiler has replaced.
+            return name.contains("CompilerThre") || name.startsWith("Sweeper thread")
                     ? Long.parseLong(Files.readString(thread.resolve("schedstat"))
                                     .split(" ", -1)[0])
                             / 1e9

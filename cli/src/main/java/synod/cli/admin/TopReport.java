@@ -79,12 +79,13 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
      * @throws AdminException if that server does not answer
      */
     static TopReport fetch(AdminClient client, TopQuery query, int limit) throws InterruptedException {
-        AnswerFields first = new AnswerFields(client.api("now", Map.of("series", "false")));
+        AnswerFields table = ask(client, null, query, limit);
+        AnswerFields first = table.object("now");
         int self = (int) first.object("server").number("id");
         Set<Integer> ids = new TreeSet<>(List.of(self));
         first.object("ensemble").texts("ids").forEach(id -> ids.add(Integer.valueOf(id)));
         List<Callable<Member>> requests = ids.stream()
-                .<Callable<Member>>map(id -> () -> member(client, id, id == self ? first : null, query, limit))
+                .<Callable<Member>>map(id -> () -> member(client, id, id == self ? table : null, query, limit))
                 .toList();
         // A dead server must not delay the others.
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -101,29 +102,25 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
         }
     }
 
+    /** Asks for the table and the figures of a server in one request, because each request costs the server a connection. */
+    private static AnswerFields ask(AdminClient client, @Nullable Integer member, TopQuery query, int limit)
+            throws InterruptedException {
+        Map<String, String> arguments = new TreeMap<>(Map.of("now", "true", "by", query.by(), "order", query.order()));
+        arguments.put("match", query.filter());
+        arguments.put("window", Integer.toString(query.window()));
+        arguments.put("depth", Integer.toString(query.depth()));
+        arguments.put("limit", Integer.toString(Math.max(MIN_ASKED, limit)));
+        if (member != null) {
+            arguments.put("member", member.toString());
+        }
+        return new AnswerFields(client.api("top", arguments));
+    }
+
     private static Member member(AdminClient client, int id, @Nullable AnswerFields known, TopQuery query, int limit)
             throws InterruptedException {
-        String member = Integer.toString(id);
         try {
-            AnswerFields now = known != null
-                    ? known
-                    : new AnswerFields(client.api("now", Map.of("series", "false", "member", member)));
-            Map<String, String> arguments = Map.of(
-                    "member",
-                    member,
-                    "by",
-                    query.by(),
-                    "order",
-                    query.order(),
-                    "match",
-                    query.filter(),
-                    "window",
-                    Integer.toString(query.window()),
-                    "depth",
-                    Integer.toString(query.depth()),
-                    "limit",
-                    Integer.toString(Math.max(MIN_ASKED, limit)));
-            return new Member(id, now, new AnswerFields(client.api("top", arguments)), null);
+            AnswerFields table = known != null ? known : ask(client, id, query, limit);
+            return new Member(id, table.object("now"), table, null);
         } catch (AdminException e) {
             AnswerFields none = new AnswerFields(Map.of());
             return new Member(id, none, none, String.valueOf(e.getMessage()).replaceFirst("^the server refused: ", ""));

@@ -36,8 +36,9 @@ class TopVerbTest {
         server.createContext("/api/v1/", exchange -> {
             String uri = exchange.getRequestURI().toString();
             boolean isGone = uri.contains("member=3");
-            String table = uri.contains("member=1") ? FIRST : SECOND;
-            String answer = isGone ? "{\"error\": \"no answer from server 3\"}" : uri.contains("/now") ? NOW : table;
+            String table = uri.contains("member=2") ? SECOND : FIRST;
+            String start = uri.contains("now=true") ? "{\"now\": " + NOW + "," : "{";
+            String answer = isGone ? "{\"error\": \"no answer from server 3\"}" : start + table.substring(1);
             byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(isGone ? 502 : 200, bytes.length);
             exchange.getResponseBody().write(bytes);
