@@ -86,9 +86,15 @@ public record ChangeBatch(Position from, Position to, Bytes encoded) {
 
     /** Writes {@code from to entries:sized}. */
     public void write(ByteWriter out) {
+        writeHeader(out);
+        out.write(encoded);
+    }
+
+    /** Writes the bytes of {@link #write} that come before the entries. */
+    public void writeHeader(ByteWriter out) {
         from.write(out);
         to.write(out);
-        out.writeSized(encoded);
+        out.writeInt(encoded.length());
     }
 
     /** Reads the bytes of {@link #write}, without a check of the entries. */

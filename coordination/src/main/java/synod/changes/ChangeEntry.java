@@ -40,6 +40,12 @@ public record ChangeEntry(Position position, long timeMillis, long session, Sess
         }
     }
 
+    /** Returns true if the entry lists only subtrees that have changed. It decodes no row. */
+    @SuppressWarnings("EnumOrdinal") // The order is part of the format.
+    boolean isReset() {
+        return encodedRows.length() > 0 && encodedRows.at(0) == ZnodeRow.Kind.RESET.ordinal();
+    }
+
     List<ZnodeRow> readRows() throws MalformedBytesException {
         List<ZnodeRow> rows = new ArrayList<>(2);
         for (ByteReader in = new ByteReader(encodedRows); in.remaining() > 0; ) {

@@ -101,6 +101,9 @@ public record PathFilter(
 
     /** Returns the selected part of a batch; null if it has a row of the kind {@code RESET}. */
     public @Nullable ChangeBatch select(ChangeBatch batch) {
+        if (isWhole && hasSessions) {
+            return batch.entries().stream().anyMatch(ChangeEntry::isReset) ? null : batch;
+        }
         List<ChangeEntry> selected = new ArrayList<>();
         for (ChangeEntry entry : batch.entries()) {
             List<ZnodeRow> rows = entry.rows();

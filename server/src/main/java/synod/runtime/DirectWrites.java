@@ -7,6 +7,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,27 +30,51 @@ final class DirectWrites {
     private int blockBytes;
     private boolean isPossible = true;
 
-    /** Writes the whole blocks of a long buffer directly, and everything else through {@code cached}. */
-    void write(Path path, long position, ByteBuffer from, DiskFile cached) {
-        long base = position - from.position();
-        if (isPossible && from.remaining() >= MIN_BYTES) {
-            try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT)) {
-                ByteBuffer blocks = buffer(path);
-                int head = Math.min(from.remaining(), Math.floorMod(-position, blockBytes));
-                cached.write(position, from.slice(from.position(), head));
-                from.position(from.position() + head);
-                while (from.remaining() >= blockBytes) {
-                    int length = Math.min(blocks.capacity(), from.remaining() / blockBytes * blockBytes);
-                    blocks.clear().put(from.slice(from.position(), length)).flip();
-                    from.position(from.position() + file.write(blocks, base + from.position()));
+    /**
+     * Writes the whole blocks of a long write directly, and both ends through {@code cached}.
+     *
+     * @return false if the caller must write everything through the cache; the buffers are then unchanged
+     */
+    boolean write(Path path, long position, List<ByteBuffer> parts, DiskFile cached) {
+        long end = position + parts.stream().mapToLong(ByteBuffer::remaining).sum();
+        if (!isPossible || end - position < MIN_BYTES) {
+            return false;
+        }
+        ArrayDeque<ByteBuffer> rest = new ArrayDeque<>();
+        parts.forEach(part -> rest.add(part.duplicate()));
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT)) {
+            ByteBuffer blocks = buffer(path);
+            long at = Math.min(end, position + Math.floorMod(-position, blockBytes));
+            cached.write(position, fill(blocks, at - position, rest));
+            while (end - at >= blockBytes) {
+                fill(blocks, Math.min(blocks.capacity(), (end - at) / blockBytes * blockBytes), rest);
+                while (blocks.hasRemaining()) {
+                    at += file.write(blocks, at);
                 }
-            } catch (IOException | UnsupportedOperationException e) {
-                // Some file systems have no direct writes. If the disk itself fails, so does the write below.
-                log.debug("using the page cache for {}: {}", path.getParent(), e.getMessage());
-                isPossible = false;
+            }
+            cached.write(at, fill(blocks, end - at, rest));
+        } catch (IOException | UnsupportedOperationException e) {
+            // Some file systems have no direct writes. If the disk itself fails, so does the caller's write.
+            log.debug("using the page cache for {}: {}", path.getParent(), e.getMessage());
+            isPossible = false;
+            return false;
+        }
+        parts.forEach(part -> part.position(part.limit()));
+        return true;
+    }
+
+    /** Moves the next bytes to a buffer, and returns it ready for reading. */
+    private static ByteBuffer fill(ByteBuffer blocks, long length, ArrayDeque<ByteBuffer> rest) {
+        blocks.clear().limit((int) length);
+        while (blocks.hasRemaining()) {
+            ByteBuffer part = rest.getFirst();
+            int count = Math.min(part.remaining(), blocks.remaining());
+            blocks.put(part.slice(part.position(), count));
+            if (!part.position(part.position() + count).hasRemaining()) {
+                rest.removeFirst();
             }
         }
-        cached.write(base + from.position(), from);
+        return blocks.flip();
     }
 
     private ByteBuffer buffer(Path path) throws IOException {

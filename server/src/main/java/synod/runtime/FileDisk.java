@@ -249,11 +249,14 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
 
         @Override
-        public void write(long position, ByteBuffer from) {
-            if (direct != null) {
-                direct.write(path, position, from, new OpenFile(path, channel, null));
-                return;
+        public void write(long position, List<ByteBuffer> parts) {
+            if (direct == null || !direct.write(path, position, parts, this)) {
+                DiskFile.super.write(position, parts);
             }
+        }
+
+        @Override
+        public void write(long position, ByteBuffer from) {
             long at = position;
             try {
                 while (from.hasRemaining()) {

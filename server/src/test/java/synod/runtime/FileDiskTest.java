@@ -51,23 +51,27 @@ class FileDiskTest {
     @Test
     void directWritesLeaveTheSameBytesAsCachedOnes() throws IOException {
         int enough = DirectWrites.MIN_BYTES;
-        int[] lengths = {enough, enough + 1, 7, enough + 4_088, 5 << 20, enough - 1, enough + 100};
+        int[] lengths = {enough, enough + 1, 17, enough + 4_088, 5 << 20, enough - 1, enough + 100};
         byte[] all = new byte[Arrays.stream(lengths).sum()];
         new SplittableRandom(1).nextBytes(all);
         try (FileDisk disk = FileDisk.open(folder).withDirectWrites();
                 DiskFile file = disk.open("a")) {
             int at = 0;
             for (int length : lengths) {
-                ByteBuffer piece = ByteBuffer.wrap(all, at, length);
-                file.write(at, piece);
-                assertThat(piece.hasRemaining()).isFalse();
+                List<ByteBuffer> parts = List.of(
+                        ByteBuffer.wrap(all, at, 5),
+                        ByteBuffer.allocate(0),
+                        ByteBuffer.wrap(all, at + 5, length / 2),
+                        ByteBuffer.wrap(all, at + 5 + length / 2, length - 5 - length / 2));
+                file.write(at, parts);
+                assertThat(parts).noneMatch(ByteBuffer::hasRemaining);
                 ByteBuffer read = ByteBuffer.allocate(length + 1);
                 assertThat(file.read(at, read)).isEqualTo(length);
                 assertThat(read.flip().mismatch(ByteBuffer.wrap(all, at, length)))
                         .isEqualTo(-1);
                 at += length;
             }
-            file.write(3, ByteBuffer.wrap(all, 11, 2 * enough));
+            file.write(3, List.of(ByteBuffer.wrap(all, 11, 2 * enough)));
             System.arraycopy(all, 11, all, 3, 2 * enough);
         }
         assertThat(Arrays.mismatch(Files.readAllBytes(folder.resolve("a")), all))

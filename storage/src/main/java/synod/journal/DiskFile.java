@@ -1,6 +1,7 @@
 package synod.journal;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * An open file of a {@link Disk}. Every method throws {@link DiskFailureException} on failure. One thread at a time may
@@ -20,6 +21,16 @@ public interface DiskFile extends AutoCloseable {
      * #fsync}.
      */
     void write(long position, ByteBuffer from);
+
+    /** Writes the remaining bytes of several buffers, one after the other. */
+    default void write(long position, List<ByteBuffer> parts) {
+        long at = position;
+        for (ByteBuffer part : parts) {
+            int length = part.remaining();
+            write(at, part);
+            at += length;
+        }
+    }
 
     /**
      * Extends the file with zeros to at least {@code size} bytes. Later writes in this range change only data, no

@@ -79,7 +79,11 @@ final class BatchFiles {
     private final long generation;
     private final MirrorSettings settings;
     private final TreeMap<Long, Part> parts = new TreeMap<>();
-    private final ByteWriter buffer = new ByteWriter(256);
+
+    /** The parts of the records that the next write appends. The entries of a batch are not copied. */
+    private final List<ByteBuffer> pending = new ArrayList<>();
+
+    private long pendingBytes;
     private Position last = Position.NONE;
     private boolean isLoaded;
 
@@ -196,13 +200,14 @@ final class BatchFiles {
     }
 
     private void append(Disk disk, List<ChangeBatch> batches, long nowMillis, boolean withFsync) {
-        buffer.reset();
+        pending.clear();
+        pendingBytes = 0;
         for (ChangeBatch whole : batches) {
             if (!last.isBefore(whole.to())) {
                 continue;
             }
             ChangeBatch batch = last.isNone() ? whole : whole.between(last, whole.to());
-            if (parts.isEmpty() || parts.lastEntry().getValue().bytes + buffer.length() >= settings.segmentBytes()) {
+            if (parts.isEmpty() || parts.lastEntry().getValue().bytes + pendingBytes >= settings.segmentBytes()) {
                 flush(disk, true);
                 Position from = batch.from();
                 String name = String.join(
@@ -215,22 +220,39 @@ final class BatchFiles {
                 disk.open(name).close();
                 disk.fsyncDirectory();
             }
-            buffer.writeInt(batch.bytes());
-            int checksumAt = buffer.reserveInt();
-            batch.write(buffer);
-            buffer.setInt(checksumAt, checksum(buffer.array(), checksumAt + Integer.BYTES, batch.bytes()));
+            Part newest = parts.lastEntry().getValue();
+            remember(newest, batch, newest.bytes + pendingBytes);
+            ByteWriter head = new ByteWriter(64);
+            head.writeInt(batch.bytes());
+            int checksumAt = head.reserveInt();
+            batch.writeHeader(head);
+            Bytes entries = batch.encoded();
+            head.setInt(
+                    checksumAt,
+                    checksum(Bytes.wrap(head.array(), HEADER_BYTES, head.length() - HEADER_BYTES), entries));
+            pending.add(ByteBuffer.wrap(head.array(), 0, head.length()));
+            pending.add(ByteBuffer.wrap(entries.array(), entries.offset(), entries.length()));
+            pendingBytes += HEADER_BYTES + batch.bytes();
             last = batch.to();
         }
         flush(disk, withFsync);
     }
 
+    /** Keeps the offset of a record, so that a later read need not begin at the start of the file. */
+    private void remember(Part part, ChangeBatch batch, long offset) {
+        if (offset >= part.offsets.lastEntry().getValue() + settings.batchBytes()) {
+            part.offsets.put(batch.from().zxid(), offset);
+        }
+    }
+
     private void flush(Disk disk, boolean withFsync) {
-        if (!parts.isEmpty() && (withFsync || buffer.length() > 0)) {
+        if (!parts.isEmpty() && (withFsync || pendingBytes > 0)) {
             Part newest = parts.lastEntry().getValue();
             try (DiskFile file = disk.open(newest.name)) {
-                file.write(newest.bytes, ByteBuffer.wrap(buffer.array(), 0, buffer.length()));
-                newest.bytes += buffer.length();
-                buffer.reset();
+                file.write(newest.bytes, pending);
+                newest.bytes += pendingBytes;
+                pending.clear();
+                pendingBytes = 0;
                 if (withFsync) {
                     file.fsync();
                 }
@@ -238,9 +260,11 @@ final class BatchFiles {
         }
     }
 
-    private int checksum(byte[] array, int offset, int length) {
+    private int checksum(Bytes... parts) {
         CRC32C crc = new CRC32C();
-        crc.update(array, offset, length);
+        for (Bytes part : parts) {
+            crc.update(part.array(), part.offset(), part.length());
+        }
         return (int) (crc.getValue() ^ Hash64.fold(generation, MirrorMessage.FORMAT));
     }
 
@@ -278,9 +302,7 @@ final class BatchFiles {
                 if (batch == null || batch.from().zxid() != expected) {
                     return offset;
                 }
-                if (offset >= part.offsets.lastEntry().getValue() + settings.batchBytes()) {
-                    part.offsets.put(expected, offset);
-                }
+                remember(part, batch, offset);
                 expected = batch.to().zxid();
                 offset += HEADER_BYTES + batch.bytes();
                 if (!visitor.test(batch)) {
@@ -300,7 +322,7 @@ final class BatchFiles {
             }
             byte[] body = new byte[length];
             boolean isIntact = file.read(offset + HEADER_BYTES, ByteBuffer.wrap(body)) == length
-                    && checksum(body, 0, length) == header.getInt(Integer.BYTES);
+                    && checksum(Bytes.wrap(body)) == header.getInt(Integer.BYTES);
             return isIntact ? ChangeBatch.read(new ByteReader(Bytes.wrap(body))) : null;
         } catch (MalformedBytesException | DiskFailureException e) {
             return null;

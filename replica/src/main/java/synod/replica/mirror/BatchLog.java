@@ -36,6 +36,7 @@ final class BatchLog {
     private int restarts;
     private boolean mustDelete;
     private boolean isOpen;
+    private boolean keepsWritten = true;
 
     BatchLog(TaskContext context, MirrorPort.Folder folder, long generation) {
         this.context = context;
@@ -79,6 +80,11 @@ final class BatchLog {
         return bytes() >= context.settings.maxBytes() || unwrittenBytes >= context.settings.windowBytes();
     }
 
+    /** Keeps a window of written batches in memory, or none. Without a reader they only add work for the garbage collector. */
+    void setKeepsWritten(boolean keeps) {
+        keepsWritten = keeps;
+    }
+
     /** Sets the position of a new change log. Its files may end earlier or later. */
     void continueAt(Position position) {
         last = position;
@@ -114,7 +120,8 @@ final class BatchLog {
             recent.subMap(writtenZxid, false, zxid, true).values().forEach(batch -> unwrittenBytes -= batch.bytes());
             writtenZxid = zxid;
         }
-        while (recentBytes > context.settings.windowBytes() && recent.firstKey() <= writtenZxid) {
+        long keptBytes = keepsWritten ? context.settings.windowBytes() : 0;
+        while (recentBytes > keptBytes && recent.firstKey() <= writtenZxid) {
             recentBytes -= recent.pollFirstEntry().getValue().bytes();
         }
     }

@@ -4,6 +4,7 @@ import synod.changes.ChangeBatch;
 import synod.changes.ChangeEntry;
 import synod.changes.Position;
 import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
 import synod.replica.shipping.Subscriber;
 
 /** The entries that this server has applied. It collects them into batches; MySQL calls it the binary log. */
@@ -11,7 +12,7 @@ final class ChangeLog {
     final BatchLog batches;
 
     private final TaskContext context;
-    private final ByteWriter open = new ByteWriter(256);
+    private ByteWriter open = new ByteWriter(256);
     private Position last;
     private long sealedAt;
 
@@ -28,8 +29,13 @@ final class ChangeLog {
         context.wake(nanosToSeal(distanceNanos));
         entry.write(open);
         last = entry.position();
-        if (open.length() >= context.settings.batchBytes()) {
-            seal();
+        int batchBytes = context.settings.batchBytes();
+        if (open.length() >= batchBytes) {
+            // The entry that fills a batch usually fits into this room, and the batch then takes the array without a
+            // copy.
+            int room = batchBytes + batchBytes / 32;
+            append(open.array().length <= room ? Bytes.wrap(open.array(), 0, open.length()) : open.toBytes());
+            open = new ByteWriter(room);
             if (batches.hasFullWrite()) {
                 context.wake(0);
             }
@@ -39,10 +45,14 @@ final class ChangeLog {
     /** Ends the open batch, so that readers see its entries. */
     void seal() {
         if (open.length() > 0) {
-            batches.append(new ChangeBatch(batches.last(), last, open.toBytes()));
+            append(open.toBytes());
             open.reset();
-            sealedAt = context.now;
         }
+    }
+
+    private void append(Bytes entries) {
+        batches.append(new ChangeBatch(batches.last(), last, entries));
+        sealedAt = context.now;
     }
 
     /** Returns the time until the next batch is due, if batches have this distance. */
@@ -51,6 +61,7 @@ final class ChangeLog {
     }
 
     void step(long distanceNanos) {
+        batches.setKeepsWritten(distanceNanos < TaskContext.SECOND);
         if (nanosToSeal(distanceNanos) == 0) {
             seal();
         } else if (open.length() > 0) {

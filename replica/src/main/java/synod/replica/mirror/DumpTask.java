@@ -72,8 +72,15 @@ final class DumpTask implements MirrorLink {
         return isClosed;
     }
 
-    /** Returns true if the mirror takes further entries now. */
-    boolean hasCredit() {
+    /** Returns true if the mirror takes further entries now, and needs none from the disk. */
+    boolean followsClosely() {
+        ChangeLog log = changes.get();
+        return log != null
+                && hasCredit()
+                && (!sent.isBefore(log.batches.last()) || log.batches.recent(sent.zxid()) != null);
+    }
+
+    private boolean hasCredit() {
         return reader != null
                 && !isClosed
                 && sentBytes - (ack == null ? 0 : ack.bytes()) < context.settings.windowBytes();

@@ -239,16 +239,16 @@ public final class MirrorTasks implements ServerTask {
         context.due = Long.MAX_VALUE;
         updateMirrors();
         semiSync.step();
-        if (semiSync.state() == ShippingStatus.Acknowledgement.SEMI_SYNC) {
-            batchNanos = 0;
-        } else {
-            batchNanos = dumps.stream().anyMatch(DumpTask::hasCredit) ? BATCH_NANOS : TaskContext.SECOND;
-        }
+        batchNanos = neededBatchNanos();
         if (changes != null) {
             changes.step(batchNanos);
         }
         dumps.forEach(DumpTask::step);
         dumps.removeIf(DumpTask::isClosed);
+        if (neededBatchNanos() < batchNanos) {
+            // A mirror has caught up in this step.
+            context.wake(0);
+        }
         mirrors.values().forEach(RunningMirror::step);
         watchFences();
         if (!mirrors.isEmpty() || !fences.isEmpty() || semiSync.state() != ShippingStatus.Acknowledgement.ASYNC) {
@@ -257,6 +257,14 @@ public final class MirrorTasks implements ServerTask {
             // A source asks for its urgent steps itself. Each other step adds to the cost of its writes.
             context.wake(TaskContext.SECOND);
         }
+    }
+
+    /** Returns the time for which the change log collects entries. It is short only if somebody waits for them. */
+    private long neededBatchNanos() {
+        if (semiSync.state() == ShippingStatus.Acknowledgement.SEMI_SYNC) {
+            return 0;
+        }
+        return dumps.stream().anyMatch(DumpTask::followsClosely) ? BATCH_NANOS : TaskContext.SECOND;
     }
 
     /** Starts and stops tasks as the state demands. A server that replays its journal must not delete the files of later generations. */

@@ -59,7 +59,7 @@ final class MirrorPlantedBugTest {
                 PlantedBug.of(
                         "a damaged record of a relay or change log is used",
                         TASKS + "BatchFiles.java",
-                        "checksum(body, 0, length) == header.getInt(Integer.BYTES)",
+                        "checksum(Bytes.wrap(body)) == header.getInt(Integer.BYTES)",
                         "true"),
                 PlantedBug.of(
                         "a snapshot lacks the rows of a copy",
