@@ -27,6 +27,9 @@ final class TopRoute {
 
     /** Starts or stops the samples of this server, until its next start. */
     void control(ApiCall call) {
+        if (call.arguments().has("member")) {
+            throw new IllegalArgumentException("member is only for GET: send the POST to that server itself");
+        }
         gateway.setSampling(call.arguments().flag("sampling", gateway.traffic() != null));
         call.answer(JsonObject.of("sampling", gateway.traffic() != null));
     }

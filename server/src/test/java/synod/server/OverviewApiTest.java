@@ -59,6 +59,7 @@ final class OverviewApiTest extends ApiTestCase {
     void operatorStopsAndStartsTheSamples() throws IOException {
         Server server = alone("");
         assertThat(ask(server, viewer, "POST top?sampling=false").status()).isEqualTo(403);
+        assertRefused(ask(server, operator, "POST top?sampling=false&member=2"), 400, "bad_argument");
         ok(server, viewer, "GET top");
         assertThat(ok(server, operator, "POST top?sampling=false").field("sampling"))
                 .isEqualTo("false");
