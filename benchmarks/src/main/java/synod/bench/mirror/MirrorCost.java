@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import synod.bench.load.LoadGenerator;
 import synod.bench.load.LoadResult;
@@ -22,9 +23,15 @@ import synod.bench.load.LoadResult;
 final class MirrorCost {
     private static final long MILLIS = 1_000;
 
+    /** At 20,000 writes per second, the window of a slow link is full after a little more than one second. */
+    private static final long FILL_MILLIS = 1_500;
+
+    /** The rate of a slow line. A source has load for half of the time. */
+    private static final int SLOW_BYTES_PER_SECOND = 20_480;
+
     /** The state of a mirror during a measurement of its source. */
     private enum State {
-        /** The line passes a small part of the changes. */
+        /** The line passes about 5 % of the changes. */
         SLOW,
         /** The mirror's process is stopped, and its connection stays open. */
         STOPPED,
@@ -35,8 +42,11 @@ final class MirrorCost {
     /** A source, its mirror, and the line between them. */
     private record Link(BenchSite source, BenchSite mirror, SlowLine line) {}
 
-    /** The results of both halves, with and without a mirror. */
-    private record Pair(List<LoadResult> with, List<LoadResult> without) {
+    /** The results with and without a mirror, and the percentage of the changes that the mirror has applied meanwhile. */
+    private record Half(LoadResult with, LoadResult without, double applied) {}
+
+    /** The results of both halves. */
+    private record Pair(List<LoadResult> with, List<LoadResult> without, double applied) {
         static double mean(List<LoadResult> halves, ToDoubleFunction<LoadResult> value) {
             return halves.stream().mapToDouble(value).average().orElseThrow();
         }
@@ -91,11 +101,13 @@ final class MirrorCost {
     }
 
     private static void print(Map<State, List<Pair>> results, PrintStream out) {
-        out.println("\n| Mirror | Change of the rate | p99, us | Change | Processor time per write, ns | Change |");
-        out.println("| --- |" + " ---: |".repeat(5));
+        out.println(
+                "\n| Mirror | Its share of the changes | Change of the rate | p99, us | Change | Processor time per write, ns | Change |");
+        out.println("| --- |" + " ---: |".repeat(6));
         results.forEach((state, pairs) -> out.printf(
-                "| %s | %s | %s | %s | %s | %s |%n",
+                "| %s | %s | %s | %s | %s | %s | %s |%n",
                 name(state),
+                show("%.0f %%", pairs, Pair::applied),
                 show("%+.1f %%", pairs, pair -> pair.percent(LoadResult::operationsPerSecond)),
                 show("%,.0f", pairs, pair -> Pair.mean(pair.with, LoadResult::p99Micros)),
                 show("%+.0f %%", pairs, pair -> pair.percent(LoadResult::p99Micros)),
@@ -112,38 +124,52 @@ final class MirrorCost {
     }
 
     private Pair measure(State state, List<Link> links) throws IOException, InterruptedException {
-        List<LoadResult> first = measureHalf(state, links.get(0), links.get(1).source);
-        List<LoadResult> second = measureHalf(state, links.get(1), links.get(0).source);
-        return new Pair(List.of(first.get(0), second.get(0)), List.of(first.get(1), second.get(1)));
+        Half first = measureHalf(state, links.get(0), links.get(1).source);
+        Half second = measureHalf(state, links.get(1), links.get(0).source);
+        return new Pair(
+                List.of(first.with, second.with),
+                List.of(first.without, second.without),
+                (first.applied + second.applied) / 2);
     }
 
-    private List<LoadResult> measureHalf(State state, Link link, BenchSite alone)
-            throws IOException, InterruptedException {
+    private Half measureHalf(State state, Link link, BenchSite alone) throws IOException, InterruptedException {
         link.mirror.command("mirror_control?name=main&io=true");
         link.mirror.awaitEqual(link.source);
+        long start = zxid(link.source.status("position"));
         switch (state) {
-            case SLOW -> link.line.setSlow(true);
+            case SLOW -> link.line.limit(SLOW_BYTES_PER_SECOND);
             case STOPPED -> link.mirror.server.signal(0, "STOP");
             case GONE -> link.mirror.command("mirror_control?name=main&io=false");
         }
         List<LoadResult> results;
+        long applied;
         try {
             // The warm-up fills the window of the link. Until then the source sends as it does to a fast mirror.
             long millis = bench.seconds() * MILLIS / 2;
             results = LoadGenerator.alternate(
-                    link.source.plan(MILLIS, millis), alone.plan(MILLIS, millis), bench.perSecond());
+                    link.source.plan(FILL_MILLIS, millis), alone.plan(FILL_MILLIS, millis), bench.perSecond());
+            applied = state == State.STOPPED ? start : zxid(link.mirror.status("applied"));
         } finally {
-            link.line.setSlow(false);
+            link.line.limit(0);
             link.mirror.server.signal(0, "CONT");
         }
+        long written = zxid(link.source.status("position")) - start;
         unsubscribe(link);
-        return results;
+        return new Half(results.get(0), results.get(1), 100.0 * (applied - start) / written);
+    }
+
+    private static long zxid(String position) {
+        return Long.decode(position.substring(position.indexOf(':') + 1));
     }
 
     /** Leaves a source without a subscriber, and so without a change log. */
     private static void unsubscribe(Link link) throws IOException, InterruptedException {
         link.mirror.command("mirror_control?name=main&io=false");
+        long start = System.nanoTime();
         while (!link.source.status("links").equals("0")) {
+            if (System.nanoTime() - start > TimeUnit.MINUTES.toNanos(1)) {
+                throw new IOException("the source still has a link one minute after its mirror has stopped");
+            }
             Thread.sleep(10);
         }
         link.source.command("mirror_forget?id=" + link.source.status("id"));

@@ -7,13 +7,10 @@ import java.net.Socket;
 
 /** A TCP proxy on this machine that can limit the bytes from its target. */
 final class SlowLine implements AutoCloseable {
-    /** The line passes one buffer per pause: about 40 kB per second of load, because a source has load for half of the time. */
-    private static final int SLOW_BYTES = 4_096;
-
     private static final int PAUSE_MILLIS = 200;
 
     private final ServerSocket listener = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-    private volatile boolean isSlow;
+    private volatile int bytesPerPause;
 
     SlowLine(int targetPort) throws IOException {
         start(() -> {
@@ -32,8 +29,9 @@ final class SlowLine implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    void setSlow(boolean slow) {
-        isSlow = slow;
+    /** Limits the line to a rate; 0 ends the limit. */
+    void limit(int bytesPerSecond) {
+        bytesPerPause = bytesPerSecond * PAUSE_MILLIS / 1_000;
     }
 
     private interface Work {
@@ -59,8 +57,9 @@ final class SlowLine implements AutoCloseable {
         try (from;
                 to) {
             while (true) {
-                boolean waits = isLimited && isSlow;
-                int count = from.getInputStream().read(buffer, 0, waits ? SLOW_BYTES : buffer.length);
+                int allowed = isLimited ? bytesPerPause : 0;
+                boolean waits = allowed > 0;
+                int count = from.getInputStream().read(buffer, 0, waits ? allowed : buffer.length);
                 if (count < 0) {
                     return;
                 }
