@@ -102,7 +102,7 @@ final class TopCost {
         try {
             Future<?> reports = timer.scheduleAtFixedRate(() -> report(on.port), 0, REPORT_SECONDS, TimeUnit.SECONDS);
             // A whole number of reports falls into the measurement.
-            long millis = Math.max(1, 2 * settings.seconds() / REPORT_SECONDS) * REPORT_SECONDS * MILLIS / 2;
+            long millis = Math.max(1, 2L * settings.seconds() / REPORT_SECONDS) * REPORT_SECONDS * MILLIS / 2;
             List<LoadResult> results = LoadGenerator.alternate(
                     FlowCost.plan(settings, off.ensemble, FILL_MILLIS, millis),
                     FlowCost.plan(settings, on.ensemble, FILL_MILLIS, millis),

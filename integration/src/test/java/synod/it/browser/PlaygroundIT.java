@@ -39,7 +39,6 @@ import synod.it.cluster.JavaCommand;
 import synod.lab.Lab;
 import synod.lab.Library;
 import synod.lab.play.PlayableProtocol;
-import synod.lab.play.Scenario;
 import synod.playground.Exercise;
 import synod.playground.Exercises;
 import synod.playground.PlaygroundEngine;
@@ -100,7 +99,6 @@ final class PlaygroundIT {
 
     /** Compares all moments of the run in the page with those that the JVM computes from a scenario. */
     private void assertSameAsOnTheJvm(String opening) {
-        Scenario scenario = Scenario.parse(opening.substring(opening.indexOf('\n')));
         PlaygroundEngine engine = new PlaygroundEngine();
         JsonNode moments = page.value(ALL_MOMENTS);
         assertThat(engine.answer("open", opening)).as(opening).startsWith("{\"size\":" + moments.size() + ",");
