@@ -209,6 +209,8 @@ final class MetricsTest extends ServersTestCase {
     void prometheusGetsOpenMetricsWithTheSameNames() throws IOException {
         Server server = alone("");
         awaitLine(server, "\nsynod_ready 1\n");
+        // The metrics of log shipping are published separately, and can come later.
+        awaitLine(server, "\nsynod_change_log_links ");
         HttpPorts ports = ports(server);
         String answer = get(ports.adminPort(), "/metrics", OPEN_METRICS);
         assertThat(answer)

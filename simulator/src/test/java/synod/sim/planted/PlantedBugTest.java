@@ -45,6 +45,7 @@ final class PlantedBugTest {
                         "paxosCommit", CommitPlantedBugTest.bugsOfPaxosCommit().toList()),
                 new BugList("pruning", CommitPlantedBugTest.bugsOfPruning().toList()),
                 new BugList("xa", XaPlantedBugTest.bugs().toList()),
+                new BugList("registry", XaPlantedBugTest.bugsOfServers().toList()),
                 new BugList("bank", TransactionsPlantedBugTest.bugs().toList()));
     }
 

@@ -177,8 +177,7 @@ final class XaPlantedBugTest {
         BugSearch.assertFound("xa", bug);
     }
 
-    @Test
-    void answerFromTheStateOfOneServerIsFound() throws Exception {
+    static Stream<PlantedBug> bugsOfServers() {
         String clients = "replica/src/main/java/synod/replica/registry/RegistryClients.java";
         String submit = "log.submit(caller.connection());";
         String answer = "calls.answer(log.waiter(), xid, reply.encode());";
@@ -201,6 +200,12 @@ final class XaPlantedBugTest {
                         clients,
                         field,
                         field + "private final java.util.Map<Long, Bytes> early = new java.util.HashMap<>();");
+        return Stream.of(bug);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugsOfServers")
+    void isFoundOnCompleteServers(PlantedBug bug) throws Exception {
         BugSearch.assertFound("registry", bug);
     }
 
