@@ -250,8 +250,19 @@ public final class FileDisk implements Disk, AutoCloseable {
 
         @Override
         public void write(long position, List<ByteBuffer> parts) {
-            if (direct == null || !direct.write(path, position, parts, this)) {
-                DiskFile.super.write(position, parts);
+            if (direct != null && direct.write(path, position, parts, this)) {
+                return;
+            }
+            try {
+                // Only this method uses the position of the channel. One system call takes many parts.
+                channel.position(position);
+                ByteBuffer[] all = parts.toArray(ByteBuffer[]::new);
+                long left = parts.stream().mapToLong(ByteBuffer::remaining).sum();
+                while (left > 0) {
+                    left -= channel.write(all);
+                }
+            } catch (IOException e) {
+                throw failure("write", path, e);
             }
         }
 

@@ -5,7 +5,8 @@ import synod.replica.log.LogSettings;
 /**
  * The limits of log shipping on one server.
  *
- * @param batchBytes a batch ends when it has this length. A link and the memory of a log each hold 16 such batches
+ * @param batchBytes a batch ends when it has this length. A link holds 16 such batches, and so does the memory of a log
+ *     while a mirror follows it closely
  * @param segmentBytes a file ends when it has this length
  * @param chunkZnodes the maximum number of znodes in a chunk
  * @param keptBytes the length of the change log, unless a mirror needs more
