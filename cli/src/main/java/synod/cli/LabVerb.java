@@ -152,7 +152,7 @@ final class LabVerb implements Callable<Integer> {
                     .lines()
                     .toList();
             // Another site in the folder would lose its first page.
-            if (Files.exists(folder.resolve("index.html")) && !Files.exists(folder.resolve("engine.js"))) {
+            if (Files.exists(folder.resolve("index.html")) && !Files.exists(folder.resolve("run.js"))) {
                 throw new UserErrorException(folder + " contains another index.html: choose an empty folder");
             }
             for (String file : files) {
