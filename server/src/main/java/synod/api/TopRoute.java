@@ -43,6 +43,12 @@ final class TopRoute {
         int limit = arguments.number("limit", 20, 1, MAX_ROWS);
         boolean withPicture = arguments.flag("now", false);
         TrafficSampler traffic = gateway.traffic();
+        if (traffic == null && withPicture) {
+            // The figures of the server need no samples.
+            call.answer(
+                    JsonObject.of("sampling", false).with("now", picture.get()).with("rows", List.of()));
+            return;
+        }
         if (traffic == null) {
             throw ApiException.unavailable(
                     "an operator has stopped the samples: POST /api/v1/top?sampling=true starts them");

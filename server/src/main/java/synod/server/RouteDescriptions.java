@@ -24,8 +24,8 @@ final class RouteDescriptions {
             /api/v1/sessions/ ended=false match=10.0. after=0x0 limit=100 member=1 | login | Lists sessions, or shows the one \
             after the prefix
             /api/v1/settings member=1 | login | Returns all settings, without secrets
-            /api/v1/top by=paths window=10 depth=2 order=ops match=app limit=20 member=1 now=true sampling=true | login | Lists the \
-            busiest clients, paths, watches or sessions; a POST stops or starts the samples
+            /api/v1/top by=paths window=10 depth=2 order=ops match=app limit=20 member=1 now=true | login | Lists the busiest \
+            clients, paths, watches or sessions
             /api/v1/tree/ op=children after=a match=b limit=500 text=c in=both | login | Reads the znode after the prefix; op is \
             read, children, search, count or export
             /changes path=/app from=now format=jsonl values=true | login | Streams the changes of a subtree
@@ -88,15 +88,20 @@ final class RouteDescriptions {
             zabstate | viewer | Returns the phase of the server in the terms of ZooKeeper
             """;
 
-    private static final String TREE = "/api/v1/tree/";
-
-    /** The other methods of {@link #TREE}, in the same format. */
+    /** The other methods of the tree, in the same format. */
     private static final String TREE_WRITES = """
             delete version=0 recursive=false count=1 | operator | Deletes a znode, or one piece of a subtree
             post op=create acl=world:anyone:cdrwa sequential=false kind=persistent null=false version=0 recursive=false to=/b \
             after=/a | operator | Creates a znode with the body as its data; op is create, acl, copy or move
             put version=0 null=false | operator | Sets the data of a znode to the body
             """;
+
+    /** The methods besides GET, by path. */
+    private static final Map<String, String> WRITES = Map.of(
+            "/api/v1/tree/",
+            TREE_WRITES,
+            "/api/v1/top",
+            "post sampling=false | operator | Stops or starts the samples of this server");
 
     private RouteDescriptions() {}
 
@@ -115,12 +120,13 @@ final class RouteDescriptions {
             String role = isOpen && columns[1].equals("viewer") ? NO_ROLE : columns[1];
             Map<String, Object> methods = new LinkedHashMap<>();
             methods.put("get", operation(columns[2], role, words.subList(1, words.size())));
-            if (path.equals(TREE)) {
-                TREE_WRITES.lines().map(write -> write.split(" \\| ", -1)).forEach(write -> {
-                    List<String> parts = List.of(write[0].split(" ", -1));
-                    methods.put(parts.get(0), operation(write[2], write[1], parts.subList(1, parts.size())));
-                });
-            }
+            WRITES.getOrDefault(path, "")
+                    .lines()
+                    .map(write -> write.split(" \\| ", -1))
+                    .forEach(write -> {
+                        List<String> parts = List.of(write[0].split(" ", -1));
+                        methods.put(parts.get(0), operation(write[2], write[1], parts.subList(1, parts.size())));
+                    });
             paths.put(path, methods);
         });
         Map<String, Object> all = new LinkedHashMap<>();

@@ -64,6 +64,7 @@ final class OverviewApiTest extends ApiTestCase {
         assertThat(ok(server, operator, "POST top?sampling=false").field("sampling"))
                 .isEqualTo("false");
         assertRefused(ask(server, viewer, "GET top"), 503, "unavailable");
+        assertThat(ok(server, viewer, "GET top?now=true").body()).contains("\"sampling\":false", "\"server\":{\"id\"");
         assertThat(ok(server, operator, "POST top").field("sampling")).isEqualTo("false");
         assertThat(ok(server, operator, "POST top?sampling=true").field("sampling"))
                 .isEqualTo("true");

@@ -54,6 +54,10 @@ final class TopText {
         if (report.rows().isEmpty()) {
             lines.add("Nothing in this period.");
         }
+        report.members().stream()
+                .filter(member -> member.table().text("sampling").equals("false"))
+                .forEach(member -> lines.add("Server " + member.id()
+                        + " is not in the table: POST /api/v1/top?sampling=true starts its samples."));
         return lines.stream().map(HumanText::inline).toList();
     }
 

@@ -28,6 +28,8 @@ class TopVerbTest {
     private static final String SECOND = """
             {"total": {"ops": 100.0}, "rows": [{"name": "/a", "ops": 100.0, "bytes": 5.0, "share": 1.0, "shareError": 0.16}]}""";
 
+    private static final String STOPPED = "{\"sampling\": false, \"rows\": []}";
+
     private final StringWriter out = new StringWriter();
     private final HttpServer server;
 
@@ -36,7 +38,7 @@ class TopVerbTest {
         server.createContext("/api/v1/", exchange -> {
             String uri = exchange.getRequestURI().toString();
             boolean isGone = uri.contains("member=3");
-            String table = uri.contains("member=2") ? SECOND : FIRST;
+            String table = uri.contains("member=2") ? SECOND : uri.contains("window=600") ? STOPPED : FIRST;
             String start = uri.contains("now=true") ? "{\"now\": " + NOW + "," : "{";
             String answer = isGone ? "{\"error\": \"no answer from server 3\"}" : start + table.substring(1);
             byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
@@ -58,6 +60,14 @@ class TopVerbTest {
                 .setOut(writer)
                 .setErr(writer)
                 .execute((words + " --admin=127.0.0.1:" + server.getAddress().getPort()).split(" ", -1));
+    }
+
+    @Test
+    void serverWithoutSamplesKeepsItsLine() {
+        assertThat(run("--once --by paths --window 600")).isZero();
+        assertThat(out.toString())
+                .contains("1       leader", "Server 1 is not in the table", "100.0 +-16.0 %  /a")
+                .doesNotContain("Server 2");
     }
 
     /** Item 125: {@code docs/api.md} describes these fields. */
