@@ -250,6 +250,15 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     @Override
     public void release(ReleaseRequest request, StreamObserver<ReleaseReply> observer) {
+        if (request.getEarly()) {
+            send(
+                    LockOperation.RELEASE_EARLY,
+                    request.getSession(),
+                    LockRequest.handle(new LockRequest.Handle(request.getNode(), request.getHandle())),
+                    observer,
+                    reply -> ReleaseReply.getDefaultInstance());
+            return;
+        }
         submit(
                 request.getSession(),
                 new LockCommand.Release(request.getSession().getId(), request.getHandle(), request.getNode()),
@@ -285,7 +294,7 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
         send(
                 LockOperation.SEQUENCER,
                 request.getSession(),
-                LockRequest.sequencer(new LockRequest.Handle(request.getNode(), request.getHandle())),
+                LockRequest.handle(new LockRequest.Handle(request.getNode(), request.getHandle())),
                 observer,
                 reply -> GetSequencerReply.newBuilder()
                         .setSequencer(Signatures.sign(reply.readKeys(), reply.readSequencer(), reply.epoch()))

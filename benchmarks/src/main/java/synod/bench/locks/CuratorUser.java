@@ -6,6 +6,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockFence;
 
@@ -58,6 +59,27 @@ final class CuratorUser implements LockUser {
                 | KeeperException.NoNodeException e) {
             return false;
         }
+    }
+
+    /** Stores a token in a znode beside the resource. Returns false if that has a higher one. */
+    boolean writeUnlessOlder(String name, String token) throws Exception {
+        String path = "/" + name + "-token";
+        if (curator.checkExists().forPath(path) == null) {
+            create(path, "");
+        }
+        Stat stat = new Stat();
+        String highest = new String(curator.getData().storingStatIn(stat).forPath(path), StandardCharsets.UTF_8);
+        if (highest.compareTo(token) > 0) {
+            return false;
+        }
+        curator.transaction()
+                .forOperations(
+                        curator.transactionOp()
+                                .setData()
+                                .withVersion(stat.getVersion())
+                                .forPath(path, token.getBytes(StandardCharsets.UTF_8)),
+                        curator.transactionOp().setData().forPath("/" + name));
+        return true;
     }
 
     @Override

@@ -85,13 +85,10 @@ public record LockBench(
             Map<LockSystem, List<Round>> results = new EnumMap<>(LockSystem.class);
             for (int passed = 0; passed < warmUpSeconds; passed += seconds) {
                 out.println("warming up the Java processes, " + (warmUpSeconds - passed) + " s left for each client");
+                boolean isEven = passed / seconds % 2 == 0;
                 // Separate locks give the compiler many more calls in the same time.
-                takeTurns(LockSystem.SYNOD, leaders, 1, WARM_UP_LOCKS);
-                takeTurns(
-                        passed / seconds % 2 == 0 ? LockSystem.CURATOR : LockSystem.CURATOR_AT_FOLLOWER,
-                        leaders,
-                        1,
-                        WARM_UP_LOCKS);
+                takeTurns(isEven ? LockSystem.SYNOD : LockSystem.SYNOD_WITH_FENCE, leaders, 1, WARM_UP_LOCKS);
+                takeTurns(isEven ? LockSystem.CURATOR : LockSystem.CURATOR_AT_FOLLOWER, leaders, 1, WARM_UP_LOCKS);
             }
             for (int round = 1; round <= rounds; round++) {
                 List<Histogram> alone = freeLocks(leaders);
@@ -135,7 +132,8 @@ public record LockBench(
             for (int slice = 1; slice <= seconds * SLICES_PER_SECOND; slice++) {
                 for (int index : Contender.order(SYSTEMS.size(), slice)) {
                     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1) / SLICES_PER_SECOND;
-                    times.get(index).add(takeTurns(users.get(index), "turns0", end));
+                    times.get(index)
+                            .add(takeTurns(users.get(index), SYSTEMS.get(index).lock(0), end));
                 }
             }
             return times;
@@ -165,13 +163,13 @@ public record LockBench(
         try {
             for (int i = 0; i < clients; i++) {
                 users.add(system.connect(leaders, LEASE_SECONDS));
-                users.get(i).acquire("turns0").release();
+                users.get(i).acquire(system.lock(0)).release();
             }
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             List<Histogram> times = new ArrayList<>();
             for (Future<Histogram> client : users.stream()
                     .flatMap(user -> IntStream.range(0, locks)
-                            .mapToObj(lock -> threads.submit(() -> takeTurns(user, "turns" + lock, end))))
+                            .mapToObj(lock -> threads.submit(() -> takeTurns(user, system.lock(lock), end))))
                     .toList()) {
                 times.add(client.get());
             }

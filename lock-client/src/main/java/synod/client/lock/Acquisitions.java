@@ -116,8 +116,13 @@ final class Acquisitions {
     }
 
     private void releaseNow(Handles.Handle handle) throws InterruptedException {
-        ReleaseRequest.Builder request =
-                ReleaseRequest.newBuilder().setNode(handle.getNode()).setHandle(handle.getHandle());
+        // This comes first: if the master fails after an early reply, its successor releases what the client does not
+        // list.
+        handles.remove(handle);
+        ReleaseRequest.Builder request = ReleaseRequest.newBuilder()
+                .setNode(handle.getNode())
+                .setHandle(handle.getHandle())
+                .setEarly(true);
         try {
             calls.repeat(
                     (stub, session) -> stub.release(request.setSession(session).build()));
@@ -128,7 +133,6 @@ final class Acquisitions {
                 throw e;
             }
         }
-        handles.remove(handle);
     }
 
     String sequencer(Handles.Handle handle) throws InterruptedException {

@@ -23,6 +23,12 @@ final class LockCall {
     /** True if the command withdraws a request for a lock whose time is over. */
     boolean isGivingUp;
 
+    /** True if the command is one of the {@link EarlyReleases}. */
+    boolean isEarlyRelease;
+
+    /** The number of this master's early releases that must be applied before this call. */
+    long releasesBefore;
+
     /** The time at which the client does not want to wait for the lock any longer. */
     long untilNanos = Long.MAX_VALUE;
 

@@ -53,6 +53,7 @@ final class LockClients implements ClientSide, LockObserver {
     private @Nullable LockMaster master;
     private long now;
     private long lastCall;
+    private long lastCallBeforeMaster;
     private boolean isLeading;
 
     /** Waits for the state that contains everything up to this server's leadership; 0 if nothing waits. */
@@ -208,10 +209,10 @@ final class LockClients implements ClientSide, LockObserver {
                     submit(LockCall.of(caller).waiting(limitMillis, now), acquire.withWaiting(limitMillis != 0));
                 }
             }
-            case READ, LIST, CHECK, LOCKS, SEQUENCER, KEYS, USAGE -> {
-                LockReads.Answer answer = reads.answer(operation, in);
-                await(LockCall.of(caller).reading(() -> answerRead(caller, answer)));
-            }
+            case RELEASE_EARLY -> release(caller, in.readLong(), in.readLong());
+            case READ, LIST, KEYS -> await(reading(caller, reads.answer(operation, in)));
+            case CHECK, LOCKS, SEQUENCER, USAGE ->
+                caller.master().releases.read(reading(caller, reads.answer(operation, in)));
             case CLOSE_NODE -> {
                 lease.used.remove(in.readLong());
                 caller.master().onUnused();
@@ -241,22 +242,24 @@ final class LockClients implements ClientSide, LockObserver {
         lease.isUrgent = in.readBoolean();
         caller.master().onKeepAlive(lease, caller.connection(), caller.call(), acknowledged, now);
         if (hasHandles && lease.knowsMaster && !knewMaster) {
-            releaseOthers(lease.session, handles);
+            caller.master().releases.releaseOthers(lease.session, handles);
         }
     }
 
-    /**
-     * Releases the locks that a client does not know of. The previous master may have lost its leadership before it could
-     * release the lock of a late request.
-     */
-    private void releaseOthers(long session, Set<LockRequest.Handle> known) {
-        for (LockNode node : table.locked(session)) {
-            for (LockHold hold : node.lock().of(session)) {
-                if (!known.contains(new LockRequest.Handle(node.instance(), hold.handle()))) {
-                    submit(new LockCall(0, 0, null), new LockCommand.Release(session, hold.handle(), node.instance()));
-                }
-            }
+    private void release(LockCaller caller, long instance, long handle) {
+        SessionLease lease = caller.lease();
+        LockCommand.Release release = new LockCommand.Release(lease.session, handle, instance);
+        boolean isRepeated = lease.isClosed(handle);
+        lease.closeHandle(handle);
+        if (!isRepeated && caller.master().releases.offer(release, calls.isEmpty())) {
+            await(reading(caller, (session, same) -> answers.send(same, LockStatus.OK, 0)));
+        } else {
+            submit(LockCall.of(caller), release);
         }
+    }
+
+    private LockCall reading(LockCaller caller, LockReads.Answer answer) {
+        return LockCall.of(caller).reading(() -> answerRead(caller, answer));
     }
 
     /** Submits a command as soon as no cache contains the state that it changes. */
@@ -284,17 +287,28 @@ final class LockClients implements ClientSide, LockObserver {
         return lastCall;
     }
 
+    private @Nullable LockCall take(long waiter) {
+        LockCall call = calls.remove(waiter);
+        if (call != null && master != null && waiter > lastCallBeforeMaster) {
+            master.releases.onAnswered(call);
+        }
+        return call;
+    }
+
     private void await(LockCall call) {
         log.awaitRead(remember(call));
     }
 
     private void submit(LockCall call, LockCommand command) {
-        LockMaster current = master;
-        if (current != null) {
-            call.isSubmitted = true;
-            LockCommandCodec.write(log.begin(), current.epoch(), command);
-            log.submit(remember(call));
+        if (master != null) {
+            master.releases.submit(call, command);
         }
+    }
+
+    private void append(long epoch, LockCall call, LockCommand command) {
+        call.isSubmitted = true;
+        LockCommandCodec.write(log.begin(), epoch, command);
+        log.submit(remember(call));
     }
 
     @Override
@@ -324,6 +338,9 @@ final class LockClients implements ClientSide, LockObserver {
                     answers.send(request.connection(), request.call(), LockStatus.NOT_MASTER, 0);
                 }
             }
+            former.releases
+                    .reads()
+                    .forEach(read -> answers.send(read.connection, read.number, LockStatus.NOT_MASTER, 0));
             for (LockCall call : former.held()) {
                 if (!call.isSubmitted) {
                     answers.send(call.connection, call.number, LockStatus.NOT_MASTER, 0);
@@ -347,14 +364,18 @@ final class LockClients implements ClientSide, LockObserver {
     public void onReadable(long waiter) {
         if (waiter == takeover) {
             takeover = 0;
-            master = new LockMaster(table, log.turn().leadership(), now, new Duties());
-            answers.setEpoch(log.turn().leadership());
+            lastCallBeforeMaster = lastCall;
+            long epoch = log.turn().leadership();
+            EarlyReleases releases =
+                    new EarlyReleases(table, (call, command) -> append(epoch, call, command), this::await);
+            master = new LockMaster(table, epoch, now, releases, new Duties());
+            answers.setEpoch(epoch);
             List<EarlyRequest> waiting = List.copyOf(early);
             early.clear();
             waiting.forEach(request -> onRequest(request.client(), request.connection(), request.bytes()));
             return;
         }
-        LockCall call = calls.remove(waiter);
+        LockCall call = take(waiter);
         if (call != null && call.read != null) {
             call.read.run();
         }
@@ -382,7 +403,7 @@ final class LockClients implements ClientSide, LockObserver {
                 && command instanceof LockCommand.DeleteUnused delete) {
             current.deleting.remove(delete.instance());
         }
-        LockCall call = log.waiter() == 0 ? null : calls.remove(log.waiter());
+        LockCall call = log.waiter() == 0 ? null : take(log.waiter());
         if (call == null) {
             return;
         }

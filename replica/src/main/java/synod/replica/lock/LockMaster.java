@@ -70,6 +70,8 @@ final class LockMaster {
     /** The ephemeral nodes whose deletion has begun. Clients cannot open them any more. */
     final TreeSet<Long> deleting = new TreeSet<>();
 
+    final EarlyReleases releases;
+
     private long scanAt;
 
     /** The number of sessions that have not acknowledged this master. */
@@ -83,9 +85,10 @@ final class LockMaster {
      *
      * @param epoch the leadership of the log
      */
-    LockMaster(LockTable table, long epoch, long now, Actions actions) {
+    LockMaster(LockTable table, long epoch, long now, EarlyReleases releases, Actions actions) {
         this.table = table;
         this.epoch = epoch;
+        this.releases = releases;
         this.actions = actions;
         this.scanAt = now;
         this.changes = new FrequentChanges(now);
@@ -230,6 +233,7 @@ final class LockMaster {
             return;
         }
         scanAt = now + SCAN_NANOS;
+        releases.flush();
         if (!isLeaseValid) {
             isStalled = true;
             return;

@@ -78,7 +78,8 @@ class LockMasterTest {
         assertThat(server.table.session(session)).isNotNull();
         server.tick(2 * SECOND);
         assertThat(server.table.session(session)).isNull();
-        LockMaster master = new LockMaster(server.table, 1, 0, NOTHING);
+        LockMaster master = new LockMaster(
+                server.table, 1, 0, new EarlyReleases(server.table, (call, command) -> {}, read -> {}), NOTHING);
         assertThatThrownBy(() -> master.expire(new SessionLease(LAST, SECOND), SECOND))
                 .isInstanceOf(InvariantViolationException.class)
                 .hasMessageContaining("rule LK8 ");

@@ -21,15 +21,15 @@ import synod.replica.log.CommandLog;
 import synod.replica.log.ReadBarrier;
 import synod.tree.Paths;
 
-/** One server with the lock service and a log of its own. It applies each command at the end of the step that submits it. */
-final class LockServer implements CommandLog, Turn, ClientPort {
+/** One server with the lock service and a log of its own. It applies each command at the end of the step that submits it, unless the log is stalled. */
+final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
     static final long SECOND = 1_000_000_000L;
     static final Bytes OPEN = LockRequest.openSession(12_000, Bytes.EMPTY);
     static final Bytes ROOT = LockRequest.read(Paths.ROOT, 0);
 
     private record Submitted(long waiter, Bytes command) {}
 
-    final LockTable table = new LockTable(LockFences.NONE);
+    final LockTable table = new LockTable(this);
     final LockClients clients = new LockClients(table, this, this);
     final List<Note> notes = new ArrayList<>();
     final List<CloseReason> closed = new ArrayList<>();
@@ -42,7 +42,9 @@ final class LockServer implements CommandLog, Turn, ClientPort {
     private long slot;
     private long waiter;
     private long lastCall;
+    private int fence = -1;
     boolean isLeaseValid = true;
+    boolean isLogStalled;
 
     LockServer() {
         clients.advance(now, 0);
@@ -70,9 +72,9 @@ final class LockServer implements CommandLog, Turn, ClientPort {
     }
 
     /** Applies the submitted commands and answers the reads, until nothing is left. */
-    private void settle() {
-        while (!submitted.isEmpty() || !readers.isEmpty()) {
-            while (!submitted.isEmpty()) {
+    void settle() {
+        while ((!isLogStalled && !submitted.isEmpty()) || !readers.isEmpty()) {
+            while (!isLogStalled && !submitted.isEmpty()) {
                 Submitted next = submitted.removeFirst();
                 slot++;
                 waiter = next.waiter();
@@ -152,6 +154,21 @@ final class LockServer implements CommandLog, Turn, ClientPort {
                 session,
                 7,
                 LockRequest.keepAlive(acknowledged, LongStream.of(used).boxed().toList(), null, false));
+    }
+
+    /** Returns the number of commands that the log has got. */
+    long commands() {
+        return slot + submitted.size();
+    }
+
+    @Override
+    public void onChange(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
+        fence += fence >= 0 ? 1 : isWanted ? 2 : 0;
+    }
+
+    @Override
+    public int version(Bytes lock) {
+        return fence;
     }
 
     @Override

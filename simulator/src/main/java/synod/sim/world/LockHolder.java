@@ -78,7 +78,12 @@ final class LockHolder implements LockConnection.Owner {
                 connection.proceed();
             });
         } else if (released != 0) {
-            submit(new LockCommand.Release(session, released, instance), this::onReleased);
+            // The master must not answer early, because this lock has a fence and a lock delay.
+            connection.request(
+                    LockOperation.RELEASE_EARLY,
+                    LockRequest.handle(new LockRequest.Handle(instance, released)),
+                    0,
+                    this::onReleased);
         } else if (instance == 0) {
             submit(new LockCommand.Create(session, LOCK, false, false, Bytes.EMPTY, null), this::onCreated);
         } else if (acquisition == 0 && connection.isSafe()) {
@@ -130,11 +135,10 @@ final class LockHolder implements LockConnection.Owner {
         });
     }
 
-    /** The present handle may wait for the lock or hold it. The previous one may not be released yet. */
+    /** The present handle may wait for the lock or hold it. */
     @Override
     public List<LockRequest.Handle> handles() {
-        LockRequest.Handle present = new LockRequest.Handle(instance, handle);
-        return released == 0 ? List.of(present) : List.of(present, new LockRequest.Handle(instance, released));
+        return List.of(new LockRequest.Handle(instance, handle));
     }
 
     @Override

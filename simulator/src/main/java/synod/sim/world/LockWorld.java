@@ -13,7 +13,8 @@ import synod.replica.zookeeper.ClientRules;
  * Clients that share a {@link FencedResource} and a {@link GuardedZnode} by means of the lock service, under faults.
  * Two clients must never believe at the
  * same time that they hold the lock, and the resource must never accept a write of a former holder. Other clients share a file,
- * and none of them may read an older content than that of a completed write. After the faults, every client must get the lock
+ * and none of them may read an older content than that of a completed write. Each {@link SoleHolder} checks that a confirmed release stays in
+ * effect. After the faults, every client must get the lock
  * again.
  */
 public final class LockWorld implements WorldVariant {
@@ -21,10 +22,12 @@ public final class LockWorld implements WorldVariant {
     private static final long RECOVERY_NANOS = 120 * SECOND;
     private static final int CLIENTS = 4;
     private static final int READERS = 3;
+    private static final int SOLE_HOLDERS = 2;
 
     private final SplittableRandom random;
     private final List<LockHolder> clients = new ArrayList<>();
     private final FencedResource resource = new FencedResource();
+    private final List<Sequencer> releases = new ArrayList<>();
     private @Nullable World world;
     private long acquisitions;
     private @Nullable GuardedZnode znode;
@@ -114,6 +117,9 @@ public final class LockWorld implements WorldVariant {
         }
         for (int i = 0; i < READERS; i++) {
             new CacheClient(this, formed, random.split()).connect();
+        }
+        for (int i = 0; i < SOLE_HOLDERS; i++) {
+            new SoleHolder(releases, formed, random.split()).connect();
         }
     }
 

@@ -35,6 +35,7 @@ final class LockSimTest {
                         "guarded write refused",
                         "lock client paused",
                         "lock deleted",
+                        "early release checked",
                         "file read from a cache",
                         "lock session lost");
     }
