@@ -95,6 +95,22 @@ class LocksIT {
         }
     }
 
+    /** The master usually fails before its log has the release. */
+    @Test
+    void confirmedReleaseSurvivesLossOfMaster() throws Exception {
+        LockClientSettings settings = LockClientSettings.of(addresses).withLease(Duration.ofMinutes(1));
+        try (LockClient one = LockClient.connect(settings);
+                LockClient two = LockClient.connect(settings)) {
+            var master = cluster.awaitLeader();
+            HeldLock held = one.acquire(LOCK);
+            String sequencer = held.sequencer();
+            held.close();
+            master.kill();
+            assertThat(two.isHeld(sequencer)).isFalse();
+            assertThat(two.tryAcquire(LOCK, Duration.ZERO)).isPresent();
+        }
+    }
+
     @Test
     void commandReportsRefusalWithItsOwnExitCode() throws Exception {
         Process refused =

@@ -6,7 +6,10 @@ import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.client.lock.LockOptions;
 
-/** Synod's lock service. With fences, the resource is a guarded znode. Without them, it is a znode that stores the highest token, and a checked write compares its own token with that. */
+/**
+ * Synod's lock service. With fences, the resource is a guarded znode. Without them, the resource stores the highest token, and a checked
+ * write compares its own token with that.
+ */
 final class SynodUser implements LockUser {
     private final LockClient locks;
     private final CuratorUser znodes;

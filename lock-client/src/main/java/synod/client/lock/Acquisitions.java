@@ -102,7 +102,7 @@ final class Acquisitions {
         }
     }
 
-    /** Releases a lock. This happens in the background if there is no master, or if the caller is interrupted. */
+    /** Releases a lock. This happens in the background if the session is in jeopardy, or if the caller is interrupted. */
     void release(Handles.Handle handle) {
         try {
             if (isSafe()) {

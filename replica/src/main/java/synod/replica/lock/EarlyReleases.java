@@ -43,7 +43,7 @@ final class EarlyReleases {
 
     /**
      * Takes a release, unless its loss would be visible. A fence would then accept late writes of ZooKeeper clients, and a lock delay
-     * would begin if the client failed too.
+     * would begin if the client failed too. Another client could join a shared lock, whose sequencer would then stay valid.
      *
      * @param isIdle true if no call waits for the log. Any such call might be a request for this lock
      * @return false if the reply must wait for the log
@@ -51,7 +51,10 @@ final class EarlyReleases {
     boolean offer(LockCommand.Release release, boolean isIdle) {
         LockNode node = table.node(release.instance());
         LockHold hold = node == null ? null : node.lock().holder(release.session(), release.handle());
-        if (node == null || hold == null || hold.delayMillis() > 0 || table.fenceVersion(node) >= 0) {
+        if (node == null || hold == null || hold.mode() == LockHold.Mode.SHARED) {
+            return false;
+        }
+        if (hold.delayMillis() > 0 || table.fenceVersion(node) >= 0) {
             return false;
         }
         add(release);

@@ -37,14 +37,14 @@ class EarlyReleasesTest {
                 .value();
     }
 
-    private void acquire(long session, long limitMillis, int delayMillis, boolean hasFence) {
+    private void acquire(long session, long limitMillis) {
         LockCommand.Acquire acquire =
-                new LockCommand.Acquire(session, 1, instance, Mode.EXCLUSIVE, true, delayMillis, hasFence);
+                new LockCommand.Acquire(session, 1, instance, Mode.EXCLUSIVE, true, 0, false);
         server.send(LockOperation.ACQUIRE, session, 7, LockRequest.acquire(acquire, limitMillis));
     }
 
     private void hold() {
-        acquire(holder, 0, 0, false);
+        acquire(holder, 0);
         assertThat(server.reply().status()).isEqualTo(LockStatus.OK);
     }
 
@@ -81,7 +81,7 @@ class EarlyReleasesTest {
     @Test
     void lk9LaterRequestFindsLockFree() {
         holdAndRelease();
-        acquire(other, 0, 0, false);
+        acquire(other, 0);
         assertThat(server.reply().status()).isEqualTo(LockStatus.OK);
     }
 
@@ -142,10 +142,10 @@ class EarlyReleasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, false", "0, true"})
-    void lockWithDelayOrFenceWaitsForLog(int delayMillis, boolean hasFence) {
-        acquire(holder, 0, delayMillis, hasFence);
-        server.reply();
+    @CsvSource({"EXCLUSIVE, 1, false", "EXCLUSIVE, 0, true", "SHARED, 0, false"})
+    void releaseWaitsForLogIfItsLossWouldBeVisible(Mode mode, int delayMillis, boolean hasFence) {
+        LockCommand.Acquire acquire = new LockCommand.Acquire(holder, 1, instance, mode, true, delayMillis, hasFence);
+        server.call(LockOperation.ACQUIRE, holder, 7, LockRequest.acquire(acquire, 0));
         server.isLogStalled = true;
         release();
         assertThat(server.hasReply()).isFalse();
@@ -160,7 +160,7 @@ class EarlyReleasesTest {
     void releaseIsSubmittedAtOnceIfAnotherClientAsks(boolean isStillInLog) {
         hold();
         server.isLogStalled = isStillInLog;
-        acquire(other, LockRequest.NO_LIMIT, 0, false);
+        acquire(other, LockRequest.NO_LIMIT);
         long before = server.commands();
         release();
         assertThat(server.commands()).isEqualTo(before + 1);

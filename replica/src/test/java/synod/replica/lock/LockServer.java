@@ -21,7 +21,10 @@ import synod.replica.log.CommandLog;
 import synod.replica.log.ReadBarrier;
 import synod.tree.Paths;
 
-/** One server with the lock service and a log of its own. It applies each command at the end of the step that submits it, unless the log is stalled. */
+/**
+ * One server with the lock service and a log of its own. It applies each command at the end of the step that submits it, unless the log
+ * is stalled.
+ */
 final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
     static final long SECOND = 1_000_000_000L;
     static final Bytes OPEN = LockRequest.openSession(12_000, Bytes.EMPTY);

@@ -167,8 +167,8 @@ final class LockPlantedBugTest {
                 PlantedBug.of(
                         "a lock with a fence is released early",
                         RELEASES,
-                        " || hold.delayMillis() > 0 || table.fenceVersion(node) >= 0",
-                        ""));
+                        "hold.delayMillis() > 0 || table.fenceVersion(node) >= 0",
+                        "hold.delayMillis() < 0"));
     }
 
     @ParameterizedTest
