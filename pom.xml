@@ -78,6 +78,7 @@
     <uplot.version>1.6.30</uplot.version>
     <teavm.version>0.16.0</teavm.version>
     <zookeeper.version>3.9.5</zookeeper.version>
+    <zstd.version>1.5.7-28</zstd.version>
 
     <!-- The transaction manager, and the resources and frameworks of its tests. -->
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
@@ -304,6 +305,11 @@
         <groupId>org.apache.curator</groupId>
         <artifactId>curator-x-discovery</artifactId>
         <version>${curator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>

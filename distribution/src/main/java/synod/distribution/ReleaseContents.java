@@ -56,6 +56,10 @@ final class ReleaseContents {
         components.add(SbomComponent.ofJar(jar));
         if (name.contains("netty-transport-native-epoll")) {
             unpack(jar, "META-INF/native/", (file, content) -> libraries.file("lib/native/" + file, content));
+        } else if (name.contains("zstd-jni")) {
+            // These files have the same name, so each gets the folder that "uname -m" names.
+            unpack(jar, "linux/amd64/", (file, content) -> libraries.file("lib/native/x86_64/" + file, content));
+            unpack(jar, "linux/aarch64/", (file, content) -> libraries.file("lib/native/aarch64/" + file, content));
         }
     }
 

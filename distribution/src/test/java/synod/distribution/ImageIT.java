@@ -44,6 +44,22 @@ final class ImageIT extends PodTestCase {
         assertThat(pod.succeed("zkCli.sh get /kept")).isEqualTo("value\n");
     }
 
+    /** A long value is compressed, which needs a native library on both sides. */
+    @Test
+    void mirrorWorksWithAReadOnlyRoot() throws Exception {
+        Pod source = pod("source").user("1000:1000").readOnly().volumes("/data");
+        Pod mirror = pod("mirror").user("1000:1000").readOnly().volumes("/data");
+        startDefault(source);
+        startDefault(mirror);
+        awaitServing(source);
+        awaitServing(mirror);
+        source.succeed("zkCli.sh create /long " + "x".repeat(1_000) + "; synod token create west --role mirror --data-dir /data >/data/main");
+        mirror.succeed("mkdir /data/mirror-logins; synod token create test --role admin --data-dir /data >/data/auth");
+        Files.copy(source.volume("/data").resolve("main"), mirror.volume("/data").resolve("mirror-logins/main"));
+        awaitProbe(mirror, "synod mirror add main --from source:8080 --admin localhost:8080 --auth-file /data/auth");
+        awaitProbe(mirror, "zkCli.sh get /long");
+    }
+
     /** The chart of Synod needs only this. */
     @Test
     void commandIsOnThePathAndTheProgramsOfChartsRun() throws Exception {

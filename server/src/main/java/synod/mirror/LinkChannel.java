@@ -14,6 +14,9 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.kernel.MalformedBytesException;
 import synod.replica.mirror.MirrorLink;
 import synod.replica.mirror.MirrorMessage;
@@ -23,20 +26,25 @@ import synod.security.Tls;
 /**
  * One end of a link, after the WebSocket handshake. For the thread of its channel only.
  *
- * <p>It stops reading while the event loop has not taken the last messages. It closes the link if the other side does not read.
+ * <p>It stops reading while several messages wait for the event loop. It closes the link if the other side does not read.
  */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> implements MirrorLink {
+    private static final Logger log = LoggerFactory.getLogger("mirror");
     private static final int MAX_UNSENT_BYTES = 3 * MirrorMessage.MAX_BYTES;
     private static final int IDLE_SECONDS = 30;
+
+    /** Reading stops at this many waiting messages. So a ping with an acknowledgement costs no further system calls. */
+    private static final int MAX_UNTAKEN = 4;
 
     private final Channel channel;
     private final MirrorInputs inputs;
     private final MirrorLink receiver;
     private final int maxBytes;
+    private final MirrorFrames frames = new MirrorFrames();
+    private final AtomicInteger untaken = new AtomicInteger();
     private String reason = "the other side has closed the connection";
-    private int untaken;
 
     /**
      * Adds itself to the end of a pipeline.
@@ -53,6 +61,7 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
                 .addFirst(new IdleStateHandler(IDLE_SECONDS, 0, 0))
                 .addLast(new WebSocketFrameAggregator(maxBytes), this);
         channel.closeFuture().addListener(closed -> {
+            frames.close();
             String cause = reason;
             inputs.take(replica -> receiver.close(cause));
         });
@@ -63,7 +72,11 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
         if (channel.bytesBeforeWritable() > MAX_UNSENT_BYTES) {
             fail("the other side does not read");
         } else if (channel.isActive()) {
-            channel.writeAndFlush(new BinaryWebSocketFrame(Unpooled.wrappedBuffer(MirrorFrames.pack(message))));
+            try {
+                channel.writeAndFlush(new BinaryWebSocketFrame(Unpooled.wrappedBuffer(frames.pack(message))));
+            } catch (LinkageError e) {
+                refuse(withoutLibrary(e));
+            }
         }
     }
 
@@ -87,21 +100,35 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
             channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
         } else if (frame instanceof BinaryWebSocketFrame && channel.isActive()) {
             try {
-                pass(MirrorFrames.unpack(ByteBufUtil.getBytes(frame.content()), maxBytes));
+                pass(frames.unpack(ByteBufUtil.getBytes(frame.content()), maxBytes));
             } catch (MalformedBytesException e) {
-                String text = String.valueOf(e.getMessage());
-                send(MirrorMessage.refusal(MirrorMessage.Reason.DENIED, text));
-                fail(text);
+                refuse(String.valueOf(e.getMessage()));
+            } catch (LinkageError e) {
+                refuse(withoutLibrary(e));
             }
         }
     }
 
+    private void refuse(String text) {
+        send(MirrorMessage.refusal(MirrorMessage.Reason.DENIED, text));
+        fail(text);
+    }
+
+    /** Returns a text that is so short that it needs no compression. */
+    private static String withoutLibrary(LinkageError cause) {
+        log.error("cannot load the native library of zstd: {}", cause.toString());
+        return "a server cannot load the library zstd: see its log. Give it a java.io.tmpdir that permits programs";
+    }
+
     private void pass(MirrorMessage message) {
-        untaken++;
-        channel.config().setAutoRead(false);
+        if (untaken.incrementAndGet() >= MAX_UNTAKEN) {
+            channel.config().setAutoRead(false);
+        }
         inputs.take(replica -> {
             receiver.send(message);
-            channel.eventLoop().execute(() -> channel.config().setAutoRead(--untaken == 0));
+            if (untaken.getAndDecrement() == MAX_UNTAKEN) {
+                channel.eventLoop().execute(() -> channel.config().setAutoRead(untaken.get() < MAX_UNTAKEN));
+            }
         });
     }
 

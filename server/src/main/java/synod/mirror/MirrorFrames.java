@@ -1,79 +1,103 @@
 package synod.mirror;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.ZstdDecompressCtx;
+import com.github.luben.zstd.ZstdException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.zip.CRC32;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.mirror.MirrorMessage;
 
-/** The content of a binary WebSocket message: one {@link MirrorMessage} in the format of gzip, which has a checksum. */
-final class MirrorFrames {
-    private static final int BUFFER_BYTES = 16 << 10;
+/**
+ * The content of the binary WebSocket messages of one link. For one thread only.
+ *
+ * <pre>
+ * frame = checksum:4 length:4 body
+ * </pre>
+ *
+ * The checksum is the CRC-32C of the rest, and the length is that of the {@link MirrorMessage}. A shorter body is compressed with
+ * Zstandard (RFC 8878). The methods throw a {@link LinkageError} if its native library cannot be loaded.
+ */
+final class MirrorFrames implements AutoCloseable {
+    static final int HEADER_BYTES = 2 * Integer.BYTES;
 
-    /** A shorter message is not compressed, because the start of a compressor takes longer than everything else. */
+    /** A shorter message gains too little. */
     private static final int MIN_COMPRESSED_BYTES = 256;
 
-    /** The header of gzip without options (RFC 1952), and the type of a last block without compression (RFC 1951, 3.2.4). */
-    private static final byte[] STORED = {0x1f, (byte) 0x8b, Deflater.DEFLATED, 0, 0, 0, 0, 0, 0, -1, 1};
+    /** The fastest of the regular levels. */
+    private static final int LEVEL = 1;
 
-    private MirrorFrames() {}
+    private @Nullable ZstdCompressCtx compressor;
+    private @Nullable ZstdDecompressCtx decompressor;
 
-    private static final class FastGzip extends GZIPOutputStream {
-        FastGzip(OutputStream out) throws IOException {
-            super(out, BUFFER_BYTES);
-            def.setLevel(Deflater.BEST_SPEED);
-        }
-    }
-
-    static byte[] pack(MirrorMessage message) {
+    byte[] pack(MirrorMessage message) {
         Bytes plain = message.encode();
-        return plain.length() < MIN_COMPRESSED_BYTES ? stored(plain) : compressed(plain);
-    }
-
-    private static byte[] stored(Bytes plain) {
-        CRC32 checksum = new CRC32();
-        checksum.update(plain.array(), plain.offset(), plain.length());
-        return ByteBuffer.allocate(STORED.length + plain.length() + 3 * Integer.BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .put(STORED)
-                .putShort((short) plain.length())
-                .putShort((short) ~plain.length())
-                .put(plain.array(), plain.offset(), plain.length())
-                .putInt((int) checksum.getValue())
+        Bytes body = plain.length() < MIN_COMPRESSED_BYTES ? plain : shorter(plain);
+        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + body.length())
+                .putInt(0)
                 .putInt(plain.length())
-                .array();
+                .put(body.array(), body.offset(), body.length());
+        return frame.putInt(0, checksum(frame.array())).array();
     }
 
-    private static byte[] compressed(Bytes plain) {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream(plain.length() / 4 + 64);
-        try (OutputStream out = new FastGzip(packed)) {
-            out.write(plain.array(), plain.offset(), plain.length());
-        } catch (IOException e) {
-            throw new UncheckedIOException("a stream in memory has failed", e);
+    /** Returns the compressed bytes, or the same ones if compression does not shorten them. */
+    private Bytes shorter(Bytes plain) {
+        if (compressor == null) {
+            compressor = new ZstdCompressCtx().setLevel(LEVEL);
         }
-        return packed.toByteArray();
+        byte[] packed = new byte[Math.toIntExact(Zstd.compressBound(plain.length()))];
+        int length =
+                compressor.compressByteArray(packed, 0, packed.length, plain.array(), plain.offset(), plain.length());
+        return length < plain.length() ? Bytes.wrap(packed, 0, length) : plain;
+    }
+
+    private static int checksum(byte[] frame) {
+        CRC32C crc = new CRC32C();
+        crc.update(frame, Integer.BYTES, frame.length - Integer.BYTES);
+        return (int) crc.getValue();
     }
 
     /** @param maxBytes the maximum length of the message without compression */
-    static MirrorMessage unpack(byte[] packed, int maxBytes) throws MalformedBytesException {
-        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed), BUFFER_BYTES)) {
-            byte[] plain = in.readNBytes(maxBytes);
-            if (in.read() >= 0) {
-                throw new MalformedBytesException("a message has more than " + maxBytes + " bytes");
+    MirrorMessage unpack(byte[] frame, int maxBytes) throws MalformedBytesException {
+        ByteBuffer header = ByteBuffer.wrap(frame);
+        if (frame.length < HEADER_BYTES || header.getInt() != checksum(frame)) {
+            throw new MalformedBytesException("a damaged message: its checksum is wrong");
+        }
+        int length = header.getInt();
+        if (length < 0 || length > maxBytes) {
+            throw new MalformedBytesException("a message has more than " + maxBytes + " bytes");
+        }
+        return MirrorMessage.decode(
+                length == header.remaining() ? Bytes.wrap(frame, HEADER_BYTES, length) : decompress(frame, length));
+    }
+
+    private Bytes decompress(byte[] frame, int length) throws MalformedBytesException {
+        if (decompressor == null) {
+            decompressor = new ZstdDecompressCtx();
+        }
+        byte[] plain = new byte[length];
+        try {
+            if (decompressor.decompressByteArray(plain, 0, length, frame, HEADER_BYTES, frame.length - HEADER_BYTES)
+                    != length) {
+                throw new MalformedBytesException("a damaged message: it is shorter than its header says");
             }
-            return MirrorMessage.decode(Bytes.wrap(plain));
-        } catch (IOException e) {
+        } catch (ZstdException e) {
             throw new MalformedBytesException("a damaged message: " + e.getMessage());
+        }
+        return Bytes.wrap(plain);
+    }
+
+    /** Frees the native memory. */
+    @Override
+    public void close() {
+        if (compressor != null) {
+            compressor.close();
+        }
+        if (decompressor != null) {
+            decompressor.close();
         }
     }
 }

@@ -3,57 +3,105 @@ package synod.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
+import com.github.luben.zstd.Zstd;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.GZIPOutputStream;
+import java.util.Random;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import synod.changes.ChangeBatch;
 import synod.changes.Position;
+import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.mirror.MirrorMessage;
 
 /** Tests of the bytes on a link. */
 final class MirrorFramesTest {
-    private static final MirrorMessage MESSAGE =
-            new MirrorMessage.Heartbeat(7, new Position(3, 9, 5), 11, 13, List.of(17L));
+    private static final int MAX_BYTES = 2_000;
 
-    private static byte[] gzip(byte[] plain) throws IOException {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (OutputStream out = new GZIPOutputStream(packed)) {
-            out.write(plain);
-        }
-        return packed.toByteArray();
+    private final MirrorFrames frames = new MirrorFrames();
+
+    @AfterEach
+    void close() {
+        frames.close();
     }
 
-    /** Some bits of the header of gzip have no meaning. */
-    @Test
-    void changedBitsAndMissingBytesNeverGiveAnotherMessage() throws MalformedBytesException {
-        byte[] packed = MirrorFrames.pack(MESSAGE);
-        assertThat(MirrorFrames.unpack(packed, 100)).isEqualTo(MESSAGE);
+    private static MirrorMessage batch(byte[] entries) {
+        return new MirrorMessage.Batch(
+                new ChangeBatch(new Position(3, 9, 5), new Position(3, 10, 6), Bytes.wrap(entries)));
+    }
+
+    static List<MirrorMessage> messages() {
+        byte[] noise = new byte[300];
+        new Random(1).nextBytes(noise);
+        return List.of(
+                new MirrorMessage.Heartbeat(7, new Position(3, 9, 5), 11, 13, List.of(17L)),
+                batch(new byte[1_000]),
+                batch(noise));
+    }
+
+    /** Returns a frame with the right checksum. */
+    private static byte[] frame(int length, byte[] body) {
+        ByteBuffer frame = ByteBuffer.allocate(MirrorFrames.HEADER_BYTES + body.length)
+                .putInt(0)
+                .putInt(length)
+                .put(body);
+        CRC32C crc = new CRC32C();
+        crc.update(frame.array(), Integer.BYTES, frame.capacity() - Integer.BYTES);
+        return frame.putInt(0, (int) crc.getValue()).array();
+    }
+
+    private void assertRefused(byte[] frame, String text) {
+        assertThatThrownBy(() -> frames.unpack(frame, MAX_BYTES))
+                .isInstanceOf(MalformedBytesException.class)
+                .hasMessageContaining(text);
+    }
+
+    @ParameterizedTest
+    @MethodSource("messages")
+    void changedBitsAndMissingBytesAreRefused(MirrorMessage message) throws MalformedBytesException {
+        byte[] packed = frames.pack(message);
+        assertThat(frames.unpack(packed, MAX_BYTES)).isEqualTo(message);
         for (int bit = 0; bit < 8 * packed.length; bit++) {
             byte[] changed = packed.clone();
             changed[bit / 8] ^= (byte) (1 << (bit % 8));
-            byte[] cut = Arrays.copyOf(packed, bit / 8);
-            assertThatThrownBy(() -> MirrorFrames.unpack(cut, 100)).isInstanceOf(MalformedBytesException.class);
-            try {
-                assertThat(MirrorFrames.unpack(changed, 100)).isEqualTo(MESSAGE);
-            } catch (MalformedBytesException e) {
-                assertThat(e).hasMessageContaining("message");
-            }
+            assertRefused(changed, "a damaged message");
+            assertRefused(Arrays.copyOf(packed, bit / 8), "a damaged message");
         }
     }
 
     @Test
-    void shortFrameCannotUnpackToALongMessage() {
-        assertThatThrownBy(() -> MirrorFrames.unpack(gzip(new byte[1_000_000]), 1_000))
-                .hasMessage("a message has more than 1000 bytes");
+    void longMessageIsCompressed() {
+        assertThat(frames.pack(batch(new byte[1_000]))).hasSizeLessThan(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000_000, -1})
+    void longMessageIsRefusedBeforeItIsUnpacked(int length) {
+        assertRefused(frame(length, Zstd.compress(new byte[1_000_000])), "a message has more than 2000 bytes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 999, 1_001})
+    void wrongLengthIsRefusedAndTheNextMessageIsRead(int length) throws MalformedBytesException {
+        assertRefused(frame(length, Zstd.compress(new byte[1_000])), "a damaged message");
+        MirrorMessage next = batch(new byte[1_000]);
+        assertThat(frames.unpack(frames.pack(next), MAX_BYTES)).isEqualTo(next);
+    }
+
+    @Test
+    void bodyInAnotherFormatIsRefused() {
+        assertRefused(frame(100, new byte[50]), "a damaged message");
+        assertRefused(frame(100, new byte[0]), "a damaged message");
     }
 
     @Test
     void item18_newerFormatIsRefusedWithAdvice() {
-        assertThatThrownBy(() -> MirrorFrames.unpack(gzip(new byte[] {MirrorMessage.FORMAT + 1, 0}), 100))
-                .hasMessageContaining("upgrade the older one");
+        assertRefused(frame(2, new byte[] {MirrorMessage.FORMAT + 1, 0}), "upgrade the older one");
     }
 }
