@@ -13,7 +13,8 @@ public final class TreeRows {
     private final Tree tree;
     private final PathCursor walk;
     private final ZnodeRecord.Figures figures = new ZnodeRecord.Figures();
-    private @Nullable ByteWriter recording;
+    private ByteWriter recording = new ByteWriter(1);
+    private boolean isRecording;
 
     TreeRows(Tree tree, Directory root) {
         this.tree = tree;
@@ -22,18 +23,22 @@ public final class TreeRows {
 
     /** Appends a row for each further change of the tree to {@code out}; null ends this. */
     public void recordTo(@Nullable ByteWriter out) {
-        recording = out;
+        isRecording = out != null;
+        // This runs for each write, and storing a reference costs a memory barrier of the garbage collector.
+        if (out != null && out != recording) {
+            recording = out;
+        }
     }
 
     void record(ZnodeRow.Kind kind, Bytes path, byte[] record, int children) {
-        if (recording != null) {
+        if (isRecording) {
             ZnodeRow.write(kind, path, record, children, tree.acl(record), recording);
         }
     }
 
     /** Records a new or deleted znode, and its parent. */
     void recordChild(ZnodeRow.Kind kind, Bytes path, byte[] record, Directory parent) {
-        if (recording != null) {
+        if (isRecording) {
             record(kind, path, record, 0);
             record(ZnodeRow.Kind.CHILDREN, Paths.parent(path), parent.record, parent.count());
         }

@@ -121,8 +121,8 @@ final class BatchFiles {
                     deleteFirst(disk);
                 }
             }
-            trim(disk, retention);
-            if (!batches.isEmpty() && disk.freeBytes() < settings.reserveBytes()) {
+            boolean isDiskFull = trim(disk, retention);
+            if (!batches.isEmpty() && isDiskFull) {
                 error = "less than " + (settings.reserveBytes() >> 20) + " MiB are free on the disk";
             } else {
                 append(disk, batches, retention.nowMillis, withFsync);
@@ -135,7 +135,11 @@ final class BatchFiles {
     }
 
     private long bytes() {
-        return parts.values().stream().mapToLong(part -> part.bytes).sum();
+        long bytes = 0;
+        for (Part part : parts.values()) {
+            bytes += part.bytes;
+        }
+        return bytes;
     }
 
     /** Finds the files, and removes an incomplete end. */
@@ -178,17 +182,22 @@ final class BatchFiles {
         isLoaded = true;
     }
 
-    private void trim(Disk disk, Retention retention) {
-        while (!parts.isEmpty()) {
+    /** Deletes old files. Returns true if the disk then has less free space than the reserve. */
+    private boolean trim(Disk disk, Retention retention) {
+        while (true) {
+            boolean isDiskFull = disk.freeBytes() < settings.reserveBytes();
+            if (parts.isEmpty()) {
+                return isDiskFull;
+            }
             Map.Entry<Long, Part> next = parts.higherEntry(parts.firstKey());
             boolean isNeeded = (next == null ? last.zxid() : next.getKey()) > retention.neededZxid;
             boolean isOld = next != null
                     && (!retention.isCache
                             || bytes() > settings.keptBytes()
                             || retention.nowMillis - next.getValue().createdMillis > settings.keptMillis());
-            boolean isShort = bytes() >= settings.maxBytes() || disk.freeBytes() < settings.reserveBytes();
+            boolean isShort = bytes() >= settings.maxBytes() || isDiskFull;
             if (!(isNeeded ? retention.isCache && isShort : isOld || isShort)) {
-                return;
+                return isDiskFull;
             }
             deleteFirst(disk);
         }

@@ -17,6 +17,7 @@ final class BatchLog {
     /** Nobody waits for the files of a change log, so it has few and long writes. */
     private static final int BATCHES_PER_WRITE = 15;
 
+    private static final long CHANGES_WRITE_NANOS = 5 * TaskContext.SECOND;
     private static final long RELAY_WRITE_NANOS = 100 * TaskContext.MILLISECOND;
 
     private final TaskContext context;
@@ -136,7 +137,8 @@ final class BatchLog {
 
     /** Writes to the disk if it is time. The entries after {@code neededZxid} should stay. */
     void step(long neededZxid) {
-        long interval = isRelay() && unwrittenBytes > 0 && error() == null ? RELAY_WRITE_NANOS : TaskContext.SECOND;
+        long usual = isRelay() ? RELAY_WRITE_NANOS : CHANGES_WRITE_NANOS;
+        long interval = isOpen && unwrittenBytes > 0 && error() == null ? usual : TaskContext.SECOND;
         boolean isDue = context.now - writtenAt >= interval || hasFullWrite();
         if (writes == 0 && isDue) {
             write(neededZxid, isRelay() && unwrittenBytes > 0);

@@ -13,22 +13,30 @@ final class ChangeLog {
 
     private final TaskContext context;
     private ByteWriter open = new ByteWriter(256);
-    private Position last;
     private long sealedAt;
+
+    // The position of the last entry. A reference to it would cost a memory barrier of the garbage collector for each
+    // write.
+    private int lastFormation;
+    private long lastZxid;
+    private long lastNumber;
 
     ChangeLog(TaskContext context) {
         this.context = context;
         this.batches = new BatchLog(context, MirrorPort.Folder.CHANGES, context.state.logGeneration());
-        this.last = context.position();
         this.sealedAt = context.now;
-        batches.continueAt(last);
+        batches.continueAt(context.position());
     }
 
     /** Adds an entry, and asks for a step when batches of this distance are due. A mirror that waits has a short distance. */
     void add(ChangeEntry entry, long distanceNanos) {
-        context.wake(nanosToSeal(distanceNanos));
+        if (open.length() == 0) {
+            context.wake(nanosToSeal(distanceNanos));
+        }
         entry.write(open);
-        last = entry.position();
+        lastFormation = entry.position().formation();
+        lastZxid = entry.position().zxid();
+        lastNumber = entry.position().number();
         int batchBytes = context.settings.batchBytes();
         if (open.length() >= batchBytes) {
             // The entry that fills a batch usually fits into this room, and the batch then takes the array without a
@@ -51,7 +59,7 @@ final class ChangeLog {
     }
 
     private void append(Bytes entries) {
-        batches.append(new ChangeBatch(batches.last(), last, entries));
+        batches.append(new ChangeBatch(batches.last(), new Position(lastFormation, lastZxid, lastNumber), entries));
         sealedAt = context.now;
     }
 

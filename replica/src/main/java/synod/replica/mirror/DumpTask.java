@@ -104,7 +104,13 @@ final class DumpTask implements MirrorLink {
                 }
             }
             case ACK -> ack = (MirrorMessage.Ack) message;
-            case PING -> ping = (MirrorMessage.Ping) message;
+            case PING -> {
+                ping = (MirrorMessage.Ping) message;
+                // If the question to the log leaves now, one step can serve the ping and its acknowledgement.
+                if (follow != null && reader != null) {
+                    answerPing(follow.filter());
+                }
+            }
             case ASK -> {
                 questions.addLast((MirrorMessage.Ask) message);
                 if (questions.size() > MAX_OPEN_QUESTIONS) {
@@ -330,7 +336,7 @@ final class DumpTask implements MirrorLink {
         Subscriber next = new Subscriber(known.id(), last.appliedZxid(), last.isSemiSync());
         boolean isNewer = next.neededZxid() >= known.neededZxid() || known.neededZxid() > context.zookeeper.zxid();
         boolean isUrgent = next.isSemiSync() && next.neededZxid() > known.neededZxid();
-        if (isNewer && !next.equals(known) && (isUrgent || context.now - reportedAt >= PROGRESS_NANOS)) {
+        if (isNewer && (isUrgent || context.now - reportedAt >= PROGRESS_NANOS) && !next.equals(known)) {
             isReporting = true;
             reportedAt = context.now;
             context.submit(new ShippingCommand.Subscribe(next), refusal -> isReporting = false);

@@ -95,6 +95,9 @@ public final class MirrorTasks implements ServerTask {
     }
 
     private List<Long> chain(PathFilter filter) {
+        if (mirrors.isEmpty()) {
+            return List.of(context.log.ensembleId());
+        }
         Stream<Long> earlier = context.state.mirrorsOf(filter::selects).stream()
                 .flatMap(mirror -> Stream.ofNullable(mirrors.get(mirror.config().name())))
                 .flatMap(running -> running.chain().stream());
@@ -222,7 +225,7 @@ public final class MirrorTasks implements ServerTask {
                 dumps.size(),
                 semiSync.state(),
                 List.copyOf(context.state.subscribers().values()),
-                activeFences(),
+                context.state.activeFences(),
                 context.state.mirrors().values().stream()
                         .map(mirror -> Objects.requireNonNullElseGet(
                                         mirrors.get(mirror.config().name()), () -> new RunningMirror(context, mirror))
@@ -264,11 +267,21 @@ public final class MirrorTasks implements ServerTask {
         if (semiSync.state() == ShippingStatus.Acknowledgement.SEMI_SYNC) {
             return 0;
         }
-        return dumps.stream().anyMatch(DumpTask::followsClosely) ? BATCH_NANOS : TaskContext.SECOND;
+        for (DumpTask dump : dumps) {
+            if (dump.followsClosely()) {
+                return BATCH_NANOS;
+            }
+        }
+        return TaskContext.SECOND;
     }
 
     /** Starts and stops tasks as the state demands. A server that replays its journal must not delete the files of later generations. */
     private void updateMirrors() {
+        if (mirrors.isEmpty()
+                && context.state.mirrors().isEmpty()
+                && generations.equals(List.of(context.state.logGeneration()))) {
+            return;
+        }
         for (RunningMirror running : List.copyOf(mirrors.values())) {
             String name = running.mirror.config().name();
             if (context.state.mirrors().get(name) != running.mirror
@@ -299,14 +312,8 @@ public final class MirrorTasks implements ServerTask {
         }
     }
 
-    private List<SourceFence> activeFences() {
-        return context.state.fences().values().stream()
-                .filter(fence -> fence.state() != SourceFence.State.OPEN)
-                .toList();
-    }
-
     private void watchFences() {
-        List<SourceFence> active = activeFences();
+        List<SourceFence> active = context.state.activeFences();
         if (!active.equals(fences)) {
             fences = active;
             resumeAt = context.now + PAUSE_NANOS;

@@ -90,6 +90,11 @@ public final class ShippingState {
         return Collections.unmodifiableSortedMap(fences);
     }
 
+    /** Returns the fences that pause or refuse writes. */
+    public List<SourceFence> activeFences() {
+        return closed;
+    }
+
     /** Returns the mirrors in this ensemble by their names. */
     public SortedMap<String, MirrorState> mirrors() {
         return Collections.unmodifiableSortedMap(mirrors);

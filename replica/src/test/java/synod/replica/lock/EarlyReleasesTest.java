@@ -38,8 +38,7 @@ class EarlyReleasesTest {
     }
 
     private void acquire(long session, long limitMillis) {
-        LockCommand.Acquire acquire =
-                new LockCommand.Acquire(session, 1, instance, Mode.EXCLUSIVE, true, 0, false);
+        LockCommand.Acquire acquire = new LockCommand.Acquire(session, 1, instance, Mode.EXCLUSIVE, true, 0, false);
         server.send(LockOperation.ACQUIRE, session, 7, LockRequest.acquire(acquire, limitMillis));
     }
 
