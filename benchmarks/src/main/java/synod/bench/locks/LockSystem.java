@@ -19,7 +19,7 @@ enum LockSystem {
 
     /** Returns the name of a lock that no other system uses. A lock keeps its fence forever. */
     String lock(int number) {
-        return "turns-" + ordinal() + "-" + number;
+        return "turns-" + name() + "-" + number;
     }
 
     LockUser connect(Leaders leaders, int leaseSeconds) throws InterruptedException {
