@@ -15,6 +15,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.MalformedBytesException;
@@ -38,13 +39,21 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
     /** Reading stops at this many waiting messages. So a ping with an acknowledgement costs no further system calls. */
     private static final int MAX_UNTAKEN = 4;
 
+    /**
+     * The link ends if the waiting messages are longer than this many of the longest ones. One read can contain hundreds of those
+     * after compression. The window and the open requests for chunks keep a correct peer below this limit.
+     */
+    private static final int MAX_UNTAKEN_LONGEST = 6;
+
     private final Channel channel;
     private final MirrorInputs inputs;
     private final MirrorLink receiver;
     private final int maxBytes;
     private final MirrorFrames frames = new MirrorFrames();
     private final AtomicInteger untaken = new AtomicInteger();
+    private final AtomicLong untakenBytes = new AtomicLong();
     private String reason = "the other side has closed the connection";
+    private boolean isClosing;
 
     /**
      * Adds itself to the end of a pipeline.
@@ -82,6 +91,7 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
 
     @Override
     public void close(String text) {
+        isClosing = true;
         // The other side closes first. A close with unread input would discard the last messages, such as a refusal.
         channel.writeAndFlush(new CloseWebSocketFrame());
         channel.eventLoop().schedule(() -> fail(text), IDLE_SECONDS, TimeUnit.SECONDS);
@@ -98,9 +108,9 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
             channel.close();
         } else if (frame instanceof PingWebSocketFrame && channel.isWritable()) {
             channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
-        } else if (frame instanceof BinaryWebSocketFrame && channel.isActive()) {
+        } else if (frame instanceof BinaryWebSocketFrame && channel.isActive() && !isClosing) {
             try {
-                pass(frames.unpack(ByteBufUtil.getBytes(frame.content()), maxBytes));
+                pass(ByteBufUtil.getBytes(frame.content()));
             } catch (MalformedBytesException e) {
                 refuse(String.valueOf(e.getMessage()));
             } catch (LinkageError e) {
@@ -120,12 +130,18 @@ final class LinkChannel extends SimpleChannelInboundHandler<WebSocketFrame> impl
         return "a server cannot load the library zstd: see its log. Give it a java.io.tmpdir that permits programs";
     }
 
-    private void pass(MirrorMessage message) {
+    private void pass(byte[] frame) throws MalformedBytesException {
+        MirrorMessage message = frames.unpack(frame, maxBytes);
+        int length = MirrorFrames.messageLength(frame);
+        if (untakenBytes.addAndGet(length) > (long) MAX_UNTAKEN_LONGEST * maxBytes) {
+            throw new MalformedBytesException("the other side sends more than the link has room for");
+        }
         if (untaken.incrementAndGet() >= MAX_UNTAKEN) {
             channel.config().setAutoRead(false);
         }
         inputs.take(replica -> {
             receiver.send(message);
+            untakenBytes.addAndGet(-length);
             if (untaken.getAndDecrement() == MAX_UNTAKEN) {
                 channel.eventLoop().execute(() -> channel.config().setAutoRead(untaken.get() < MAX_UNTAKEN));
             }

@@ -74,6 +74,11 @@ final class MirrorFrames implements AutoCloseable {
                 length == header.remaining() ? Bytes.wrap(frame, HEADER_BYTES, length) : decompress(frame, length));
     }
 
+    /** Returns the length without compression of a frame that {@link #unpack} has accepted. */
+    static int messageLength(byte[] frame) {
+        return ByteBuffer.wrap(frame).getInt(Integer.BYTES);
+    }
+
     private Bytes decompress(byte[] frame, int length) throws MalformedBytesException {
         if (decompressor == null) {
             decompressor = new ZstdDecompressCtx();

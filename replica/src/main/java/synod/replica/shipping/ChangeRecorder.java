@@ -36,6 +36,8 @@ public final class ChangeRecorder {
     public void begin() {
         if (rows.array().length > KEPT_BUFFER_BYTES) {
             rows = new ByteWriter(256);
+            // The tree keeps its last buffer, also after the log has ended.
+            host.tree().rows().recordTo(rows);
         }
         rows.reset();
         host.tree().rows().recordTo(state.logGeneration == 0 ? null : rows);

@@ -70,7 +70,7 @@ final class MirrorSourceTest {
         for (int i = 0; i < 20; i++) {
             pair.set("/a", "v" + i);
         }
-        pair.sites.run(2 * SECOND);
+        pair.sites.run(6 * SECOND);
         List<ChangeEntry> before = changeLog(server, from - 1);
         SimDisk folder = server.folder(Folder.CHANGES);
         int length = folder.contents(folder.list().get(0)).length;
