@@ -53,9 +53,11 @@ final class ImageIT extends PodTestCase {
         startDefault(mirror);
         awaitServing(source);
         awaitServing(mirror);
-        source.succeed("zkCli.sh create /long " + "x".repeat(1_000) + "; synod token create west --role mirror --data-dir /data >/data/main");
+        source.succeed("zkCli.sh create /long " + "x".repeat(1_000)
+                + "; synod token create west --role mirror --data-dir /data >/data/main");
         mirror.succeed("mkdir /data/mirror-logins; synod token create test --role admin --data-dir /data >/data/auth");
-        Files.copy(source.volume("/data").resolve("main"), mirror.volume("/data").resolve("mirror-logins/main"));
+        Files.copy(
+                source.volume("/data").resolve("main"), mirror.volume("/data").resolve("mirror-logins/main"));
         awaitProbe(mirror, "synod mirror add main --from source:8080 --admin localhost:8080 --auth-file /data/auth");
         awaitProbe(mirror, "zkCli.sh get /long");
     }
