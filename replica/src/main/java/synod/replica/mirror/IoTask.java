@@ -24,6 +24,12 @@ final class IoTask {
     /** A server that has not answered at all gets less time than one that sends a long batch. */
     private static final long CONNECT_NANOS = 3 * TaskContext.SECOND;
 
+    /** The distance of pings while the last one has no answer. On a slow line, further heartbeats would only wait behind the batches. */
+    private static final long UNANSWERED_PING_NANOS = 3 * TaskContext.SECOND;
+
+    /** The mirror acknowledges this part of the window at once, so that the source sends several batches together. */
+    private static final int ACKNOWLEDGED_PART = 4;
+
     final BatchLog relay;
     final SourceClock source;
 
@@ -221,6 +227,9 @@ final class IoTask {
         long pingedAt = context.now;
         boolean isAccepted;
 
+        /** The token of the last ping; 0 if it has its answer. */
+        long openPing;
+
         @Override
         public void send(MirrorMessage message) {
             if (connection != this) {
@@ -234,6 +243,7 @@ final class IoTask {
                 case HEARTBEAT -> {
                     MirrorMessage.Heartbeat heartbeat = (MirrorMessage.Heartbeat) message;
                     source.onHeartbeat(heartbeat);
+                    openPing = heartbeat.token() >= openPing ? 0 : openPing;
                     if (!relay.last().isBefore(heartbeat.position())) {
                         onProgress();
                     }
@@ -296,11 +306,13 @@ final class IoTask {
             if (!follows) {
                 return;
             }
-            boolean isDue = wantsPing || context.now - pingedAt >= TaskContext.SECOND;
+            boolean isDue =
+                    wantsPing || context.now - pingedAt >= (openPing == 0 ? TaskContext.SECOND : UNANSWERED_PING_NANOS);
             if (isDue) {
                 wantsPing = false;
                 pingedAt = context.now;
-                link.send(new MirrorMessage.Ping(++lastToken));
+                openPing = ++lastToken;
+                link.send(new MirrorMessage.Ping(openPing));
             }
             MirrorMessage.Ack ack = new MirrorMessage.Ack(
                     relay.isFull() ? acknowledged.bytes() : receivedBytes,
@@ -309,7 +321,8 @@ final class IoTask {
             if (!ack.equals(acknowledged)
                     && (isDue
                             || ack.isSemiSync()
-                            || ack.bytes() - acknowledged.bytes() >= context.settings.batchBytes())) {
+                            || ack.bytes() - acknowledged.bytes()
+                                    >= context.settings.windowBytes() / ACKNOWLEDGED_PART)) {
                 acknowledged = ack;
                 link.send(ack);
             }

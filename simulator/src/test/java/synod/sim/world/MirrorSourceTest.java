@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.changes.ChangeBatch;
 import synod.changes.ChangeEntry;
@@ -189,6 +190,22 @@ final class MirrorSourceTest {
         pair.awaitEqual();
         assertThat(pair.copies()).isEqualTo(2);
         assertThat(pair.mirror.notes).anyMatch(note -> note.contains("does not have the changes after"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 8, 9", "false, 3, 4"})
+    void mirrorSendsFewerPingsWhileHeartbeatsAreLate(boolean heartbeatsArrive, int least, int most) {
+        SitePair pair = new SitePair(1, 1, 1, MirrorSettings.DEFAULTS).follow(WHOLE);
+        List<MirrorMessage> pings = new ArrayList<>();
+        pair.sites.line.tap = (from, to, message) -> {
+            if (message instanceof MirrorMessage.Ping) {
+                pings.add(message);
+            }
+            return heartbeatsArrive || !(message instanceof MirrorMessage.Heartbeat) ? message.encode() : null;
+        };
+        pair.sites.run(9 * SECOND);
+
+        assertThat(pings).hasSizeBetween(least, most);
     }
 
     @Test
