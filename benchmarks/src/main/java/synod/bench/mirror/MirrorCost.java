@@ -31,7 +31,7 @@ final class MirrorCost {
 
     /** The state of a mirror during a measurement of its source. */
     private enum State {
-        /** The line passes about 5 % of the changes. */
+        /** The line passes about 10 % of the changes. */
         SLOW,
         /** The mirror's process is stopped, and its connection stays open. */
         STOPPED,
