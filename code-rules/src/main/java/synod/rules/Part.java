@@ -73,7 +73,8 @@ public enum Part {
                     "REPLICA",
                     "SERVER",
                     "CLIENT",
-                    "LOCK_PROTOCOL")),
+                    "LOCK_PROTOCOL",
+                    "LOCK_VERIFIER")),
     /** Command line. No other production code may use the simulator. */
     CLI(
             List.of("synod.cli"),
