@@ -285,6 +285,10 @@ final class ApacheTree {
         Bytes path = reading.path();
         Call.AccessList list = reading.list();
         if (list == null) {
+            if (session.needsWatches() && index.containsKey(path)) {
+                // A later list of the parent can show a new znode of this name. It looked known, and has no watch.
+                unread.add(path);
+            }
             remove(path);
             return null;
         }

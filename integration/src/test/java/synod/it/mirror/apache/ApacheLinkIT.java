@@ -7,6 +7,7 @@ import static synod.it.mirror.apache.OldEnsembles.assertEqual;
 import static synod.it.mirror.apache.OldEnsembles.bytes;
 import static synod.it.mirror.apache.OldEnsembles.user;
 
+import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -80,6 +81,37 @@ class ApacheLinkIT {
             mirror.sync();
             assertEqual(mirror.read(), OldEnsembles.read(client));
             assertThat(mirror.sessions).containsExactly(client.getSessionId());
+        }
+    }
+
+    /** The link reads the long values after it has found the child missing, and before it lists the parent. */
+    @ParameterizedTest
+    @ValueSource(strings = {"3.4", "3.9"})
+    void childThatIsCreatedAgainBetweenTwoReadsIsFound(String version) throws Exception {
+        try (Cluster old = OldEnsembles.start(version, 1);
+                ZooKeeper client = OldEnsembles.connectAsSuperUser(old.connectString());
+                ModelMirror mirror = new ModelMirror(old.connectString())) {
+            for (String path : List.of("/a", "/a/b", "/a/b/parent", "/a/b/parent/child")) {
+                client.create(path, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            }
+            mirror.connect(LOGIN);
+            mirror.pass();
+            mirror.sync();
+            mirror.stepsAtBatches.add(() -> {
+                client.delete("/a/b/parent/child", -1);
+                client.setData("/a", new byte[600_000], -1);
+                return client.setData("/a/b", new byte[600_000], -1);
+            });
+            mirror.stepsAtBatches.add(
+                    () -> client.create("/a/b/parent/child", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+
+            client.setData("/a", bytes("first batch"), -1);
+            while (!mirror.stepsAtBatches.isEmpty()) {
+                mirror.sync();
+            }
+            mirror.sync();
+            assertThat(mirror.read()).containsKey("/a/b/parent/child");
+            assertEqual(mirror.read(), OldEnsembles.read(client));
         }
     }
 

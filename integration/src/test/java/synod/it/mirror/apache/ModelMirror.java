@@ -1,14 +1,18 @@
 package synod.it.mirror.apache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -37,6 +41,9 @@ import synod.tree.ZnodeRow;
 /** A mirror in a map, which a test drives message by message. It checks that each entry and each hash fits its znodes. */
 final class ModelMirror implements AutoCloseable {
     final TreeSet<Long> sessions = new TreeSet<>();
+
+    /** The link runs the first of these steps when it sends a batch, and waits for its end. */
+    final Queue<Callable<?>> stepsAtBatches = new ConcurrentLinkedQueue<>();
 
     private final ApacheSources sources = new ApacheSources();
     private final TreeMap<Bytes, ZnodeRow> znodes = new TreeMap<>(Paths::compare);
@@ -76,6 +83,9 @@ final class ModelMirror implements AutoCloseable {
         link = sources.dial(config, config.sources().get(0), login, new MirrorLink() {
             @Override
             public void send(MirrorMessage message) {
+                if (message instanceof MirrorMessage.Batch && !stepsAtBatches.isEmpty()) {
+                    assertThatCode(stepsAtBatches.remove()::call).doesNotThrowAnyException();
+                }
                 messages.add(message);
             }
 
