@@ -1,24 +1,17 @@
 package synod.security;
 
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.NoSuchAlgorithmException;
 import java.security.Principal;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
-import java.security.URIParameter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.UnsupportedCallbackException;
 import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
 import javax.security.auth.login.Configuration;
 import javax.security.auth.login.LoginContext;
 import javax.security.auth.login.LoginException;
@@ -26,6 +19,8 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.client.tls.Password;
 import synod.tree.Identity;
 
@@ -34,15 +29,12 @@ import synod.tree.Identity;
  * Kerberos. The mechanisms are those of Java.
  */
 public final class SaslLogins {
-    /** ZooKeeper's login module, whose options contain the users. Synod reads the options and does not load the class. */
-    private static final String DIGEST_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
-
+    private static final Logger log = LoggerFactory.getLogger("sasl");
     private static final String KERBEROS_MODULE = "Krb5LoginModule";
     private static final String USER = "user_";
     private static final String SUPER = "super";
     private static final String PROTOCOL = "zookeeper";
     private static final String DIGEST_SERVER = "zk-sasl-md5";
-    private static final Pattern LINE = Pattern.compile("[Ll]ine (\\d+)");
 
     private final SaslSettings settings;
     private final Map<String, char[]> users;
@@ -64,7 +56,7 @@ public final class SaslLogins {
      * @throws SaslConfigurationException if the configuration cannot be used
      */
     public static @Nullable SaslLogins open(SaslSettings settings) {
-        AppConfigurationEntry[] entries = configuration(settings).getAppConfigurationEntry(settings.section());
+        AppConfigurationEntry[] entries = JaasFile.read(settings.file()).getAppConfigurationEntry(settings.section());
         if (entries == null) {
             if (settings.isRequired()) {
                 throw new SaslConfigurationException(settings.file() + " has no section " + settings.section()
@@ -75,68 +67,42 @@ public final class SaslLogins {
         Map<String, char[]> users = new HashMap<>();
         List<AppConfigurationEntry> kerberos = new ArrayList<>();
         for (AppConfigurationEntry entry : entries) {
-            String module = entry.getLoginModuleName();
-            if (module.endsWith(KERBEROS_MODULE)) {
+            if (entry.getLoginModuleName().endsWith(KERBEROS_MODULE)) {
                 kerberos.add(entry);
-            } else if (module.equals(DIGEST_MODULE)) {
-                entry.getOptions().forEach((option, value) -> {
-                    if (option.startsWith(USER)) {
-                        users.put(
-                                option.substring(USER.length()),
-                                value.toString().toCharArray());
-                    }
-                });
-            } else {
-                throw new SaslConfigurationException(settings.file() + ": section " + settings.section()
-                        + " has the unknown login module " + module + "; supported are " + DIGEST_MODULE
-                        + " and Java's " + KERBEROS_MODULE);
             }
+            // As in ZooKeeper, the options of any module name the users. No module checks a client, so none is loaded.
+            entry.getOptions().forEach((option, value) -> {
+                if (option.startsWith(USER)) {
+                    users.put(option.substring(USER.length()), value.toString().toCharArray());
+                }
+            });
         }
         Password superPassword = settings.superPassword();
         if (superPassword != null) {
             users.put(SUPER, superPassword.read());
         }
         if (!kerberos.isEmpty()) {
-            return new SaslLogins(settings, users, logIn(settings, kerberos));
+            try {
+                return new SaslLogins(settings, users, logIn(settings, kerberos));
+            } catch (SaslConfigurationException e) {
+                if (users.isEmpty() || !kerberos.stream().allMatch(SaslLogins::mayFail)) {
+                    throw e;
+                }
+                log.warn("{}. The module is optional, so clients log in with passwords", e.getMessage());
+            }
         }
         if (users.isEmpty()) {
-            throw new SaslConfigurationException(settings.file() + ": section " + settings.section()
-                    + " has no user: add one as user_NAME=\"PASSWORD\"");
+            log.warn(
+                    "{}: section {} has no user, so every SASL login fails: add one as user_NAME=\"PASSWORD\"",
+                    settings.file(),
+                    settings.section());
         }
         return new SaslLogins(settings, users, null);
     }
 
-    private static Configuration configuration(SaslSettings settings) {
-        // The value starts with "=" if the option was written as -Dname==file.
-        String place = settings.file().startsWith("=") ? settings.file().substring(1) : settings.file();
-        try {
-            URI file = place.startsWith("file:")
-                    ? new URI(place)
-                    : Path.of(place).toAbsolutePath().toUri();
-            if (!Files.isReadable(Path.of(file))) {
-                throw new SaslConfigurationException("java.security.auth.login.config: cannot read the file " + place
-                        + ": correct the path or the permissions");
-            }
-            return Configuration.getInstance("JavaLoginConfig", new URIParameter(file));
-        } catch (URISyntaxException | IllegalArgumentException e) {
-            throw new SaslConfigurationException(
-                    "java.security.auth.login.config: " + place + " is not the path of a file");
-        } catch (NoSuchAlgorithmException e) {
-            throw new SaslConfigurationException("java.security.auth.login.config: " + place
-                    + " is not a valid JAAS configuration" + line(e)
-                    + ". See the chapter about SASL in docs/operate/security.md");
-        }
-    }
-
-    /** Returns the number of the invalid line, without its text, which can contain a password. */
-    private static String line(Throwable problem) {
-        for (Throwable cause = problem; cause != null; cause = cause.getCause()) {
-            Matcher line = LINE.matcher(String.valueOf(cause.getMessage()));
-            if (line.find()) {
-                return ": line " + line.group(1) + " is invalid";
-            }
-        }
-        return "";
+    private static boolean mayFail(AppConfigurationEntry entry) {
+        return List.of(LoginModuleControlFlag.OPTIONAL, LoginModuleControlFlag.SUFFICIENT)
+                .contains(entry.getControlFlag());
     }
 
     private static Subject logIn(SaslSettings settings, List<AppConfigurationEntry> entries) {

@@ -15,15 +15,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -52,18 +49,28 @@ public final class Tls {
             ApplicationProtocolNames.HTTP_2);
 
     /** Contexts with the certificates from the last successful load. */
-    private record Contexts(SslContext accepting, SslContext dialling, SslContext http2, long expiryMillis) {}
+    private record Contexts(
+            SslContext accepting, SslContext dialling, SslContext http2, OwnKeys keys, List<String> warnings) {}
+
+    static {
+        // As in ZooKeeper, a client must not make the server repeat the costly handshake.
+        System.getProperties().putIfAbsent("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    }
 
     private final TlsSettings settings;
     private final Executor handshakes;
     private volatile Contexts contexts;
     private List<String> lastSeen;
 
+    /** The reason why the last reload failed; empty after a success. */
+    private String refusal = "";
+
     private Tls(TlsSettings settings, Executor handshakes) {
         this.settings = settings;
         this.handshakes = handshakes;
         this.lastSeen = fingerprints();
         this.contexts = load(settings);
+        contexts.warnings().forEach(log::warn);
     }
 
     /**
@@ -82,7 +89,7 @@ public final class Tls {
 
     /** Returns the time at which the first certificate of the key store expires, in milliseconds since 1970. */
     public long expiryMillis() {
-        return contexts.expiryMillis();
+        return contexts.keys().expiryMillis();
     }
 
     /** Returns the handler for an accepted connection. */
@@ -155,21 +162,41 @@ public final class Tls {
         return false;
     }
 
-    /** Reloads the stores if their files have changed. Not thread-safe, and not for the event loop. */
+    /**
+     * Reloads the stores if their files have changed. After a failure each call tries again, because a password, a permission
+     * or the time can change too. Not thread-safe, and not for the event loop.
+     */
     public void reloadIfChanged() {
         List<String> seen = fingerprints();
         if (!settings.isReloaded() || seen.equals(lastSeen)) {
             return;
         }
-        lastSeen = seen;
         try {
-            contexts = load(settings);
+            Contexts next = load(settings);
+            if (!next.keys().isValid() && contexts.keys().isValid() && expiryMillis() > System.currentTimeMillis()) {
+                refuse(String.join("; ", next.keys().warnings()));
+                return;
+            }
+            contexts = next;
+            lastSeen = seen;
+            refusal = "";
             log.info("reloaded {}keyStore and {}trustStore for new connections", settings.prefix(), settings.prefix());
+            next.keys().warnings().forEach(log::warn);
         } catch (TlsConfigurationException e) {
-            log.warn(
-                    "cannot reload the changed key and trust stores: {}. New connections use the old ones",
-                    e.getMessage());
+            refuse(String.valueOf(e.getMessage()));
         }
+    }
+
+    private void refuse(String reason) {
+        if (!reason.equals(refusal)) {
+            refusal = reason;
+            log.warn("cannot reload the changed key and trust stores: {}. New connections use the old ones", reason);
+        }
+    }
+
+    /** Returns the problems that did not prevent the last load, for tests. */
+    List<String> warnings() {
+        return contexts.warnings();
     }
 
     /** Returns an object that is another one after each reload, for tests. */
@@ -197,53 +224,36 @@ public final class Tls {
     }
 
     private static Contexts load(TlsSettings settings) {
-        StoreFile keys = settings.keyStore();
-        StoreFile.Opened opened = keys.openKeys();
-        TrustManager trust = Trust.of(settings);
         try {
-            checkSupport(settings);
-            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            factory.init(opened.store(), opened.secret());
-            SslContext accepting = common(SslContextBuilder.forServer(factory), settings, trust)
+            OwnKeys keys = OwnKeys.open(settings.keyStore(), Instant.now());
+            TrustManager trust = Trust.of(settings);
+            TlsAlgorithms algorithms = TlsAlgorithms.of(settings);
+            KeyManagerFactory factory = keys.factory();
+            SslContext accepting = common(SslContextBuilder.forServer(factory), algorithms, trust)
                     .clientAuth(clientAuth(settings.clientCertificate()))
                     .build();
-            SslContext dialling = common(SslContextBuilder.forClient().keyManager(factory), settings, trust)
+            SslContext dialling = common(SslContextBuilder.forClient().keyManager(factory), algorithms, trust)
                     .endpointIdentificationAlgorithm(settings.checksHosts() ? HOST_CHECK : null)
                     .build();
-            SslContext http2 = common(SslContextBuilder.forServer(factory), settings, trust)
+            SslContext http2 = common(SslContextBuilder.forServer(factory), algorithms, trust)
                     .clientAuth(clientAuth(settings.clientCertificate()))
                     .applicationProtocolConfig(HTTP2)
                     .build();
-            return new Contexts(accepting, dialling, http2, firstExpiryMillis(opened.store()));
+            List<String> warnings = new ArrayList<>(algorithms.warnings());
+            warnings.addAll(keys.warnings());
+            return new Contexts(accepting, dialling, http2, keys, warnings);
         } catch (GeneralSecurityException | SSLException e) {
-            throw new TlsConfigurationException(keys.label() + " cannot be used: " + reason(e)
-                    + ". Check that the key has the same password as the store");
+            throw new TlsConfigurationException(settings.keyStore().label() + " cannot be used: " + reason(e));
         }
     }
 
-    private static long firstExpiryMillis(KeyStore store) throws GeneralSecurityException {
-        long first = Long.MAX_VALUE;
-        for (String alias : Collections.list(store.aliases())) {
-            Certificate[] chain = store.getCertificateChain(alias);
-            for (int i = 0; chain != null && i < chain.length; i++) {
-                if (chain[i] instanceof X509Certificate certificate) {
-                    first = Math.min(
-                            first, certificate.getNotAfter().toInstant().toEpochMilli());
-                }
-            }
-        }
-        return first;
-    }
-
-    private static SslContextBuilder common(SslContextBuilder builder, TlsSettings settings, TrustManager trust) {
-        builder.sslProvider(SslProvider.JDK)
+    private static SslContextBuilder common(SslContextBuilder builder, TlsAlgorithms algorithms, TrustManager trust) {
+        return builder.sslProvider(SslProvider.JDK)
                 .trustManager(trust)
-                .protocols(settings.protocols())
+                .protocols(algorithms.protocols())
+                .ciphers(algorithms.cipherSuites(), IdentityCipherSuiteFilter.INSTANCE)
                 // Do not resume sessions: they would remain valid after their certificate is revoked or replaced.
                 .sessionTimeout(1);
-        return settings.cipherSuites().isEmpty()
-                ? builder
-                : builder.ciphers(settings.cipherSuites(), IdentityCipherSuiteFilter.INSTANCE);
     }
 
     private static ClientAuth clientAuth(ClientCertificate certificate) {
@@ -252,20 +262,5 @@ public final class Tls {
             case WANT -> ClientAuth.OPTIONAL;
             case NONE -> ClientAuth.NONE;
         };
-    }
-
-    private static void checkSupport(TlsSettings settings) throws GeneralSecurityException {
-        SSLParameters supported = SSLContext.getDefault().getSupportedSSLParameters();
-        check(settings.prefix() + "enabledProtocols", settings.protocols(), List.of(supported.getProtocols()));
-        check(settings.prefix() + "ciphersuites", settings.cipherSuites(), List.of(supported.getCipherSuites()));
-    }
-
-    private static void check(String key, List<String> asked, List<String> supported) {
-        for (String name : asked) {
-            if (!supported.contains(name)) {
-                throw new TlsConfigurationException(
-                        key + ": this Java does not support " + name + "; it supports " + String.join(", ", supported));
-            }
-        }
     }
 }

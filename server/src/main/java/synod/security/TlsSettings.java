@@ -13,7 +13,7 @@ import synod.client.tls.TlsConfigurationException;
  * @param trustStore the trusted certificates; null if none are requested
  * @param clientCertificate the rule for the certificate of the connecting side
  * @param protocols the allowed versions of TLS
- * @param cipherSuites the allowed cipher suites; empty for Java's defaults
+ * @param cipherSuites the allowed cipher suites; empty for those with forward secrecy
  * @param checksHosts true if the certificate of a dialled server must contain its host name
  * @param checksAddresses true if the certificate of the connecting side must contain its address
  * @param checksCrl true to check the revocation lists that certificates name

@@ -1,14 +1,10 @@
 package synod.server;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import synod.client.text.TypedText;
 
 /**
  * Reader for the format of {@code java.util.Properties} that remembers line numbers. Comments start with {@code #} or
@@ -19,11 +15,6 @@ final class PropertiesText {
     /** Key with its value. {@code origin} is its place for messages, as in {@code line 7}. */
     record Entry(String key, String value, String origin) {}
 
-    /** The maximum length of a configuration file. A longer file was named by mistake. */
-    private static final int MAX_BYTES = 1 << 20;
-
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
     private PropertiesText() {}
 
     /**
@@ -32,31 +23,17 @@ final class PropertiesText {
      * @throws IOException if the file cannot be read or is too long
      */
     static String read(Path file) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MAX_BYTES + 1);
-        }
-        if (bytes.length > MAX_BYTES) {
-            throw new IOException("a configuration has at most " + MAX_BYTES + " bytes");
-        }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        }
+        return TypedText.readProperties(file);
     }
 
     /**
-     * Returns all entries in order, including repeated keys. It ignores a byte order mark.
+     * Returns all entries in order, including repeated keys.
      *
      * @throws ConfigurationException if an escape sequence is invalid
      */
     static List<Entry> parse(String text) {
         List<Entry> entries = new ArrayList<>();
-        String[] lines = (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).split("\r\n|\r|\n", -1);
+        String[] lines = text.split("\r\n|\r|\n", -1);
         int next = 0;
         while (next < lines.length) {
             int number = next + 1;

@@ -45,7 +45,7 @@ final class TlsKeys {
                     "there is neither secureClientPort nor client.portUnification=true");
             return null;
         }
-        if (hasPlainPort && values.find(CLIENTS + "keyStore.location") == null) {
+        if (hasPlainPort && given(CLIENTS + "keyStore.location") == null) {
             // ZooKeeper starts in this case, and every TLS handshake fails. Clients without TLS must still be served.
             values.warn("clients cannot connect with TLS: "
                     + (port == null ? "client.portUnification" : port.key()) + " has no effect without " + CLIENTS
@@ -151,17 +151,16 @@ final class TlsKeys {
     private @Nullable TlsSettings settings(String prefix, boolean isReloaded) {
         StoreFile keys = store(prefix + "keyStore");
         StoreFile trust = store(prefix + "trustStore");
-        ClientCertificate asked = values.choice(prefix + "clientAuth", ClientCertificate.NEED, ClientCertificate.class);
+        ClientCertificate asked = clientCertificate(prefix);
         List<String> protocols = protocols(prefix);
         List<String> ciphers = list(values.text(prefix + "ciphersuites", ""));
         boolean checksHosts = values.flag(prefix + "hostnameVerification", true);
         boolean checksAddresses = values.flag(prefix + "clientHostnameVerification", false);
         boolean checksCrl = values.flag(prefix + "crl", false);
         boolean checksOcsp = values.flag(prefix + "ocsp", false);
-        int handshakeMillis = values.number(
-                prefix + "handshakeDetectionTimeoutMillis", DEFAULT_HANDSHAKE_MILLIS, 1, Integer.MAX_VALUE);
+        int handshakeMillis = handshakeMillis(prefix + "handshakeDetectionTimeoutMillis");
         if (keys == null) {
-            if (values.find(prefix + "keyStore.location") == null) {
+            if (given(prefix + "keyStore.location") == null) {
                 values.problem(prefix + "keyStore.location is missing: TLS needs this server's key and certificate");
             }
             return null;
@@ -181,17 +180,48 @@ final class TlsKeys {
                     handshakeMillis,
                     isReloaded);
         } catch (TlsConfigurationException e) {
-            if (values.find(prefix + "trustStore.location") == null) {
+            if (given(prefix + "trustStore.location") == null) {
                 values.problem(String.valueOf(e.getMessage()));
             }
             return null;
         }
     }
 
+    /** Returns the entry of a key. As in ZooKeeper, an empty value counts as none. */
+    private @Nullable Entry given(String key) {
+        Entry entry = values.find(key);
+        return entry == null || entry.value().isBlank() ? null : entry;
+    }
+
+    private ClientCertificate clientCertificate(String prefix) {
+        String key = prefix + "clientAuth";
+        if (given(key) == null && values.find(key) != null) {
+            return ClientCertificate.NEED;
+        }
+        ClientCertificate asked = values.choice(key, ClientCertificate.NEED, ClientCertificate.class);
+        if (asked == ClientCertificate.WANT && given(prefix + "trustStore.location") == null) {
+            values.warn(
+                    key + "=want has no effect without " + prefix + "trustStore.location: no certificate is trusted");
+            return ClientCertificate.NONE;
+        }
+        return asked;
+    }
+
+    private int handshakeMillis(String key) {
+        int millis = values.number(key, DEFAULT_HANDSHAKE_MILLIS, Integer.MIN_VALUE, Integer.MAX_VALUE);
+        if (millis > 0) {
+            return millis;
+        }
+        values.warn(key + " must be positive, not " + millis + "; using " + DEFAULT_HANDSHAKE_MILLIS);
+        values.showEffective(key, Integer.toString(DEFAULT_HANDSHAKE_MILLIS));
+        return DEFAULT_HANDSHAKE_MILLIS;
+    }
+
     /** Returns the protocol versions. As in ZooKeeper, the default is {@code protocol} and the version before it. */
     private List<String> protocols(String prefix) {
         String newest = values.text(prefix + "protocol", NEWEST);
-        List<String> fallback = newest.equals(NEWEST) ? List.of(NEWEST, "TLSv1.2") : List.of(newest);
+        List<String> fallback =
+                newest.isEmpty() || newest.equalsIgnoreCase(NEWEST) ? List.of(NEWEST, "TLSv1.2") : List.of(newest);
         List<String> given = list(values.text(prefix + "enabledProtocols", String.join(",", fallback)));
         return given.isEmpty() ? fallback : given;
     }
@@ -208,7 +238,7 @@ final class TlsKeys {
 
     /** Returns the key store or trust store; null if it is not configured or was refused. */
     private @Nullable StoreFile store(String key) {
-        Entry location = values.find(key + ".location");
+        Entry location = given(key + ".location");
         if (location == null) {
             return null;
         }

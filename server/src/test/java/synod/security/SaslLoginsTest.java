@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.tls.Password;
 import synod.kernel.Bytes;
 import synod.replica.zookeeper.SaslStep;
@@ -115,6 +117,40 @@ final class SaslLoginsTest {
         assertThat(logIn(users(), user, password, null)).isEqualTo(SaslStep.FAILED);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Server { org.apache.kafka.common.security.plain.PlainLoginModule required"
+                        + " username=\"eve\" password=\"eves\" user_bob=\"bobs\"; };",
+                "Server { com.sun.security.auth.module.Krb5LoginModule optional useKeyTab=true doNotPrompt=true"
+                        + " keyTab=\"/nowhere.keytab\" principal=\"zk/host@R\"; a.B required user_bob=\"bobs\"; };",
+                "\ufeffServer {\r\n a.B required\r\n user_bob=\"bobs\";\r\n};\r\n",
+                "\ufeff// users\r\nServer { a.B required user_bob=\"bobs\"; };"
+            })
+    void takesTheUsersOfAnyModule(String text) throws IOException {
+        SaslLogins logins = Objects.requireNonNull(SaslLogins.open(settings(text, false, null)));
+        assertThat(logIn(logins, "bob", "bobs", null).outcome()).isEqualTo(Outcome.DONE);
+        assertThat(logIn(logins, "eve", "eves", null)).isEqualTo(SaslStep.FAILED);
+    }
+
+    @Test
+    void sectionWithoutUsersAdmitsNoClient() throws IOException {
+        String text = "Server { a.B required username=\"eve\" password=\"eves\"; };";
+        SaslLogins logins = Objects.requireNonNull(SaslLogins.open(settings(text, true, null)));
+        assertThat(logIn(logins, "eve", "eves", null)).isEqualTo(SaslStep.FAILED);
+    }
+
+    @Test
+    void acceptsLatin1AsZooKeeperDoesAndNamesUtf16() throws IOException {
+        SaslSettings settings = settings("", false, null);
+        Files.writeString(Path.of(settings.file()), "// für alle\n" + USERS, StandardCharsets.ISO_8859_1);
+        assertThat(logIn(Objects.requireNonNull(SaslLogins.open(settings)), "bob", "bobs", null)
+                        .outcome())
+                .isEqualTo(Outcome.DONE);
+        Files.writeString(Path.of(settings.file()), USERS, StandardCharsets.UTF_16);
+        assertThatThrownBy(() -> SaslLogins.open(settings)).hasMessageContaining("has the encoding UTF-16");
+    }
+
     @Test
     void ignoresRequestForAnotherName() throws IOException {
         SaslStep bob = logIn(users(), "bob", "bobs", "super");
@@ -162,8 +198,6 @@ final class SaslLoginsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "Server { org.example.Module required user_a=\"b\"; }; | has the unknown login module org.example.Module",
-                "Server { org.apache.zookeeper.server.auth.DigestLoginModule required; }; | has no user",
                 "Server { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true"
                         + " keyTab=\"/nowhere.keytab\" principal=\"zk/host@R\" doNotPrompt=true; };"
                         + " | cannot log in to Kerberos",

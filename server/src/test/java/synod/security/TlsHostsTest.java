@@ -42,7 +42,7 @@ final class TlsHostsTest {
     }
 
     /** Runs a handshake and returns true if it succeeds. */
-    private static boolean isAgreed(SslHandler dialling, SslHandler accepting) {
+    static boolean isAgreed(SslHandler dialling, SslHandler accepting) {
         EmbeddedChannel here = new EmbeddedChannel(dialling);
         EmbeddedChannel there = new EmbeddedChannel(accepting);
         try {

@@ -97,7 +97,8 @@ final class TlsTest {
                 ENCRYPTED_KEY
                         + SelfMade.section("CERTIFICATE", made.certificate().getEncoded()));
         StoreFile trusted = trust(made.writeTrust(folder.resolve("trust.pem"), StoreType.PEM), StoreType.PEM);
-        assertThat(open(keys(file, StoreType.PEM, SelfMade.SECRET), trusted)).isNotNull();
+        assertThat(keys(file, StoreType.PEM, SelfMade.SECRET).openKeys().store().size())
+                .isOne();
         assertThatThrownBy(() -> open(keys(file, StoreType.PEM, "guess"), trusted))
                 .isInstanceOf(TlsConfigurationException.class)
                 .hasMessageContaining("ssl.keyStore.password does not open " + file)

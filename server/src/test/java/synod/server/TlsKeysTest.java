@@ -115,6 +115,18 @@ final class TlsKeysTest {
     }
 
     @Test
+    void emptyAndUselessValuesMeanTheDefaultAsInZooKeeper() {
+        TlsSettings read = clients(SECURE + "ssl.protocol=\nssl.clientAuth=\nssl.handshakeDetectionTimeoutMillis=0\n");
+        assertThat(read.protocols()).containsExactly("TLSv1.3", "TLSv1.2");
+        assertThat(read.clientCertificate()).isEqualTo(ClientCertificate.NEED);
+        assertThat(read.handshakeMillis()).isEqualTo(5_000);
+
+        TlsSettings trustless = clients(SECURE + "ssl.trustStore.location=\nssl.clientAuth=want\n");
+        assertThat(trustless.trustStore()).isNull();
+        assertThat(trustless.clientCertificate()).isEqualTo(ClientCertificate.NONE);
+    }
+
+    @Test
     void clientCertificatesNeedATrustStore() {
         String text = SECURE.replaceAll("ssl.trustStore.*\n", "");
         assertThatThrownBy(() -> parse(text))

@@ -1,10 +1,10 @@
 package synod.client.tls;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import synod.client.text.TypedText;
+import synod.client.text.UnreadableTextException;
 
 /**
  * Password of a key store: a text, or a file that is read whenever the store is opened. {@link #toString} does not contain
@@ -47,14 +47,19 @@ public final class Password {
      * @throws TlsConfigurationException if the file cannot be read
      */
     public char[] read() {
-        Path from = file;
-        if (from == null) {
-            return text.toCharArray();
-        }
+        return (file == null ? text : line(file).stripTrailing()).toCharArray();
+    }
+
+    /** Returns the password as ZooKeeper reads it: blanks at the end of the file's line belong to it. */
+    char[] readWithBlanks() {
+        return (file == null ? text : line(file)).toCharArray();
+    }
+
+    private String line(Path from) {
         try {
-            return Files.readString(from, StandardCharsets.UTF_8)
-                    .stripTrailing()
-                    .toCharArray();
+            return TypedText.read(from).replaceFirst("\n\\z", "");
+        } catch (UnreadableTextException e) {
+            throw new TlsConfigurationException(key + ": " + e.getMessage());
         } catch (IOException e) {
             throw new TlsConfigurationException(key + ": the file " + from + " cannot be read ("
                     + e.getClass().getSimpleName() + "); correct the path or its permissions");

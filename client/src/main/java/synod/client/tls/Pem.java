@@ -71,8 +71,13 @@ final class Pem {
                 return decode(decrypt(new EncryptedPrivateKeyInfo(body(section)), password));
             }
             if (label.endsWith(" PRIVATE KEY")) {
-                throw new IOException(
-                        "the private key is not in the format PKCS #8; convert it with: openssl pkcs8 -topk8");
+                try {
+                    // ZooKeeper ignores the label, so some tools write PKCS #8 below that of an older format.
+                    return decode(new PKCS8EncodedKeySpec(body(section)));
+                } catch (GeneralSecurityException e) {
+                    throw new IOException(
+                            "the private key is not in the format PKCS #8; convert it with: openssl pkcs8 -topk8", e);
+                }
             }
         }
         throw new IOException("it contains no private key");

@@ -13,6 +13,8 @@ import java.security.UnrecoverableKeyException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.List;
+import synod.client.text.TypedText;
+import synod.client.text.UnreadableTextException;
 
 /**
  * File with a key store or a trust store.
@@ -24,8 +26,24 @@ import java.util.List;
  * @param password password of the store
  */
 public record StoreFile(String setting, String typeSetting, Path location, StoreType type, Password password) {
+    private static final int MAX_PEM_BYTES = 16 << 20;
+
+    /** Reads the file. If the password in a file ends with blanks, only the store can tell if they belong to it. */
+    private Opened open(boolean isForKeys) {
+        char[] secret = password.read();
+        try {
+            return new Opened(load(secret, isForKeys), secret);
+        } catch (TlsConfigurationException e) {
+            char[] whole = password.readWithBlanks();
+            if (whole.length <= secret.length) {
+                throw e;
+            }
+            return new Opened(load(whole, isForKeys), whole);
+        }
+    }
+
     /**
-     * Reads the file.
+     * Reads the file with one password.
      *
      * @param secret password of the store
      * @throws TlsConfigurationException if the file cannot be read or opened
@@ -33,7 +51,9 @@ public record StoreFile(String setting, String typeSetting, Path location, Store
     private KeyStore load(char[] secret, boolean isForKeys) {
         byte[] content;
         try {
-            content = Files.readAllBytes(location);
+            content = type == StoreType.PEM ? TypedText.bytes(location, MAX_PEM_BYTES) : Files.readAllBytes(location);
+        } catch (UnreadableTextException e) {
+            throw new TlsConfigurationException(setting + ": " + e.getMessage() + "; or correct " + typeSetting);
         } catch (IOException e) {
             throw new TlsConfigurationException(label() + " cannot be read ("
                     + e.getClass().getSimpleName() + "); correct the path or the permissions");
@@ -53,7 +73,8 @@ public record StoreFile(String setting, String typeSetting, Path location, Store
 
     private KeyStore ofPem(String text, char[] secret, boolean isForKeys) throws IOException, GeneralSecurityException {
         List<X509Certificate> certificates = Pem.certificates(text);
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        // Unlike PKCS12, this type accepts the certificates of the issuers in any order, as ZooKeeper does.
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         if (isForKeys) {
             PrivateKey found = Pem.privateKey(text, secret);
@@ -91,12 +112,12 @@ public record StoreFile(String setting, String typeSetting, Path location, Store
      * @throws TlsConfigurationException if the store cannot be opened, or contains no key
      */
     public Opened openKeys() {
-        char[] secret = password.read();
-        KeyStore store = load(secret, true);
+        Opened opened = open(true);
+        KeyStore store = opened.store();
         try {
             for (String alias : Collections.list(store.aliases())) {
                 if (store.isKeyEntry(alias)) {
-                    return new Opened(store, secret);
+                    return opened;
                 }
             }
         } catch (KeyStoreException e) {
@@ -111,7 +132,7 @@ public record StoreFile(String setting, String typeSetting, Path location, Store
      * @throws TlsConfigurationException if the store cannot be opened, or contains no certificate
      */
     public KeyStore openTrust() {
-        KeyStore store = load(password.read(), false);
+        KeyStore store = open(false).store();
         try {
             for (String alias : Collections.list(store.aliases())) {
                 if (store.isCertificateEntry(alias)) {

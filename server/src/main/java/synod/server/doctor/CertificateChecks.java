@@ -1,12 +1,9 @@
 package synod.server.doctor;
 
 import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
-import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -25,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import synod.client.tls.StoreFile;
 import synod.client.tls.TlsConfigurationException;
 import synod.members.ServerLine;
+import synod.security.OwnKeys;
 import synod.security.TlsSettings;
 
 /** Checks of the key stores and trust stores. */
@@ -80,7 +78,7 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
 
     private void checkChain(StoreFile keys, PrivateKey key, List<X509Certificate> chain)
             throws GeneralSecurityException {
-        if (!belongsTo(key, chain.get(0))) {
+        if (!OwnKeys.belongsTo(key, chain.get(0))) {
             findings.add(FindingKind.KEY_MISMATCH.of(
                     "The key in " + keys.location() + " does not belong to its certificate.",
                     "Make a store from the key and the certificate that was issued for it.",
@@ -130,31 +128,6 @@ record CertificateChecks(ServerSetup setup, CheckedMachine machine, List<DoctorF
 
     private static Fix newStore(StoreFile keys) {
         return Fix.set(keys.setting(), "/PATH/OF/NEW-KEY-STORE");
-    }
-
-    private static boolean belongsTo(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
-        if (!key.getAlgorithm().equals(certificate.getPublicKey().getAlgorithm())) {
-            return false;
-        }
-        String algorithm = switch (key.getAlgorithm()) {
-            case "RSA", "RSASSA-PSS" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            case "DSA" -> "SHA256withDSA";
-            default -> key.getAlgorithm();
-        };
-        byte[] text = "synod doctor".getBytes(StandardCharsets.US_ASCII);
-        Signature signature = Signature.getInstance(algorithm);
-        signature.initSign(key);
-        signature.update(text);
-        byte[] signed = signature.sign();
-        signature.initVerify(certificate.getPublicKey());
-        signature.update(text);
-        try {
-            return signature.verify(signed);
-        } catch (SignatureException e) {
-            // The keys have different lengths.
-            return false;
-        }
     }
 
     private static boolean isAddress(String host) {
