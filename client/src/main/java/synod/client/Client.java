@@ -342,7 +342,7 @@ public final class Client implements AutoCloseable {
     }
 
     private static CompletableFuture<Object> authenticate(Connection to, Auth auth) {
-        return auth.scheme().equals(SaslLogin.SCHEME) ? SaslLogin.start(to, auth) : to.send(Call.auth(auth), true);
+        return auth.scheme().equals(SaslMechanism.SCHEME) ? SaslLogin.start(to, auth) : to.send(Call.auth(auth), true);
     }
 
     private void onRestored(Connection now, @Nullable Throwable failure) {

@@ -63,7 +63,16 @@ public record LockNode(
         return Hash64.fold(Hash64.SEED, content.array(), content.offset(), content.length());
     }
 
+    /** Returns this node for a client that may not read it. The checksum would let the client test guesses of the content. */
+    public LockNode withoutContent() {
+        return withContent(Bytes.EMPTY, 0);
+    }
+
     LockNode withContent(Bytes next) {
+        return withContent(next, contentGeneration + 1);
+    }
+
+    private LockNode withContent(Bytes next, long generation) {
         return new LockNode(
                 instance,
                 path,
@@ -73,7 +82,7 @@ public record LockNode(
                 acl,
                 aclGeneration,
                 next,
-                contentGeneration + 1,
+                generation,
                 checksum(next),
                 children,
                 lock);

@@ -425,7 +425,7 @@ public final class LockTable implements StateMachine {
     }
 
     /** Returns true if an access list contains a principal of a session. A missing list contains nobody. */
-    private boolean isListed(LockSession session, Bytes list) {
+    boolean isListed(LockSession session, Bytes list) {
         if (session.isSuper() || list.equals(AclNames.ANYONE)) {
             return true;
         }
@@ -461,11 +461,6 @@ public final class LockTable implements StateMachine {
     /** Returns the bytes and nodes that each owner has. */
     public SortedMap<Bytes, LockUsage.Share> shares() {
         return state.usage.shares();
-    }
-
-    /** Returns true if a session may read a node. */
-    public boolean mayRead(LockSession session, LockNode node) {
-        return isListed(session, node.acl().read());
     }
 
     /** Returns the version of the fence of a lock; -1 if there is none. */

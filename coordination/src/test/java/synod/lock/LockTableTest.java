@@ -127,7 +127,7 @@ class LockTableTest {
                 .isEqualTo(LockStatus.NO_PERMISSION);
         assertThat(cell.apply(new LockCommand.Delete(other, file))).isEqualTo(LockStatus.NO_PERMISSION);
         for (LockSession reader : cell.table.sessions()) {
-            assertThat(cell.table.mayRead(reader, cell.node(file)))
+            assertThat(LockRights.mayRead(cell.table, reader, cell.node(file)))
                     .as("session %d reads", reader.id())
                     .isEqualTo(reader.id() != other);
         }

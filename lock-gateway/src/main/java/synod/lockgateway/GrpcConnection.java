@@ -3,6 +3,8 @@ package synod.lockgateway;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import org.jspecify.annotations.Nullable;
+import synod.security.SaslExchange;
 
 /** One connection of the lock port, with the memory that it uses. As a handler, it stops reading while the client does not read. */
 final class GrpcConnection extends ChannelInboundHandlerAdapter {
@@ -14,6 +16,13 @@ final class GrpcConnection extends ChannelInboundHandlerAdapter {
 
     /** The streams, with incomplete requests and unread replies. */
     final SharedBytes.Account buffers;
+
+    /** The SASL login that waits for its next token. For the thread of gRPC only. */
+    @Nullable
+    SaslExchange login;
+
+    /** True while another thread checks a token. For the thread of gRPC only. */
+    boolean isCheckingLogin;
 
     GrpcConnection(Channel channel, String address, SharedBytes ofCalls, SharedBytes ofBuffers) {
         this.channel = channel;

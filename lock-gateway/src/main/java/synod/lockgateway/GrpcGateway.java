@@ -39,6 +39,7 @@ public final class GrpcGateway implements ServiceGateway {
     private final PendingCalls calls = new PendingCalls();
     private @Nullable Sockets sockets;
     private @Nullable Server server;
+    private @Nullable SessionLogins logins;
 
     @Override
     public int service() {
@@ -55,6 +56,8 @@ public final class GrpcGateway implements ServiceGateway {
         GrpcConnections connections =
                 new GrpcConnections(settings.quota(), tls != null, settings.memory(), opened.loop());
         calls.connect(node, connections, opened.loop(), settings.leader());
+        SessionLogins checks = new SessionLogins(settings.rules(), settings.sasl(), opened.loop());
+        logins = checks;
         NettyServerBuilder builder = NettyServerBuilder.forAddress(Sockets.resolve(address))
                 .bossEventLoopGroup(opened.loop())
                 .workerEventLoopGroup(opened.loop())
@@ -74,7 +77,9 @@ public final class GrpcGateway implements ServiceGateway {
                 .permitKeepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .addService(ServerInterceptors.intercept(
-                        new LocksEndpoint(calls, settings), new CallerInterceptor(tls), StreamMemory.interceptor()));
+                        new LocksEndpoint(calls, checks, settings),
+                        new CallerInterceptor(tls),
+                        StreamMemory.interceptor()));
         if (tls != null) {
             builder.sslContext(tls.tls().http2());
         }
@@ -101,7 +106,7 @@ public final class GrpcGateway implements ServiceGateway {
 
     @Override
     public void logIn(long connection, Bytes token) {
-        throw new IllegalStateException("the lock service has no logins");
+        throw new IllegalStateException("the lock port checks logins before it calls the service");
     }
 
     @Override
@@ -129,6 +134,9 @@ public final class GrpcGateway implements ServiceGateway {
             }
         }
         calls.close();
+        if (logins != null) {
+            logins.close();
+        }
         if (sockets != null) {
             sockets.close();
         }

@@ -1,13 +1,10 @@
 package synod.lockgateway;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.fencing.InvalidSequencerException;
@@ -65,9 +62,7 @@ import synod.locks.v1.StreamResult;
 import synod.replica.lock.LockOperation;
 import synod.replica.lock.LockReply;
 import synod.replica.lock.LockRequest;
-import synod.replica.zookeeper.SessionlessCaller;
 import synod.tree.FencePaths;
-import synod.tree.Identity;
 
 /** Translates the calls of {@code locks.proto}. */
 final class LocksEndpoint extends LocksGrpc.LocksImplBase {
@@ -77,12 +72,14 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     private final SecureRandom random = new SecureRandom();
     private final PendingCalls calls;
+    private final SessionLogins logins;
     private final ServiceGateway.Settings settings;
 
     /** The key of the cell if its first session begins at this server. */
     private final SigningKey firstKey = Signatures.newKey();
 
-    LocksEndpoint(PendingCalls calls, ServiceGateway.Settings settings) {
+    LocksEndpoint(PendingCalls calls, SessionLogins logins, ServiceGateway.Settings settings) {
+        this.logins = logins;
         this.settings = settings;
         this.calls = calls;
     }
@@ -158,27 +155,20 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     @Override
     public void openSession(OpenSessionRequest request, StreamObserver<OpenSessionReply> observer) {
-        String cell = settings.cell();
         if (request.getVersion() != 0 && request.getVersion() != VERSION) {
             observer.onError(Refusals.of(
                     LockStatus.OTHER_VERSION, "this server has version " + VERSION + ", not " + request.getVersion()));
-        } else if (!cell.isEmpty() && !request.getCell().isEmpty() && !cell.equalsIgnoreCase(request.getCell())) {
-            observer.onError(Refusals.of(LockStatus.UNKNOWN_CELL, cell));
         } else {
-            List<Identity> identities = new ArrayList<>(CallerInterceptor.IDENTITIES.get());
-            identities.addAll(SessionlessCaller.of(
-                            settings.rules(),
-                            Bytes.EMPTY,
-                            Messages.bytes("digest"),
-                            Messages.bytes(request.getDigestCredentials()))
-                    .identities());
-            Context.current()
-                    .withValue(CallerInterceptor.IDENTITIES, identities)
-                    .run(() -> open(request, observer));
+            logins.check(request.getDigestCredentials(), observer, () -> open(request, observer));
         }
     }
 
     private void open(OpenSessionRequest request, StreamObserver<OpenSessionReply> observer) {
+        String cell = settings.cell();
+        if (!cell.isEmpty() && !request.getCell().isEmpty() && !cell.equalsIgnoreCase(request.getCell())) {
+            observer.onError(Refusals.of(LockStatus.UNKNOWN_CELL, cell));
+            return;
+        }
         int lease = request.getLeaseMillis() == 0 ? LockSession.DEFAULT_LEASE_MILLIS : request.getLeaseMillis();
         Session asked = Session.newBuilder()
                 .setKey(request.getKey() == 0 ? random.nextLong() : request.getKey())
@@ -191,7 +181,7 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
                 reply -> OpenSessionReply.newBuilder()
                         .setSession(asked.toBuilder().setId(reply.value()).setEpoch(reply.epoch()))
                         .setLeaseMillis(lease)
-                        .setCell(settings.cell())
+                        .setCell(cell)
                         .build());
     }
 

@@ -37,6 +37,22 @@ final class Refusals {
         return of(LockStatus.NOT_MASTER, 0, text(LockStatus.NOT_MASTER), trailers);
     }
 
+    /** Returns the refusal of a client without the required login. */
+    static StatusRuntimeException noLogin(String reason) {
+        return unauthenticated("NO_LOGIN", reason);
+    }
+
+    /** Returns the answer to a step of a SASL login that is not the last one. */
+    static StatusRuntimeException nextToken() {
+        return unauthenticated("NEXT_TOKEN", "the SASL login continues: repeat the call with the next token");
+    }
+
+    private static StatusRuntimeException unauthenticated(String status, String text) {
+        Metadata trailers = new Metadata();
+        trailers.put(STATUS, status);
+        return Status.UNAUTHENTICATED.withDescription(text).asRuntimeException(trailers);
+    }
+
     private static StatusRuntimeException of(LockStatus status, long epoch, String text, Metadata trailers) {
         trailers.put(STATUS, status.name());
         if (epoch != 0) {
@@ -76,7 +92,10 @@ final class Refusals {
             case LOCKED -> "a client holds the lock, or its lock delay is not over";
             case NOT_HELD -> "the lock was released or lost";
             case NOT_EMPTY -> "the directory contains nodes: delete them first";
-            case NO_PERMISSION -> "the access lists do not permit this, or it needs the super user";
+            case NO_PERMISSION ->
+                "the access lists do not permit this (see \"synod locks acl --help\"). Keys, the lists of / and the"
+                        + " files in /acl need the super user: DigestAuthenticationProvider.superDigest,"
+                        + " X509AuthenticationProvider.superUser or superUser";
             case BAD_NAME ->
                 "the name is not valid: a path has at most 1024 bytes, begins with / and has no part that is empty,"
                         + " . or ..; the name of an access list has at most 64 bytes";

@@ -89,6 +89,7 @@ final class SingleServer implements AutoCloseable {
                 new ServiceGateway.Settings(
                         new HostPort("127.0.0.1", port),
                         tls,
+                        null,
                         Sockets.Kind.AUTO,
                         RULES,
                         "test",

@@ -82,7 +82,9 @@ public final class Services {
 
     private LockService lockService(ZooKeeperSettings settings) {
         return new LockService(
-                new ZnodeFences(zookeeper::state), settings.limits().lockBytes());
+                new ZnodeFences(zookeeper::state),
+                settings.limits().lockBytes(),
+                settings.rules().requiredSchemes());
     }
 
     /** Creates the ZooKeeper service with an empty state. */

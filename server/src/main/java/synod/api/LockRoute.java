@@ -7,10 +7,12 @@ import java.util.List;
 import synod.kernel.Bytes;
 import synod.lock.LockHold;
 import synod.lock.LockNode;
+import synod.lock.LockRights;
 import synod.lock.LockSession;
 import synod.lock.LockTable;
 import synod.replica.Replica;
 import synod.replica.lock.LockService;
+import synod.tree.ErrorCode;
 import synod.tree.Guards;
 import synod.tree.Paths;
 
@@ -32,6 +34,9 @@ final class LockRoute {
         long[] after = {call.arguments().number("after", 0)};
         int[] uses = {0};
         ApiCaller caller = call.caller();
+        if (!caller.isAdmitted()) {
+            throw ApiException.of(ErrorCode.NO_AUTH, Paths.ROOT);
+        }
         List<Bytes> principals = caller.identities().stream()
                 .map(identity -> Paths.of(Paths.text(identity.scheme()) + ":" + Paths.text(identity.id())))
                 .toList();
@@ -50,7 +55,7 @@ final class LockRoute {
             }
             LockNode next = rest.next();
             after[0] = next.instance();
-            if (!next.lock().isIdle() && table.mayRead(reader, next)) {
+            if (!next.lock().isIdle() && LockRights.maySee(table, reader, next)) {
                 uses[0] += next.lock().holds().size() + next.lock().waiters().size();
                 int fence = table.fenceVersion(next);
                 locks.add(JsonObject.of("path", Paths.text(next.path()))

@@ -10,6 +10,7 @@ import synod.runtime.Clients;
 import synod.runtime.NodeHost;
 import synod.runtime.PortQuota;
 import synod.runtime.Sockets;
+import synod.security.SaslLogins;
 
 /**
  * Port for the clients of a service other than ZooKeeper's. The server finds the implementation with {@link
@@ -20,6 +21,7 @@ public interface ServiceGateway extends Clients, AutoCloseable {
      * The settings of a port.
      *
      * @param tls the settings for clients with TLS; null if they do not use TLS
+     * @param sasl the accepted SASL logins; null for none
      * @param rules the rules for the identities of clients
      * @param cell the name by which clients know the ensemble; empty for none
      * @param leader returns the same port of the leader, or null; for any thread
@@ -28,6 +30,7 @@ public interface ServiceGateway extends Clients, AutoCloseable {
     record Settings(
             HostPort address,
             @Nullable SecurePort tls,
+            @Nullable SaslLogins sasl,
             Sockets.Kind transport,
             ClientRules rules,
             String cell,

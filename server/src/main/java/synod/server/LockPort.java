@@ -12,6 +12,7 @@ import synod.runtime.ConnectionBudget;
 import synod.runtime.ConnectionBudget.Port;
 import synod.runtime.NodeHost;
 import synod.runtime.Sockets;
+import synod.security.SaslLogins;
 
 /** The port of the lock service. Its gateway is in a library of its own, which a server without this port does not load. */
 final class LockPort implements AutoCloseable {
@@ -35,6 +36,7 @@ final class LockPort implements AutoCloseable {
     static @Nullable LockPort open(
             ServerConfiguration configuration,
             TlsContexts tls,
+            @Nullable SaslLogins sasl,
             NodeHost node,
             Sockets sockets,
             ConnectionBudget connections)
@@ -48,7 +50,7 @@ final class LockPort implements AutoCloseable {
                 node.connect(LockService.ID, gateway);
                 LockPort port = new LockPort(gateway);
                 try {
-                    port.start(configuration, settings, tls, node, sockets, connections);
+                    port.start(configuration, settings, tls, sasl, node, sockets, connections);
                 } catch (IOException e) {
                     port.close();
                     throw e;
@@ -65,6 +67,7 @@ final class LockPort implements AutoCloseable {
             ServerConfiguration configuration,
             LockSettings settings,
             TlsContexts tls,
+            @Nullable SaslLogins sasl,
             NodeHost node,
             Sockets sockets,
             ConnectionBudget connections)
@@ -74,6 +77,7 @@ final class LockPort implements AutoCloseable {
                 new ServiceGateway.Settings(
                         settings.address(),
                         tls.clients(),
+                        sasl,
                         configuration.transport(),
                         configuration.rules(),
                         settings.cell(),

@@ -29,10 +29,19 @@ record LockSettings(HostPort address, String cell, @Nullable HostPort dns, Map<I
     private static final Pattern NAME = Pattern.compile("(?=.{1,200}$)[a-z0-9-]{1,63}(\\.[a-z0-9-]{1,63})*");
     private static final Pattern SERVER_PORT = Pattern.compile("(\\d{1,9}):(\\d{1,5})");
 
-    /** Reads the keys. Returns null if the server has no lock port. */
-    static @Nullable LockSettings read(ConfigurationValues values, ServerProtocol protocol, SaslKeys sasl) {
+    /**
+     * Reads the keys. Returns null if the server has no lock port.
+     *
+     * @param plain the address for clients without TLS; null for none
+     * @param tls the settings for clients with TLS; null if they do not use TLS
+     */
+    static @Nullable LockSettings read(
+            ConfigurationValues values,
+            ServerProtocol protocol,
+            @Nullable HostPort plain,
+            @Nullable ClientPortTls tls) {
         Entry port = values.find(PORT);
-        String host = values.text(ADDRESS, "0.0.0.0");
+        String host = values.text(ADDRESS, clientHost(plain, tls));
         if (port == null) {
             Stream.of(ADDRESS, CELL, DNS_PORT, SERVER_PORTS)
                     .filter(key -> values.find(key) != null)
@@ -42,9 +51,6 @@ record LockSettings(HostPort address, String cell, @Nullable HostPort dns, Map<I
         if (protocol == ServerProtocol.ZAB) {
             values.problem(port, "needs synod.protocol=paxos: ZAB has no lock service");
         }
-        if (!sasl.required().isEmpty()) {
-            values.problem(port, "cannot be used while clients must log in: the lock service has no SASL");
-        }
         String cell = values.text(CELL, "").toLowerCase(Locale.ROOT);
         boolean hasDns = values.find(DNS_PORT) != null;
         if ((hasDns || !cell.isEmpty()) && !NAME.matcher(cell).matches()) {
@@ -53,6 +59,12 @@ record LockSettings(HostPort address, String cell, @Nullable HostPort dns, Map<I
         HostPort address = new HostPort("0.0.0.0".equals(host) ? "" : host, values.exactNumber(PORT, 0, 0, MAX_PORT));
         HostPort dns = hasDns ? new HostPort(address.host(), values.exactNumber(DNS_PORT, 0, 0, MAX_PORT)) : null;
         return new LockSettings(address, cell, dns, ports(values, SERVER_PORTS));
+    }
+
+    /** The lock port uses TLS if clients can. So it listens where the client port of the same kind does. */
+    private static String clientHost(@Nullable HostPort plain, @Nullable ClientPortTls tls) {
+        HostPort followed = tls == null || tls.address() == null ? plain : tls.address();
+        return followed == null || followed.host().isEmpty() ? "0.0.0.0" : followed.host();
     }
 
     /** Reads a key with the ports of servers, by their numbers. */

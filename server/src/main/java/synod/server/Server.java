@@ -120,7 +120,7 @@ public final class Server implements AutoCloseable {
             if (http != null) {
                 http.start();
             }
-            locks = LockPort.open(configuration, tls, node, sockets, connections);
+            locks = LockPort.open(configuration, tls, logins, node, sockets, connections);
             node.start(gateway);
             this.ports = gateway.start();
             tls.watch(sockets, background);

@@ -184,7 +184,7 @@ final class ZooConfig {
         if (protocol == ServerProtocol.ZAB) {
             ZabConfiguration.check(values, ensemble, reads);
         }
-        LockSettings locks = LockSettings.read(values, protocol, sasl);
+        LockSettings locks = LockSettings.read(values, protocol, gateway.address(), clientTls);
         MemberSettings members = new MemberKeys(values).settings();
         MirrorHostSettings mirrors = MirrorKeys.read(values, dataDirectory, memory);
         boolean importsData = new AdminKeys(values).importsData();

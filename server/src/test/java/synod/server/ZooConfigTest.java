@@ -461,9 +461,6 @@ final class ZooConfigTest {
                 .hasMessageContainingAll("synod.locks.cell must be a DNS name", "must look like 1:2281");
         assertThat(parse(ALONE + "synod.locks.address=10.0.0.1\n").warnings())
                 .containsExactly("synod.locks.address has no effect without synod.locks.port");
-        assertThatThrownBy(() -> parse(
-                        ALONE + "synod.locks.port=2281\nenforce.auth.enabled=true\n" + "enforce.auth.schemes=digest\n"))
-                .hasMessageContaining("cannot be used while clients must log in");
     }
 
     @Test

@@ -157,7 +157,7 @@ public final class LockVerb implements Callable<Integer> {
     private static int exitCode(LockServiceException.Reason reason) {
         return switch (reason) {
             case BAD_NAME, BAD_ARGUMENT -> USAGE;
-            case NO_PERMISSION, NO_DIRECTORY, OVER_QUOTA, TOO_MANY, OTHER_VERSION, READ_ONLY -> REFUSED;
+            case NO_LOGIN, NO_PERMISSION, NO_DIRECTORY, OVER_QUOTA, TOO_MANY, OTHER_VERSION, READ_ONLY -> REFUSED;
             default -> NO_ANSWER;
         };
     }

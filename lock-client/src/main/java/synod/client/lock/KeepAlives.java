@@ -25,7 +25,6 @@ final class KeepAlives implements Runnable {
     private static final long MILLISECOND = 1_000_000L;
     private static final long PAUSE_MILLIS = 50;
     private static final int VERSION = 1;
-    private static final long OPEN_MILLIS = 2_000;
 
     /** The master answers before this part of the lease is over, unless it has failed. */
     private static final double LATEST_ANSWER = 0.8;
@@ -75,8 +74,6 @@ final class KeepAlives implements Runnable {
                 .setLabel(settings.label())
                 .setCell(settings.servers().cell())
                 .setVersion(VERSION)
-                .setDigestCredentials(
-                        settings.auth() == null ? "" : settings.auth().secret())
                 .build();
         Opened opened = open(request);
         session = opened.reply().getSession();
@@ -98,10 +95,7 @@ final class KeepAlives implements Runnable {
         while (true) {
             long sent = System.nanoTime();
             try {
-                OpenSessionReply reply = LocksGrpc.newBlockingStub(channels.forKeepAlives())
-                        .withDeadlineAfter(OPEN_MILLIS, TimeUnit.MILLISECONDS)
-                        .openSession(request);
-                return new Opened(reply, sent);
+                return new Opened(SessionLogin.open(channels.forKeepAlives(), request, settings.auth()), sent);
             } catch (StatusRuntimeException e) {
                 retryLater(e, until);
             }

@@ -3,6 +3,7 @@ package synod.client.lock;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import synod.client.Auth;
+import synod.client.SaslMechanism;
 import synod.client.tls.StoreFile;
 
 /**
@@ -14,7 +15,7 @@ import synod.client.tls.StoreFile;
  * @param connectTimeout the maximum time to open the session
  * @param label shown to operators, for example the host and the process
  * @param tls the settings for TLS; null to connect without TLS
- * @param auth credentials of the scheme digest; null for none
+ * @param auth credentials of the scheme digest or sasl; null for none
  */
 public record LockClientSettings(
         Locator servers,
@@ -78,14 +79,15 @@ public record LockClientSettings(
     }
 
     /**
-     * Returns the same settings with credentials.
+     * Returns the same settings with credentials: {@code digest:USER:PASSWORD}, {@code sasl:USER:PASSWORD}, or {@code sasl:} for
+     * Kerberos.
      *
-     * @throws IllegalArgumentException if their scheme is not digest
+     * @throws IllegalArgumentException if their scheme is another one
      */
     public LockClientSettings withAuth(Auth newAuth) {
-        if (!newAuth.scheme().equals("digest")) {
+        if (!newAuth.scheme().equals("digest") && !newAuth.scheme().equals(SaslMechanism.SCHEME)) {
             throw new IllegalArgumentException(
-                    "the lock service accepts digest:USER:PASSWORD, not the scheme " + newAuth.scheme());
+                    "the lock service accepts digest:USER:PASSWORD, sasl:USER:PASSWORD, or sasl: for Kerberos");
         }
         return new LockClientSettings(servers, lease, grace, connectTimeout, label, tls, newAuth);
     }

@@ -43,6 +43,8 @@ public class LockServiceException extends RuntimeException {
         NOT_EMPTY,
         /** The access lists do not permit the call. */
         NO_PERMISSION,
+        /** The server requires a login that the client does not have, or the login has failed. */
+        NO_LOGIN,
         /** The path is not valid. */
         BAD_NAME,
         /** The content is too long. */
@@ -115,6 +117,12 @@ public class LockServiceException extends RuntimeException {
             case UNIMPLEMENTED -> Reason.OTHER_VERSION;
             default -> Reason.OTHER;
         };
+    }
+
+    /** Returns true if a call has failed only because its SASL login needs another step. */
+    static boolean asksForToken(StatusRuntimeException failure) {
+        Metadata trailers = failure.getTrailers();
+        return trailers != null && "NEXT_TOKEN".equals(trailers.get(STATUS));
     }
 
     /** Returns the epoch in the trailers of a failed call; 0 if there is none. */

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.lock.LockHold;
 import synod.lock.LockNode;
+import synod.lock.LockRights;
 import synod.lock.LockSession;
 import synod.lock.LockStateCodec;
 import synod.lock.LockStatus;
@@ -98,13 +99,15 @@ final class LockAnswers {
         }
     }
 
-    static void writeChildren(ByteWriter out, Iterable<LockNode> children, boolean mayCache) {
+    static void writeChildren(
+            ByteWriter out, LockTable table, LockSession reader, LockNode directory, boolean mayCache) {
         out.writeBoolean(mayCache);
         int at = out.reserveInt();
         int count = 0;
-        for (LockNode child : children) {
-            out.writeInt(child.content().length());
-            LockStateCodec.writeNode(out, child);
+        for (LockNode child : table.children(directory)) {
+            LockNode shown = LockRights.mayRead(table, reader, child) ? child : child.withoutContent();
+            out.writeInt(shown.content().length());
+            LockStateCodec.writeNode(out, shown);
             count++;
         }
         out.setInt(at, count);
@@ -113,7 +116,7 @@ final class LockAnswers {
     /**
      * Writes the locks that are held, awaited or delayed, and the sessions of their clients.
      *
-     * @param reader sees the locks of the nodes that it may read
+     * @param reader sees the locks of the nodes whose paths it may know
      * @param after the instance after which the list begins
      * @param leases return the remaining nanoseconds of each session's lease
      */
@@ -124,7 +127,7 @@ final class LockAnswers {
         int count = 0;
         TreeMap<Long, LockSession> sessions = new TreeMap<>();
         for (LockNode node : table.nodesAfter(after)) {
-            if (node.lock().isIdle() || !table.mayRead(reader, node)) {
+            if (node.lock().isIdle() || !LockRights.maySee(table, reader, node)) {
                 continue;
             }
             if (out.length() > LIST_BYTES) {

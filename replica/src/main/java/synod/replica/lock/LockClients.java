@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
-import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
@@ -15,6 +14,7 @@ import synod.lock.LockCommandCodec;
 import synod.lock.LockHold;
 import synod.lock.LockNode;
 import synod.lock.LockObserver;
+import synod.lock.LockRights;
 import synod.lock.LockSession;
 import synod.lock.LockStatus;
 import synod.lock.LockTable;
@@ -33,23 +33,20 @@ import synod.tree.Identity;
  * <p>The service costs nothing while it has no sessions: the leader then becomes the master with the first request.
  */
 final class LockClients implements ClientSide, LockObserver {
-    private static final String SUPER = "super";
     private static final int MAX_EARLY = 10_000;
 
-    /** The identities that a client has proved. */
-    private record Client(boolean isSuper, List<Bytes> principals) {}
-
     /** A request that has arrived while this server becomes the master. */
-    private record EarlyRequest(Client client, long connection, long call, Bytes bytes) {}
+    private record EarlyRequest(ProvedIdentities client, long connection, long call, Bytes bytes) {}
 
     private final LockTable table;
     private final CommandLog log;
     private final ClientPort port;
     private final long maxBytes;
+    private final List<Bytes> requiredSchemes;
     private final LockAnswers answers;
     private final LockReads reads;
     final LimitedCalls limited;
-    private final LongMap<Client> clients = new LongMap<>();
+    private final LongMap<ProvedIdentities> clients = new LongMap<>();
     private final LongMap<LockCall> calls = new LongMap<>();
     private final List<EarlyRequest> early = new ArrayList<>();
     private @Nullable LockMaster master;
@@ -61,7 +58,8 @@ final class LockClients implements ClientSide, LockObserver {
     /** Waits for the state that contains everything up to this server's leadership; 0 if nothing waits. */
     private long takeover;
 
-    LockClients(LockTable table, CommandLog log, ClientPort port, long maxBytes) {
+    LockClients(LockTable table, CommandLog log, ClientPort port, long maxBytes, List<Bytes> requiredSchemes) {
+        this.requiredSchemes = requiredSchemes;
         this.maxBytes = maxBytes;
         this.table = table;
         this.log = log;
@@ -83,17 +81,7 @@ final class LockClients implements ClientSide, LockObserver {
 
     @Override
     public void onConnected(long connection, Bytes address, List<Identity> proved) {
-        boolean isSuper = false;
-        List<Bytes> principals = new ArrayList<>();
-        for (Identity identity : proved) {
-            ByteWriter text = new ByteWriter(64);
-            text.write(identity.scheme());
-            text.writeByte(':');
-            text.write(identity.id());
-            principals.add(text.toBytes());
-            isSuper |= identity.scheme().equals(Identity.of(SUPER, "").scheme());
-        }
-        clients.put(connection, new Client(isSuper, principals));
+        clients.put(connection, ProvedIdentities.of(proved));
     }
 
     @Override
@@ -103,13 +91,13 @@ final class LockClients implements ClientSide, LockObserver {
 
     @Override
     public void onRequest(long connection, Bytes request) {
-        Client client = clients.find(connection);
+        ProvedIdentities client = clients.find(connection);
         if (client != null) {
             onRequest(client, connection, request);
         }
     }
 
-    private void onRequest(Client client, long connection, Bytes request) {
+    private void onRequest(ProvedIdentities client, long connection, Bytes request) {
         try {
             ByteReader in = new ByteReader(request);
             LockOperation operation = LockOperation.of(in.readByte());
@@ -147,7 +135,12 @@ final class LockClients implements ClientSide, LockObserver {
     }
 
     private void serve(
-            LockOperation operation, LockMaster current, Client client, long connection, long call, ByteReader in)
+            LockOperation operation,
+            LockMaster current,
+            ProvedIdentities client,
+            long connection,
+            long call,
+            ByteReader in)
             throws MalformedBytesException {
         long id = in.readLong();
         long key = in.readLong();
@@ -177,6 +170,9 @@ final class LockClients implements ClientSide, LockObserver {
             answers.send(connection, call, LockStatus.NOT_MASTER, 0);
         } else if (session == null || session.key() != key || lease == null) {
             answers.send(connection, call, LockStatus.NO_SESSION, 0);
+        } else if (!LockRights.hasLogin(session, requiredSchemes)) {
+            // The session began before the servers required a login. It ends with its lease.
+            answers.send(connection, call, LockStatus.NO_SESSION, 0);
         } else if (epoch != current.epoch()) {
             answers.send(connection, call, LockStatus.OTHER_LEADERSHIP, 0);
         } else if (limited.admits(operation, session, lease, in, connection, call)) {
@@ -196,13 +192,15 @@ final class LockClients implements ClientSide, LockObserver {
             }
             case COMMAND -> {
                 LockCommand command = LockCommandCodec.read(in);
-                if (CommandProperties.isAllowed(command, lease.session)) {
+                if (!CommandProperties.isAllowed(command, lease.session)) {
+                    answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
+                } else if (!LockRights.maySubmit(table, command)) {
+                    answers.send(caller, LockStatus.NO_PERMISSION, 0);
+                } else {
                     if (command instanceof LockCommand.Release release) {
                         lease.closeHandle(release.handle());
                     }
                     change(caller.master(), LockCall.of(caller), command);
-                } else {
-                    answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
                 }
             }
             case ACQUIRE -> {

@@ -8,6 +8,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.lock.LockHold;
 import synod.lock.LockNode;
+import synod.lock.LockRights;
 import synod.lock.LockSession;
 import synod.lock.LockStatus;
 import synod.lock.LockTable;
@@ -85,7 +86,7 @@ final class LockReads {
     }
 
     private void answerUsage(LockSession session, LockCaller caller) {
-        if (!table.mayRead(session, Objects.requireNonNull(table.node(Paths.ROOT)))) {
+        if (!LockRights.mayRead(table, session, Objects.requireNonNull(table.node(Paths.ROOT)))) {
             answers.send(caller, LockStatus.NO_PERMISSION, 0);
             return;
         }
@@ -103,7 +104,7 @@ final class LockReads {
                 && node.isEphemeral()
                 && (wishes & LockRequest.USE) != 0
                 && !caller.lease().used.contains(node.instance());
-        if (node != null && !table.mayRead(session, node)) {
+        if (node != null && !LockRights.mayRead(table, session, node)) {
             answers.send(caller, LockStatus.NO_PERMISSION, 0);
         } else if (node != null
                 && (wishes & LockRequest.USE) != 0
@@ -128,7 +129,7 @@ final class LockReads {
         LockNode node = table.node(path);
         if (node == null) {
             answers.send(caller, LockStatus.NO_NODE, 0);
-        } else if (!table.mayRead(session, node)) {
+        } else if (!LockRights.mayRead(table, session, node)) {
             answers.send(caller, LockStatus.NO_PERMISSION, 0);
         } else if (!node.isDirectory()) {
             answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
@@ -140,7 +141,7 @@ final class LockReads {
                     caller,
                     LockStatus.OK,
                     node.instance(),
-                    out -> LockAnswers.writeChildren(out, table.children(node), mayCache));
+                    out -> LockAnswers.writeChildren(out, table, session, node, mayCache));
         }
     }
 

@@ -1,5 +1,7 @@
 package synod.replica.lock;
 
+import java.util.List;
+import synod.kernel.Bytes;
 import synod.kernel.SectionLoader;
 import synod.lock.LockFences;
 import synod.lock.LockTable;
@@ -18,12 +20,15 @@ public final class LockService implements Service<LockTable> {
 
     private final LockFences fences;
     private final long masterBytes;
+    private final List<Bytes> requiredSchemes;
 
     /**
      * @param fences shows the locks to the clients of ZooKeeper
      * @param masterBytes the memory in which the master remembers the caches, events and handles of clients
+     * @param requiredSchemes a session needs an identity of one of these schemes; empty for no requirement
      */
-    public LockService(LockFences fences, long masterBytes) {
+    public LockService(LockFences fences, long masterBytes, List<Bytes> requiredSchemes) {
+        this.requiredSchemes = requiredSchemes;
         this.masterBytes = masterBytes;
         this.fences = fences;
     }
@@ -40,7 +45,7 @@ public final class LockService implements Service<LockTable> {
 
     @Override
     public ClientSide clientSide(LockTable state, CommandLog log, ClientPort port, ServerStart start) {
-        return new LockClients(state, log, port, masterBytes);
+        return new LockClients(state, log, port, masterBytes, requiredSchemes);
     }
 
     /** Returns the part of a server's lock service that applies the limits for single clients, given its client side. */

@@ -34,6 +34,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
 
     final LockTable table = new LockTable(this);
     final LockClients clients;
+    final List<Bytes> requiredSchemes = new ArrayList<>();
     final List<Note> notes = new ArrayList<>();
     final List<CloseReason> closed = new ArrayList<>();
     private final ArrayDeque<LockReply> replies = new ArrayDeque<>();
@@ -54,7 +55,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
     }
 
     LockServer(long masterBytes) {
-        clients = new LockClients(table, this, this, masterBytes);
+        clients = new LockClients(table, this, this, masterBytes, requiredSchemes);
         clients.advance(now, 0);
         clients.onConnected(1, Paths.of("127.0.0.1"), List.of());
     }
