@@ -67,9 +67,6 @@ public final class MemberRelay {
             throw new IllegalArgumentException("server " + member
                     + " is no member, or another server has its HTTP port: see synod.admin.serverPorts");
         }
-        if (String.valueOf(call.request().authorization()).split(" ", -1)[0].equals("ip")) {
-            throw new IllegalArgumentException("another member cannot check a login by address: use a token");
-        }
         lookups.run(call, () -> {
             InetSocketAddress resolved = Sockets.resolve(address);
             if (resolved.isUnresolved()) {

@@ -88,6 +88,10 @@ public interface FourLetterData {
     /** Returns the known facts about a session, one per line: its state and its events. */
     List<String> session(long session);
 
+    /** Returns the setting that closes {@code sess}, which has no login; null if the server answers it. */
+    @Nullable
+    String againstSessionWord();
+
     /** Resets the statistics about proposals. */
     void resetStats();
 

@@ -114,11 +114,19 @@ final class FourLetterWords {
     void answerArgument(ClientConnection connection, String word, long argument) {
         connection.stopReading();
         if (SESSION.equals(word)) {
-            send(connection, lines(data.session(argument)));
+            send(connection, sessionReport(argument));
         } else {
             traceMask(argument);
             send(connection, Long.toString(argument));
         }
+    }
+
+    private String sessionReport(long session) {
+        String setting = data.againstSessionWord();
+        return setting == null
+                ? lines(data.session(session))
+                : SESSION + " is not executed because of " + setting + ". Use the console, or /api/v1/sessions/0x"
+                        + Long.toHexString(session) + " at the admin port with a token.\n";
     }
 
     private void answerServing(ClientConnection connection, String word) {

@@ -374,7 +374,7 @@ final class OperatorLog {
                         "the limit of {} {} for {} is reached: see {}= below /synod/limits",
                         reached.maximum(),
                         reached.measure().text(),
-                        reached.limit(),
+                        LimitNames.withoutHash(reached.limit()),
                         reached.measure().field());
             }
             case CLIENT_CLOSED -> {
@@ -382,7 +382,7 @@ final class OperatorLog {
                 if (lineLimit.allows("waited " + ended.principal(), now) >= 0) {
                     log.warn(
                             "closed a connection of {}: none of its {} requests could run for a whole session timeout",
-                            ended.principal(),
+                            LimitNames.withoutHash(ended.principal()),
                             ended.requests());
                 }
             }

@@ -2,6 +2,7 @@ package synod.server;
 
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rules for callers at the HTTP port.
@@ -10,5 +11,11 @@ import java.util.Map;
  * @param isOpen true if everyone may read metrics and use ZooKeeper's reading commands; false if they need a login
  * @param ports the HTTP ports of other servers, by their numbers, if they differ from this one
  * @param hasConsole true if the port serves the web console, and browsers may log in
+ * @param againstRootOwners the setting that refuses snapshots to the owners of the root znode; null if there is none
  */
-record AdminAccess(Path tokenFile, boolean isOpen, Map<Integer, Integer> ports, boolean hasConsole) {}
+record AdminAccess(
+        Path tokenFile,
+        boolean isOpen,
+        Map<Integer, Integer> ports,
+        boolean hasConsole,
+        @Nullable String againstRootOwners) {}

@@ -26,9 +26,8 @@ import synod.tree.Tree;
 
 /**
  * Authorization of HTTP commands. A caller logs in with the header {@code Authorization}: {@code Bearer} and a token, or a
- * ZooKeeper scheme and its credentials. The super user is an administrator. An identity to which the access list of the
- * root znode gives all permissions is an operator, unless the list gives them to everyone: then the identity proves
- * nothing. For the event loop only.
+ * ZooKeeper scheme and its credentials. A token has a role, and the super user is an administrator. Other identities count only
+ * for {@link #ofRootOwners}, because any client can make itself the owner of an open root. For the event loop only.
  */
 // Ignore the future of a delayed check: the caller gets no answer if the loop ends.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -47,8 +46,11 @@ final class AdminCallers {
     private record Decision(
             @Nullable AdminAnswer refusal, @Nullable String user) {}
 
+    /** @param takesRootOwners true if all permissions on the root znode may replace the role */
+    private record Need(AdminRole role, boolean takesRootOwners) {}
+
     private final ClientRules rules;
-    private final boolean isOpen;
+    private final AdminAccess access;
     private final NodeHost node;
     private final Sockets sockets;
     private final TokenFile tokens;
@@ -66,7 +68,7 @@ final class AdminCallers {
             Background background,
             @Nullable AuditLog audit) {
         this.rules = configuration.rules();
-        this.isOpen = configuration.access().isOpen();
+        this.access = configuration.access();
         this.node = node;
         this.sockets = sockets;
         this.tokens = tokens;
@@ -76,15 +78,43 @@ final class AdminCallers {
 
     /** Returns a handler that checks the role of each caller first. */
     AdminCommand.Handler only(AdminRole needed, AdminCommand.Handler handler) {
+        return guarded(new Need(needed, false), handler);
+    }
+
+    /** Returns a handler for operators, and for the callers that ZooKeeper accepts: those with all permissions on the root. */
+    AdminCommand.Handler ofRootOwners(AdminCommand.Handler handler) {
+        return guarded(new Need(AdminRole.OPERATOR, true), handler);
+    }
+
+    private AdminCommand.Handler guarded(Need needed, AdminCommand.Handler handler) {
         return (request, then) -> check(request, needed, then, () -> handler.handle(request, then));
     }
 
     /** Returns a handler for a command of ZooKeeper that everyone may use, unless the configuration forbids it. */
     AdminCommand.Handler reading(AdminCommand.Handler handler) {
-        return isOpen ? handler : only(AdminRole.VIEWER, handler);
+        return access.isOpen() ? handler : only(AdminRole.VIEWER, handler);
     }
 
-    private void check(AdminRequest request, AdminRole needed, Consumer<AdminAnswer> then, Runnable allowed) {
+    /**
+     * Returns a handler for a reading command whose answer has protected names.
+     *
+     * @param reduced answers without these names, to callers without a valid login
+     */
+    AdminCommand.Handler reading(AdminCommand.Handler full, AdminCommand.Handler reduced) {
+        if (!access.isOpen()) {
+            return only(AdminRole.VIEWER, full);
+        }
+        Need viewer = new Need(AdminRole.VIEWER, false);
+        return (request, then) -> {
+            if (request.authorization() == null) {
+                reduced.handle(request, then);
+            } else {
+                check(request, viewer, refusal -> reduced.handle(request, then), () -> full.handle(request, then));
+            }
+        };
+    }
+
+    private void check(AdminRequest request, Need needed, Consumer<AdminAnswer> then, Runnable allowed) {
         if (request.authorization() != null && delays.isDelayed(request.address(), System.nanoTime())) {
             delay(then, () -> decide(request, needed, then, allowed));
         } else if (request.authorization() != null && tokens.entryOf(request.authorization()) == null) {
@@ -119,7 +149,7 @@ final class AdminCallers {
                 BUSY, Map.of("code", "busy"), "this server checks too many logins: try again in a moment");
     }
 
-    private void decide(AdminRequest request, AdminRole needed, Consumer<AdminAnswer> then, Runnable allowed) {
+    private void decide(AdminRequest request, Need needed, Consumer<AdminAnswer> then, Runnable allowed) {
         Node replica = node.replica();
         if (replica == null && request.authorization() != null) {
             // The login may be right. A 401 would end it in the console.
@@ -132,7 +162,7 @@ final class AdminCallers {
         if (refusal != null && request.authorization() != null) {
             delays.onFailure(request.address(), System.nanoTime());
         }
-        if (audit != null && (refusal != null || needed != AdminRole.VIEWER)) {
+        if (audit != null && (refusal != null || needed.role != AdminRole.VIEWER)) {
             audit.onCommand(decision.user, request.address(), "admin." + request.name(), refusal == null);
         }
         if (refusal == null) {
@@ -142,20 +172,21 @@ final class AdminCallers {
         }
     }
 
-    private Decision decide(AdminRequest request, AdminRole needed, @Nullable Node replica) {
+    private Decision decide(AdminRequest request, Need needed, @Nullable Node replica) {
         String authorization = request.authorization();
         if (authorization == null || replica == null) {
             return new Decision(refused(request, UNAUTHORIZED, "Auth info is missing for the command"), null);
         }
         AdminTokens.Entry token = tokens.entryOf(authorization);
         if (token != null) {
-            boolean isEnough = token.role().includes(needed);
-            String error = "Not authorized: " + request.name() + " needs the role " + needed + ", and the token of "
-                    + token.name() + " has the role " + token.role();
+            boolean isEnough = token.role().includes(needed.role);
+            String error = "Not authorized: " + request.name() + " needs the role " + needed.role
+                    + ", and the token of " + token.name() + " has the role " + token.role();
             return new Decision(isEnough ? null : refused(request, FORBIDDEN, error), token.name());
         }
         String[] parts = AdminRequest.decoded(authorization).split(" ", -1);
-        if (parts[0].equals("ip")
+        if (needed.takesRootOwners
+                && parts[0].equals("ip")
                 && !LITERAL_HOST
                         .matcher(request.headers().getOrDefault("host", ""))
                         .matches()) {
@@ -179,8 +210,15 @@ final class AdminCallers {
         return colon < 0 ? null : credentials.substring(0, colon);
     }
 
-    private static @Nullable AdminAnswer refusal(
-            AdminRequest request, AdminRole needed, SessionlessCaller caller, Tree tree) {
+    /** Returns the refusal of an identity other than the super user; null if it may use the command. */
+    private @Nullable AdminAnswer refusal(AdminRequest request, Need needed, SessionlessCaller caller, Tree tree) {
+        String advice = "a token with the role " + needed.role + " (bin/synod token) or the super user";
+        if (!needed.takesRootOwners) {
+            return refused(
+                    request,
+                    FORBIDDEN,
+                    "Not authorized: " + request.name() + " needs " + advice + ". No ACL gives this right");
+        }
         if (new SessionlessCaller(List.of(), false).ownsRoot(tree)) {
             return refused(
                     request,
@@ -188,8 +226,16 @@ final class AdminCallers {
                     "Not authorized: everyone has all permissions on the root znode, so this login proves nothing. Use a"
                             + " token (bin/synod token) or the super user");
         }
-        boolean isOperator = new SessionlessCaller(caller.identities(), false).ownsRoot(tree);
-        return isOperator && AdminRole.OPERATOR.includes(needed) ? null : refused(request, FORBIDDEN, "Not authorized");
+        if (!new SessionlessCaller(caller.identities(), false).ownsRoot(tree)) {
+            return refused(request, FORBIDDEN, "Not authorized");
+        }
+        String setting = access.againstRootOwners();
+        return setting == null
+                ? null
+                : refused(
+                        request,
+                        FORBIDDEN,
+                        "Not authorized: with " + setting + ", " + request.name() + " needs " + advice);
     }
 
     /** Returns an error with the name that the caller used, as ZooKeeper does for these commands only. */

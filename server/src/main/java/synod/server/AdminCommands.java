@@ -74,7 +74,7 @@ final class AdminCommands {
         all.commands.addAll(new MemberCommands(node, Release.current().version()).all(callers));
         all.commands.addAll(new MigrationCommands(configuration, node).all(callers));
         all.commands.addAll(new UpgradeCommands(node).all(callers));
-        all.commands.addAll(new FlowCommands(node).all(callers));
+        all.commands.addAll(new FlowCommands(node, configuration.rules()).all(callers));
         return all.commands;
     }
 

@@ -71,7 +71,17 @@ final class AdminKeys {
                 file,
                 open == Readers.ALL,
                 LockSettings.ports(values, "synod.admin.serverPorts"),
-                values.flag("synod.admin.console", true));
+                values.flag("synod.admin.console", true),
+                againstRootOwners(open));
+    }
+
+    private @Nullable String againstRootOwners(Readers open) {
+        // ZooKeeper gives no snapshots without this key, so the root's ACL must not give any after a move to Synod.
+        String key = "serializeLastProcessedZxid.enabled";
+        if (!values.flag(key, true)) {
+            return key + "=false";
+        }
+        return open == Readers.ALL ? null : "synod.admin.open=health";
     }
 
     /** The pages that need no login. */

@@ -10,7 +10,6 @@ import org.slf4j.LoggerFactory;
 import synod.admin.AdminAnswer;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRequest;
-import synod.admin.AdminRole;
 import synod.admin.AdminSettings;
 import synod.admin.AdminStream;
 import synod.kernel.Bytes;
@@ -21,7 +20,7 @@ import synod.wire.quorum.ServerProtocol;
 
 /**
  * HTTP commands for snapshots. The caller must authenticate with the header {@code Authorization}: a scheme, a space
- * and the credentials. It needs all permissions on the root znode.
+ * and the credentials. It needs the role operator or, as in ZooKeeper, all permissions on the root znode.
  */
 final class BackupCommands {
     private static final Logger log = LoggerFactory.getLogger("admin");
@@ -42,9 +41,8 @@ final class BackupCommands {
 
     List<AdminCommand> all(AdminCallers callers) {
         return List.of(
-                new AdminCommand(List.of("snapshot", "snap"), false, callers.only(AdminRole.OPERATOR, this::snapshot)),
-                new AdminCommand(
-                        List.of("restore", "rest"), false, true, 0, callers.only(AdminRole.OPERATOR, this::restore)));
+                new AdminCommand(List.of("snapshot", "snap"), false, callers.ofRootOwners(this::snapshot)),
+                new AdminCommand(List.of("restore", "rest"), false, true, 0, callers.ofRootOwners(this::restore)));
     }
 
     private void snapshot(AdminRequest request, Consumer<AdminAnswer> then) {

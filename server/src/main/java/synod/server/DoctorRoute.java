@@ -7,18 +7,22 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.admin.AdminAnswer;
 import synod.admin.AdminCommand;
 import synod.admin.AdminRequest;
+import synod.admin.AdminSettings;
 import synod.gateway.GatewayReport;
 import synod.members.ServerList;
+import synod.replica.Node;
 import synod.runtime.Background;
 import synod.runtime.ConnectionBudget;
+import synod.runtime.NodeHost;
+import synod.server.doctor.AccessChecks;
 import synod.server.doctor.CheckedMachine;
 import synod.server.doctor.Doctor;
+import synod.server.doctor.DoctorReport;
 import synod.server.doctor.LocalMachine;
 import synod.server.doctor.NearLimit;
 import synod.server.doctor.ProcessState;
@@ -34,7 +38,7 @@ final class DoctorRoute implements AutoCloseable {
 
     private final ServerConfiguration configuration;
     private final GatewayReport gateway;
-    private final Supplier<ServerList> members;
+    private final NodeHost node;
     private final ConnectionBudget connections;
     private final Executor loop;
     private final CheckedMachine machine = new LocalMachine();
@@ -50,10 +54,10 @@ final class DoctorRoute implements AutoCloseable {
             ServerConfiguration configuration,
             GatewayReport gateway,
             ConnectionBudget connections,
-            Supplier<ServerList> members,
+            NodeHost node,
             Executor loop) {
         this.connections = connections;
-        this.members = members;
+        this.node = node;
         this.configuration = configuration;
         this.gateway = gateway;
         this.loop = loop;
@@ -72,8 +76,9 @@ final class DoctorRoute implements AutoCloseable {
             waiting.add(then);
             if (waiting.size() == 1) {
                 ProcessState process = process();
-                ServerList servers = members.get();
-                thread.execute(() -> examine(process, servers));
+                ServerList servers = node.servers();
+                DoctorReport access = access();
+                thread.execute(() -> examine(process, servers, access));
             }
         }
     }
@@ -90,11 +95,25 @@ final class DoctorRoute implements AutoCloseable {
                         NearLimit.of(figures, connections.used())));
     }
 
+    private DoctorReport access() {
+        Node replica = node.replica();
+        AdminSettings admin = configuration.admin();
+        boolean ownerGetsSnapshots = admin != null
+                && admin.givesSnapshots()
+                && configuration.access().againstRootOwners() == null;
+        // Without a leader, the tree can be old or still empty.
+        return replica == null || !node.isServing()
+                ? DoctorReport.EMPTY
+                : AccessChecks.of(replica.tree(), configuration.rules().skipAcl(), ownerGetsSnapshots);
+    }
+
     /** Runs on the thread of the checks. */
-    private void examine(ProcessState process, ServerList servers) {
+    private void examine(ProcessState process, ServerList servers, DoctorReport access) {
         Doctor.Examination result = null;
         try {
-            result = Doctor.examine(DoctorCommand.setup(configuration, servers), process, machine, false);
+            Doctor.Examination own =
+                    Doctor.examine(DoctorCommand.setup(configuration, servers), process, machine, false);
+            result = new Doctor.Examination(own.report().plus(access), own.facts());
         } catch (RuntimeException e) {
             LoggerFactory.getLogger("admin").error("the checks of /doctor have failed. Report it with this log", e);
         }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,8 @@ import synod.replica.admission.AdmissionStats;
 import synod.replica.admission.LimitMeasure;
 import synod.replica.admission.LoadSignal;
 import synod.replica.admission.OverloadStep;
+import synod.replica.zookeeper.ClientRules;
+import synod.runtime.LimitNames;
 import synod.runtime.NodeHost;
 
 /** HTTP commands for flow control: its figures, and a range for the overload step. */
@@ -30,19 +33,27 @@ final class FlowCommands {
     private static final String DEFAULT_SECONDS = "600";
 
     private final NodeHost node;
+    private final ClientRules rules;
 
-    FlowCommands(NodeHost node) {
+    FlowCommands(NodeHost node, ClientRules rules) {
         this.node = node;
+        this.rules = rules;
     }
 
     List<AdminCommand> all(AdminCallers callers) {
         return List.of(
-                new AdminCommand(List.of("flow"), false, callers.reading(this::show)),
+                new AdminCommand(List.of("flow"), false, callers.reading(this::show, this::showToEveryone)),
                 new AdminCommand(List.of("flow_steps"), false, callers.only(AdminRole.OPERATOR, this::force)));
     }
 
     private void show(AdminRequest request, Consumer<AdminAnswer> then) {
-        then.accept(AdminAnswer.of(fields()));
+        then.accept(AdminAnswer.of(fields(LimitNames.ALL)));
+    }
+
+    private void showToEveryone(AdminRequest request, Consumer<AdminAnswer> then) {
+        Node replica = node.replica();
+        then.accept(AdminAnswer.of(
+                fields(replica == null ? LimitNames.NONE : LimitNames.ofEveryone(replica.tree(), rules))));
     }
 
     private void force(AdminRequest request, Consumer<AdminAnswer> then) {
@@ -65,7 +76,7 @@ final class FlowCommands {
         }
         admission.forceSteps(OverloadStep.of(lowest), OverloadStep.of(highest), TimeUnit.SECONDS.toNanos(seconds));
         LOG.info("an operator keeps the overload step between {} and {} for {} s", lowest, highest, seconds);
-        then.accept(AdminAnswer.of(fields()));
+        show(request, then);
     }
 
     /** Returns a number from 0 to {@code max}, or -1. */
@@ -80,7 +91,7 @@ final class FlowCommands {
         return replica == null ? null : replica.admission();
     }
 
-    private Map<String, @Nullable Object> fields() {
+    private Map<String, @Nullable Object> fields(LimitNames names) {
         Admission admission = admission();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("enabled", admission != null && admission.stats().isOn());
@@ -100,7 +111,7 @@ final class FlowCommands {
         List<Map<String, Object>> limits = new ArrayList<>();
         for (AdmissionStats.Usage usage : stats.limits()) {
             Map<String, Object> limit = new LinkedHashMap<>();
-            limit.put("limit", usage.name());
+            limit.put("limit", Objects.requireNonNullElse(names.shown(usage.name()), HiddenPaths.HIDDEN));
             limit.put("field", usage.measure().field());
             limit.put("maximum", usage.maximum());
             limit.put("rate", usage.measure() == LimitMeasure.REQUESTS ? usage.maximum() : 0);

@@ -1,23 +1,26 @@
 package synod.server;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 import synod.metrics.MetricNames;
 import synod.metrics.MetricsText;
 import synod.replica.admission.AdmissionStats;
 import synod.replica.admission.LoadSignal;
+import synod.runtime.LimitNames;
 
 /** Writes the metrics of flow control. */
 final class FlowMetrics {
-    /** The maximum number of limits with their own samples. The others are added up. */
+    /** The maximum number of limits with their own samples. The others are added up, with those whose names are hidden. */
     private static final int MAX_LIMITS = 100;
 
     private static final String OTHER = "(other)";
 
     private FlowMetrics() {}
 
-    static void write(MetricsText text, AdmissionStats stats) {
+    static void write(MetricsText text, AdmissionStats stats, LimitNames names) {
         text.begin(MetricNames.of("synod_overload_step"));
         text.sample("", stats.step().number());
         text.begin(MetricNames.of("synod_load"));
@@ -30,7 +33,8 @@ final class FlowMetrics {
         one(text, "synod_requests_rejected_total", stats.refused());
         one(text, "synod_waiting_closed_total", stats.closed());
         one(text, "synod_write_window", stats.writeLimit());
-        limits(text, stats.limits());
+        perLimit(text, "synod_limit_requests_total", stats.limits(), names, AdmissionStats.Usage::asked);
+        perLimit(text, "synod_limit_exceeded_total", stats.limits(), names, AdmissionStats.Usage::exceeded);
     }
 
     private static void one(MetricsText text, String name, long value) {
@@ -38,23 +42,25 @@ final class FlowMetrics {
         text.sample("", value);
     }
 
-    private static void limits(MetricsText text, List<AdmissionStats.Usage> limits) {
-        perLimit(text, "synod_limit_requests_total", limits, AdmissionStats.Usage::asked);
-        perLimit(text, "synod_limit_exceeded_total", limits, AdmissionStats.Usage::exceeded);
-    }
-
     private static void perLimit(
             MetricsText text,
             String name,
             List<AdmissionStats.Usage> limits,
+            LimitNames names,
             ToLongFunction<AdmissionStats.Usage> value) {
-        text.begin(MetricNames.of(name));
-        int own = Math.min(MAX_LIMITS, limits.size());
-        for (AdmissionStats.Usage limit : limits.subList(0, own)) {
-            text.sample("", value.applyAsLong(limit), "limit", limit.name());
+        // One user can log in with several passwords, and then has several budgets with one label.
+        Map<String, Long> samples = new LinkedHashMap<>();
+        long others = 0;
+        for (AdmissionStats.Usage limit : limits) {
+            String label = names.shown(limit.name());
+            if (label != null && (samples.size() < MAX_LIMITS || samples.containsKey(label))) {
+                samples.merge(label, value.applyAsLong(limit), Long::sum);
+            } else {
+                others += value.applyAsLong(limit);
+            }
         }
-        long others =
-                limits.subList(own, limits.size()).stream().mapToLong(value).sum();
-        text.sample("", others, "limit", OTHER);
+        samples.put(OTHER, others);
+        text.begin(MetricNames.of(name));
+        samples.forEach((label, sum) -> text.sample("", sum.longValue(), "limit", label));
     }
 }

@@ -46,6 +46,7 @@ final class HttpPorts implements AutoCloseable {
     private final Sockets http;
     private final StatePublisher state;
     private final TokenFile tokens;
+    private final boolean isOpen;
     private final MirrorHost mirrors;
     private final TlsContexts tls;
     private final ConnectionBudget connections;
@@ -77,11 +78,12 @@ final class HttpPorts implements AutoCloseable {
         this.background = background;
         this.tls = tls;
         this.tokens = new TokenFile(configuration.access().tokenFile());
+        this.isOpen = configuration.access().isOpen();
         this.http = Sockets.open(configuration.transport(), "synod-http");
         GatewayReport report = gateway.report(data);
-        this.state = new StatePublisher(sockets, node, report);
+        this.state = new StatePublisher(sockets, node, report, configuration.rules());
         this.health = new HealthPages(state::latest);
-        this.doctor = new DoctorRoute(configuration, report, connections, node::servers, sockets.loop());
+        this.doctor = new DoctorRoute(configuration, report, connections, node, sockets.loop());
         this.picture = new ServerPicture(
                 node,
                 gateway.times(),
@@ -93,14 +95,12 @@ final class HttpPorts implements AutoCloseable {
                 http.loop());
         this.api = api(configuration, node, gateway, data, sockets);
         Map<String, AdminPage> pages = new HashMap<>(health.all());
-        AdminPage figures = metrics(node, gateway, upkeep, audit, true);
-        pages.put(METRICS, configuration.access().isOpen() ? figures : withLogin(figures));
+        pages.put(METRICS, metrics(node, gateway, upkeep, audit, true));
         AdminCallers callers = new AdminCallers(configuration, node, sockets, tokens, background, audit);
         AdminSettings commands = configuration.admin();
         if (commands != null) {
-            AdminPage routes = (accept, authorization) -> RouteDescriptions.page(
-                    commands.root(), configuration.access().isOpen());
-            pages.put(RouteDescriptions.PATH, configuration.access().isOpen() ? routes : withLogin(routes));
+            AdminPage routes = (accept, authorization) -> RouteDescriptions.page(commands.root(), isOpen);
+            pages.put(RouteDescriptions.PATH, reading(routes));
         }
         this.admin = commands == null
                 ? null
@@ -197,22 +197,26 @@ final class HttpPorts implements AutoCloseable {
             ServerConfiguration configuration, NodeHost node, Sockets sockets, AdminCallers callers) {
         List<AdminCommand> commands =
                 new ArrayList<>(new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules())
-                        .all(callers::reading, callers::only));
+                        .all(status -> callers.reading(status, HiddenPaths.of(status)), callers::only));
         commands.add(doctor.command(callers));
         return commands;
     }
 
-    /** Returns the page for callers with a token. Others get an error. */
-    private AdminPage withLogin(AdminPage page) {
-        return (accept, authorization) -> tokens.entryOf(authorization) == null
-                ? new AdminPage.Text(UNAUTHORIZED, "text/plain; charset=utf-8", "this page needs a token\n")
+    /** Returns a page that everyone may read, unless the configuration demands a token. It applies to both ports. */
+    private AdminPage reading(AdminPage page) {
+        return (accept, authorization) -> !isOpen && tokens.entryOf(authorization) == null
+                ? new AdminPage.Text(
+                        UNAUTHORIZED,
+                        "text/plain; charset=utf-8",
+                        "with synod.admin.open=health, this page needs a token (bin/synod token)\n")
                 : page.write(accept, authorization);
     }
 
     private AdminPage metrics(
             NodeHost node, ClientGateway gateway, Upkeep upkeep, @Nullable AuditLog audit, boolean withJvm) {
-        return new MetricsPage(
+        MetricsPage page = new MetricsPage(
                 node, state::latest, gateway.times(), upkeep, mirrors, tls, pauses, connections, audit, withJvm);
+        return reading((accept, authorization) -> page.write(accept, tokens.entryOf(authorization) != null));
     }
 
     /** Creates the ports without opening them; returns null if the configuration has none. */

@@ -253,7 +253,7 @@ final class KnownKeys {
         }
         noEffect(Scope.PREFIXED, "digest.enabled", "true", "Synod always computes the digest");
         noEffect(Scope.PREFIXED, "closeSessionTxn.enabled", "true", "Synod has its own log format");
-        noEffect(Scope.PREFIXED, "serializeLastProcessedZxid.enabled", "true", "Synod has its own snapshot format");
+        supported(Scope.PREFIXED, "serializeLastProcessedZxid.enabled");
         noEffect(Scope.PREFIXED, "snapshot.trust.empty", "false", "Synod never trusts an empty snapshot");
         noEffect(Scope.PREFIXED, "snapshot.compression.method", null, "Synod has its own snapshot format");
         noEffect(Scope.PREFIXED, "datadir.autocreate", "true", "Synod always creates a missing folder");

@@ -21,6 +21,7 @@ import synod.metrics.PauseMeter;
 import synod.mirror.MirrorHost;
 import synod.replica.Status;
 import synod.runtime.ConnectionBudget;
+import synod.runtime.LimitNames;
 import synod.runtime.NodeHost;
 import synod.runtime.PeerProgress;
 
@@ -28,7 +29,7 @@ import synod.runtime.PeerProgress;
  * Page {@code /metrics}. It reads the published state of the server and counters that every thread can read, so a
  * scrape does not use the event loop. For the thread of the HTTP server.
  */
-final class MetricsPage implements AdminPage {
+final class MetricsPage {
     /** The names of limits, by the metric that counts what they refused. */
     private static final Map<String, String> LIMITS = new TreeMap<>(Map.of(
             "connection_rejected", "connections",
@@ -81,8 +82,13 @@ final class MetricsPage implements AdminPage {
         this.withJvm = withJvm;
     }
 
-    @Override
-    public Text write(@Nullable String accept, @Nullable String authorization) {
+    /**
+     * Writes the page.
+     *
+     * @param accept the HTTP header of this name; null without it
+     * @param hasToken false to leave out the labels that name users and protected znodes
+     */
+    AdminPage.Text write(@Nullable String accept, boolean hasToken) {
         MetricsText.Format format = MetricsText.Format.preferred(accept);
         MetricsText text = new MetricsText(format);
         long now = System.nanoTime();
@@ -93,7 +99,7 @@ final class MetricsPage implements AdminPage {
             ofStatus(text, latest, status);
         }
         if (latest.admission() != null) {
-            FlowMetrics.write(text, latest.admission());
+            FlowMetrics.write(text, latest.admission(), hasToken ? LimitNames.ALL : latest.publicLimits());
         }
         requests.write(text, now);
         node.stats().write(text, now);
@@ -110,7 +116,7 @@ final class MetricsPage implements AdminPage {
         if (withJvm) {
             jvm.write(text, now);
         }
-        return new Text(200, format.contentType(), text.end());
+        return new AdminPage.Text(200, format.contentType(), text.end());
     }
 
     private static void ofFigures(MetricsText text, Map<String, Object> figures) {

@@ -8,6 +8,7 @@ import synod.kernel.NodeId;
 import synod.members.ServerList;
 import synod.replica.Status;
 import synod.replica.admission.AdmissionStats;
+import synod.runtime.LimitNames;
 import synod.runtime.PeerProgress;
 import synod.wire.quorum.ServerProtocol;
 
@@ -26,6 +27,7 @@ import synod.wire.quorum.ServerProtocol;
  * @param silentVoters the voters without a connection to this server
  * @param lags the progress of the connected servers; none with ZAB
  * @param admission the figures of flow control; null while the data is loaded
+ * @param publicLimits the names of limits that a caller without a login may see
  * @param snapshotMillis the time of the last snapshot since the start, in milliseconds since 1970; 0 without one
  */
 record PublishedState(
@@ -40,6 +42,7 @@ record PublishedState(
         List<NodeId> silentVoters,
         List<PeerProgress.Lag> lags,
         @Nullable AdmissionStats admission,
+        LimitNames publicLimits,
         long snapshotMillis) {
     /** Returns the state of a server that has not loaded its data. */
     static PublishedState loading(long nanos) {
@@ -55,6 +58,7 @@ record PublishedState(
                 List.of(),
                 List.of(),
                 null,
+                LimitNames.NONE,
                 0);
     }
 }

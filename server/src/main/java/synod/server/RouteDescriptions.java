@@ -156,7 +156,7 @@ final class RouteDescriptions {
                     Map.of(
                             "description",
                             role.equals("login")
-                                    ? "The login proves nothing"
+                                    ? "The login is neither a token nor the super user"
                                     : "The login does not have the role " + role));
         }
         operation.put(

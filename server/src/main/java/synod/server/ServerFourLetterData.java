@@ -363,6 +363,16 @@ final class ServerFourLetterData implements FourLetterData {
     }
 
     @Override
+    public @Nullable String againstSessionWord() {
+        if (!configuration.rules().requiredSchemes().isEmpty()) {
+            return "enforce.auth.enabled or sessionRequireClientSASLAuth";
+        }
+        // An operator who has written the whitelist has chosen its commands.
+        boolean isWanted = configuration.givenKeys().contains("4lw.commands.whitelist");
+        return configuration.access().isOpen() || isWanted ? null : "synod.admin.open=health";
+    }
+
+    @Override
     public void resetStats() {
         synod.replica.Node replica = node.replica();
         if (replica != null) {

@@ -12,6 +12,8 @@ import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.admission.Admission;
 import synod.replica.admission.LoadSignal;
+import synod.replica.zookeeper.ClientRules;
+import synod.runtime.LimitNames;
 import synod.runtime.NodeHost;
 import synod.runtime.Sockets;
 import synod.wire.quorum.ServerProtocol;
@@ -23,11 +25,13 @@ final class StatePublisher implements AutoCloseable {
     private final Sockets sockets;
     private final NodeHost node;
     private final GatewayReport report;
+    private final ClientRules rules;
     private final HeapMeter heap = new HeapMeter();
     private volatile PublishedState latest = PublishedState.loading(System.nanoTime());
     private @Nullable ScheduledFuture<?> task;
 
-    StatePublisher(Sockets sockets, NodeHost node, GatewayReport report) {
+    StatePublisher(Sockets sockets, NodeHost node, GatewayReport report, ClientRules rules) {
+        this.rules = rules;
         this.sockets = sockets;
         this.node = node;
         this.report = report;
@@ -67,6 +71,7 @@ final class StatePublisher implements AutoCloseable {
                 node.disconnectedVoters(),
                 node.protocol() == ServerProtocol.PAXOS ? node.stats().peers().lags(System.nanoTime()) : List.of(),
                 admission == null ? null : admission.stats(),
+                replica == null ? LimitNames.NONE : LimitNames.ofEveryone(replica.tree(), rules),
                 node.lastSnapshot().wallMillis());
     }
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.log.CloseReason;
 import synod.replica.zookeeper.SaslStep;
@@ -179,6 +180,11 @@ final class EchoNode implements ClientEvents, FourLetterData {
     @Override
     public List<String> session(long session) {
         return List.of("0x" + Long.toHexString(session) + ": unknown here");
+    }
+
+    @Override
+    public @Nullable String againstSessionWord() {
+        return null;
     }
 
     @Override

@@ -217,7 +217,13 @@ final class AdminAccessTest {
     @Test
     void onlyHealthIsOpenIfConfigured() throws IOException {
         String viewer = tokens().get(AdminRole.VIEWER);
-        int port = start("synod.admin.open=health\n");
+        int port = start("synod.admin.open=health\nmetricsProvider.httpHost=127.0.0.1\nmetricsProvider.httpPort=0\n"
+                + "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\n");
+        int metricsPort = ServersTestCase.ports(servers.get(0)).metricsPort();
+        assertThat(ask(metricsPort, "/metrics", null))
+                .startsWith("HTTP/1.1 401")
+                .contains("synod.admin.open=health");
+        assertThat(status(ask(metricsPort, "/metrics", viewer))).isEqualTo(200);
         for (String path : List.of("/metrics", RouteDescriptions.PATH, "/commands/monitor", "/commands/stat_reset")) {
             assertThat(status(ask(port, path, null))).as(path).isEqualTo(401);
             assertThat(status(ask(port, path, viewer))).as(path).isEqualTo(200);

@@ -179,18 +179,6 @@ final class TreeApiTest extends ApiTestCase {
         }
     }
 
-    @Test
-    void loginByAddressIsRefusedUnderAName() throws IOException {
-        Server server = alone("");
-        ok(server, admin, "POST tree/?op=acl&version=-1&acl=ip:127.0.0.1:cdrwa");
-        for (String host : List.of("127.0.0.1:8080", "[::1]:8080", "localhost")) {
-            assertThat(raw(server, "Authorization: ip x\r\nHost: " + host)).startsWith("HTTP/1.1 200");
-        }
-        for (String host : List.of("evil.example:8080", "127.0.0.1.evil.example", "localhost.evil.example")) {
-            assertThat(raw(server, "Authorization: ip x\r\nHost: " + host)).startsWith("HTTP/1.1 403");
-        }
-    }
-
     /** A znode comes and goes while the pieces are on their way. */
     @Test
     void restOfADeleteHasOnlyConfirmedZnodes() throws Exception {

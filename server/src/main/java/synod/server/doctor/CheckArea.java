@@ -12,6 +12,7 @@ public enum CheckArea {
     CLOCK,
     JAVA,
     LIMITS,
+    ACCESS,
     TLS,
     TOOLS,
     KUBERNETES;

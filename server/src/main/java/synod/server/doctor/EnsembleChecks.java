@@ -91,7 +91,8 @@ public final class EnsembleChecks {
     }
 
     private void add(DoctorAnswer at, DoctorFinding finding) {
-        findings.add(finding.at(at.address()));
+        // All servers have the same access lists, so the report has such a finding once.
+        findings.add(finding.kind().area() == CheckArea.ACCESS ? finding : finding.at(at.address()));
     }
 
     private void compareSettings() {

@@ -91,6 +91,11 @@ public enum FindingKind {
     LIMIT_REACHED(CheckArea.LIMITS, true, "Requests of clients fail."),
     DIFFERENT_MAXBUFFER(
             CheckArea.LIMITS, false, "A request that works at one server closes the connection at another."),
+    OPEN_ROOT(
+            CheckArea.ACCESS,
+            false,
+            "The owner of the root can lock others out. By default, it can also download all data with the command snapshot."),
+    LISTED_HASH(CheckArea.ACCESS, false, "With the hash, a client can guess the password without asking the server."),
     UNUSABLE_STORE(CheckArea.TLS, true, "The server does not start."),
     KEY_MISMATCH(CheckArea.TLS, true, "Every handshake fails."),
     CERTIFICATE_NOT_VALID(CheckArea.TLS, true, "Every handshake fails."),
