@@ -19,6 +19,8 @@ expect 2 /app first
 step 1 acl
 if synod set --server 127.0.0.1:${CLIENT}1 /app refused; then exit 1; fi
 synod set --server 127.0.0.1:${CLIENT}1 --auth digest:super:PASSWORD /app second
+step 1 close-root
+if synod acl --server 127.0.0.1:${CLIENT}1 / world:anyone:all; then exit 1; fi
 
 # The disk of server 3 is lost. The page's status may still show it without a vote, and then has the exit code 1.
 step 3 stop

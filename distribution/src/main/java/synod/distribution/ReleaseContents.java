@@ -88,8 +88,15 @@ final class ReleaseContents {
     /** Returns the documentation, the site with the playground, and the sample files. The image does not contain them. */
     FileTree documents() throws IOException {
         FileTree documents = new FileTree().add("site", site);
-        for (String name :
-                List.of("README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "conf", "deploy", "docs")) {
+        for (String name : List.of(
+                "README.md",
+                "ARCHITECTURE.md",
+                "CHANGELOG.md",
+                "CONTRIBUTING.md",
+                "SECURITY.md",
+                "conf",
+                "deploy",
+                "docs")) {
             documents.copy(name, project.resolve(name));
         }
         return documents;

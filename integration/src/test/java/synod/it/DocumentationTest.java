@@ -29,7 +29,15 @@ class DocumentationTest {
     private static final Pattern TEST_NAME = Pattern.compile("`([A-Z][A-Za-z0-9]*(?:Test|IT))`");
 
     private static final Set<String> IN_THE_RELEASE = Set.of(
-            "README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "conf", "deploy", "docs");
+            "README.md",
+            "ARCHITECTURE.md",
+            "CHANGELOG.md",
+            "CONTRIBUTING.md",
+            "SECURITY.md",
+            "LICENSE",
+            "conf",
+            "deploy",
+            "docs");
 
     private static List<Path> pagesOfTheRelease() throws IOException {
         List<Path> pages = new ArrayList<>(markdown(ROOT, 1));

@@ -217,8 +217,12 @@ final class AdminAccessTest {
     @Test
     void onlyHealthIsOpenIfConfigured() throws IOException {
         String viewer = tokens().get(AdminRole.VIEWER);
-        int port = start("synod.admin.open=health\nmetricsProvider.httpHost=127.0.0.1\nmetricsProvider.httpPort=0\n"
-                + "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\n");
+        int port = start("""
+                synod.admin.open=health
+                metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
+                metricsProvider.httpHost=127.0.0.1
+                metricsProvider.httpPort=0
+                """);
         int metricsPort = ServersTestCase.ports(servers.get(0)).metricsPort();
         assertThat(ask(metricsPort, "/metrics", null))
                 .startsWith("HTTP/1.1 401")
