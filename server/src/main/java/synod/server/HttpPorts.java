@@ -195,9 +195,10 @@ final class HttpPorts implements AutoCloseable {
 
     private List<AdminCommand> routes(
             ServerConfiguration configuration, NodeHost node, Sockets sockets, AdminCallers callers) {
+        HiddenPaths hidden = new HiddenPaths(configuration.mirrors().logins());
         List<AdminCommand> commands =
                 new ArrayList<>(new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules())
-                        .all(status -> callers.reading(status, HiddenPaths.of(status)), callers::only));
+                        .all(status -> callers.reading(status, hidden.in(status)), callers::only));
         commands.add(doctor.command(callers));
         return commands;
     }

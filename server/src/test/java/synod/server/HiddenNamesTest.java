@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,12 +87,15 @@ final class HiddenNamesTest extends ApiTestCase {
                 List.of("/pay roll", "/"),
                 "source",
                 "https://db1:8080",
+                "login",
+                "the file /data/logins/a is missing",
                 "error",
                 "the source has created /pay roll, which exists",
                 "lag",
                 5);
         List<AdminAnswer> answers = new ArrayList<>();
-        HiddenPaths.of((request, then) -> then.accept(AdminAnswer.of(Map.of("mirrors", List.of(mirror)))))
+        new HiddenPaths(Path.of("/data/logins"))
+                .in((request, then) -> then.accept(AdminAnswer.of(Map.of("mirrors", List.of(mirror)))))
                 .handle(
                         new AdminRequest("mirrors", Map.of(), null, "", "GET", "/", Map.of(), Bytes.EMPTY),
                         answers::add);
@@ -100,6 +104,8 @@ final class HiddenNamesTest extends ApiTestCase {
                 List.of(HiddenPaths.HIDDEN, "/"),
                 "source",
                 "https://db1:8080",
+                "login",
+                "the file /data/logins/a is missing",
                 "error",
                 "the source has created " + HiddenPaths.HIDDEN,
                 "lag",
