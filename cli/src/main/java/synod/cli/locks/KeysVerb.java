@@ -66,7 +66,7 @@ final class KeysVerb implements Callable<Integer> {
         } catch (LockServiceException e) {
             return e.reason() == LockServiceException.Reason.NO_PERMISSION
                     ? fail(REFUSED, "only the super user may rotate the key: use --auth, or its certificate")
-                    : fail(NO_ANSWER, e.getMessage());
+                    : fail(e.reason() == LockServiceException.Reason.NO_LOGIN ? REFUSED : NO_ANSWER, e.getMessage());
         }
     }
 

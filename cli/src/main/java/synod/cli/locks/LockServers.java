@@ -2,8 +2,10 @@ package synod.cli.locks;
 
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.logging.Level;
@@ -15,6 +17,7 @@ import synod.cli.shell.TlsOptions;
 import synod.client.Auth;
 import synod.client.Servers;
 import synod.client.lock.LockClientSettings;
+import synod.client.text.TypedText;
 
 /** Options for the connection to the lock service. */
 final class LockServers {
@@ -46,10 +49,16 @@ final class LockServers {
 
     @Option(
             names = "--auth",
-            paramLabel = "digest:USER:PASSWORD",
-            description =
-                    "Your identity. Default: SYNOD_LOCKS_AUTH, which is safer, because other users can see command lines.")
+            paramLabel = "SCHEME:DATA",
+            description = "Your login: digest:USER:PASSWORD, sasl:USER:PASSWORD, or sasl: for Kerberos."
+                    + " Default: SYNOD_LOCKS_AUTH.")
     private @Nullable String auth;
+
+    @Option(
+            names = "--auth-file",
+            paramLabel = "FILE",
+            description = "File with your login. Safer than --auth, because other users can see command lines.")
+    private @Nullable Path authFile;
 
     @Mixin
     private TlsOptions tls = new TlsOptions();
@@ -70,8 +79,30 @@ final class LockServers {
                         + command.substring(0, Math.min(LABEL_CHARS, command.length())))
                 .withConnectTimeout(Duration.ofNanos((long) (connectSeconds * 1e9)))
                 .withTls(tls.forLocks());
-        String credentials = auth == null ? System.getenv("SYNOD_LOCKS_AUTH") : auth;
+        String credentials = credentials();
         return credentials == null ? settings : settings.withAuth(Auth.parse(credentials));
+    }
+
+    private @Nullable String credentials() {
+        if (authFile == null) {
+            return auth == null ? System.getenv("SYNOD_LOCKS_AUTH") : auth;
+        }
+        if (auth != null) {
+            throw new IllegalArgumentException("use either --auth or --auth-file");
+        }
+        try {
+            List<String> logins = TypedText.read(authFile)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .toList();
+            if (logins.size() != 1) {
+                throw new IllegalArgumentException(
+                        authFile + " has " + logins.size() + " logins, but the lock service takes exactly one");
+            }
+            return logins.get(0);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read --auth-file: " + e, e);
+        }
     }
 
     /** Netty and gRPC log their details by default. The commands report errors themselves. */

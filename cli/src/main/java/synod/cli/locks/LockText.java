@@ -75,7 +75,7 @@ final class LockText {
                 .toList();
     }
 
-    private static String printable(String text) {
+    static String printable(String text) {
         return text.replaceAll("\\p{Cntrl}", "?");
     }
 

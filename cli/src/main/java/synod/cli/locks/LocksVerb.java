@@ -18,13 +18,13 @@ import synod.client.tls.TlsConfigurationException;
         name = "locks",
         description = "Shows the locks in use, with their holders and queues.",
         mixinStandardHelpOptions = true,
-        subcommands = {KeysVerb.class, UsageVerb.class},
+        subcommands = {LockAclVerb.class, KeysVerb.class, UsageVerb.class},
         footer = {
             "",
             "If clients wait for each other in a circle, the command names them.",
             "",
-            "Exit codes: 0 success, 2 invalid command line, 3 no answer from the lock",
-            "service.",
+            "Exit codes: 0 success, 1 login refused, 2 invalid command line, 3 no answer",
+            "from the lock service.",
             "",
             "Examples:",
             "  synod locks",
@@ -32,6 +32,7 @@ import synod.client.tls.TlsConfigurationException;
             "  synod locks --graph | dot -Tsvg > locks.svg"
         })
 public final class LocksVerb implements Callable<Integer> {
+    private static final int REFUSED = 1;
     private static final int USAGE = 2;
     private static final int NO_ANSWER = 3;
 
@@ -67,7 +68,7 @@ public final class LocksVerb implements Callable<Integer> {
         } catch (IllegalArgumentException | TlsConfigurationException | UsageException e) {
             return fail(USAGE, e);
         } catch (LockServiceException e) {
-            return fail(NO_ANSWER, e);
+            return fail(e.reason() == LockServiceException.Reason.NO_LOGIN ? REFUSED : NO_ANSWER, e);
         }
     }
 

@@ -69,7 +69,7 @@ final class UsageVerb implements Callable<Integer> {
                     ? fail(
                             REFUSED,
                             "the usage needs the permission to read the root directory: use --auth, or a certificate")
-                    : fail(NO_ANSWER, e.getMessage());
+                    : fail(e.reason() == LockServiceException.Reason.NO_LOGIN ? REFUSED : NO_ANSWER, e.getMessage());
         }
     }
 

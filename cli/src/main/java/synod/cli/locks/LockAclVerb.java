@@ -1,0 +1,42 @@
+package synod.cli.locks;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code synod locks acl}, the group of commands for the access lists of the lock service. */
+@Command(
+        name = "acl",
+        description = "Shows and changes who may use the nodes of the lock service.",
+        mixinStandardHelpOptions = true,
+        subcommands = {
+            NodeAclVerbs.GetLists.class,
+            NodeAclVerbs.SetLists.class,
+            ListVerbs.ShowLists.class,
+            ListVerbs.AddIdentities.class,
+            ListVerbs.RemoveIdentities.class,
+            ListVerbs.DeleteList.class
+        },
+        footer = {
+            "",
+            "Each node names three lists: for reading, for writing and locking, and for",
+            "changing these names. A list contains identities. The name '*' stands for all",
+            "clients, and '' for the super user, who may do everything.",
+            "",
+            "Examples:",
+            "  synod locks acl add ops x509:CN=ann sasl:bob --auth-file super.auth",
+            "  synod locks acl set / -R --read ops --write ops --change '' \\",
+            "      --auth-file super.auth",
+            "  synod locks acl get jobs/report"
+        })
+final class LockAclVerb implements Runnable {
+    // Picocli sets it before run().
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+}
