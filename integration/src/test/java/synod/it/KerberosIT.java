@@ -40,6 +40,9 @@ import synod.client.ClientIdentity;
 import synod.client.Event;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.client.lock.CellUsage;
+import synod.client.lock.LockClient;
+import synod.client.lock.LockClientSettings;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.ClusterLogs;
@@ -135,7 +138,11 @@ class KerberosIT {
         for (String property : properties) {
             options.add("-Dzookeeper." + property);
         }
-        return Cluster.start(new Shape(product, 1), 500, List.of(), options);
+        return Cluster.start(
+                new Shape(product, 1),
+                500,
+                product == Product.SYNOD ? List.of("synod.locks.port=0") : List.of(),
+                options);
     }
 
     private ZooKeeper connectAs(String principal, ServerProcess server) throws Exception {
@@ -194,7 +201,7 @@ class KerberosIT {
     }
 
     @Test
-    void theShellLogsInWithKerberos() throws Exception {
+    void ourClientsLogInWithKerberos() throws Exception {
         ServerProcess server = start(Product.SYNOD, "sessionRequireClientSASLAuth=true")
                 .servers()
                 .get(0);
@@ -216,6 +223,14 @@ class KerberosIT {
                     }
                 })) {
             assertThat(client.call(Call.whoAmI())).contains(new ClientIdentity("sasl", "bob@" + REALM));
+            LockClientSettings settings =
+                    LockClientSettings.of(server.addressOf("locks").replace("127.0.0.1", "localhost"));
+            try (LockClient locks = LockClient.connect(
+                    settings.withConnectTimeout(Cluster.MAX_WAIT).withAuth(Auth.parse("sasl:")))) {
+                assertThat(locks.usage().principals())
+                        .extracting(CellUsage.Principal::name)
+                        .contains("sasl:bob@" + REALM);
+            }
         } finally {
             System.clearProperty("zookeeper.sasl.clientconfig");
         }

@@ -1,6 +1,7 @@
 package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,14 @@ final class LocksApiTest {
     @TempDir
     Path folder;
 
+    private final AdminTokens.Created token = AdminTokens.NONE.with("vera", AdminRole.VIEWER);
+
+    private static LockClient connect(Server server) throws InterruptedException {
+        return LockClient.connect(
+                LockClientSettings.of("127.0.0.1:" + server.listensAt().replaceFirst(".*\\D", ""))
+                        .withAuth(Auth.parse("digest:super:test")));
+    }
+
     private static String get(Server server, String route, String login) throws IOException {
         int port = Objects.requireNonNull(server.http()).adminPort();
         URLConnection connection = URI.create("http://127.0.0.1:" + port + "/api/v1/" + route)
@@ -43,9 +52,7 @@ final class LocksApiTest {
         }
     }
 
-    @Test
-    void listsTheLocksThatTheCallerMayReadWithoutHashes() throws IOException, InterruptedException {
-        AdminTokens.Created token = AdminTokens.NONE.with("vera", AdminRole.VIEWER);
+    private Server start(String lines) throws IOException {
         new TokenFile(folder.resolve(TokenFile.NAME)).write(token.all());
         String text = "dataDir=" + folder
                 + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\nadmin.serverAddress=127.0.0.1\n"
@@ -53,13 +60,27 @@ final class LocksApiTest {
         FatalExit exit = (code, line, cause) -> {
             throw new AssertionError(line, cause);
         };
-        try (Server server = Server.start(
-                        ZooConfig.parse(text, "test", new TreeMap<>(), DataFolder::readMyId),
-                        exit,
-                        HostEnvironment.real());
-                LockClient client = LockClient.connect(
-                        LockClientSettings.of("127.0.0.1:" + server.listensAt().replaceFirst(".*\\D", ""))
-                                .withAuth(Auth.parse("digest:super:test")));
+        return Server.start(
+                ZooConfig.parse(text + lines, "test", new TreeMap<>(), DataFolder::readMyId),
+                exit,
+                HostEnvironment.real());
+    }
+
+    @Test
+    void tokenDoesNotReplaceARequiredLogin() throws IOException, InterruptedException {
+        try (Server server = start("enforce.auth.enabled=true\nenforce.auth.schemes=digest\n");
+                LockClient client = connect(server);
+                HeldLock open = client.acquire("open")) {
+            assertThat(get(server, "locks", "digest super:test")).contains("/open");
+            assertThatThrownBy(() -> get(server, "locks", "Bearer " + token.secret()))
+                    .hasMessageContaining("403");
+        }
+    }
+
+    @Test
+    void listsTheLocksThatTheCallerMayReadWithoutHashes() throws IOException, InterruptedException {
+        try (Server server = start("");
+                LockClient client = connect(server);
                 HeldLock open = client.acquire("open");
                 HeldLock hidden = client.acquire("vault")) {
             client.open("vault", OpenMode.EXISTING).setAccess(new AccessNames("", "*", ""));

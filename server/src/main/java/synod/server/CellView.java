@@ -61,7 +61,7 @@ final class CellView {
         for (Member voter : node.membership().voters()) {
             NodeId id = voter.id();
             ServerLine line = node.servers().find(id);
-            String host = line == null ? settings.address().host() : host(line);
+            String host = line == null ? settings.address().host() : settings.hostOf(line, node.servers());
             List<InetAddress> known = addresses.computeIfAbsent(host, name -> List.of());
             if (isWildcard(host) && !known.isEmpty()) {
                 host = known.get(0).getHostAddress();
@@ -79,19 +79,6 @@ final class CellView {
                 isLookingUp.set(false);
             });
         }
-    }
-
-    /** If this lock port listens on the client address of a server line, those of the other servers probably do too. */
-    private String host(ServerLine line) {
-        boolean followsLines = node.servers().servers().stream()
-                .anyMatch(any -> clientHost(any).equals(settings.address().host()));
-        return followsLines && !isWildcard(settings.address().host()) && !isWildcard(clientHost(line))
-                ? clientHost(line)
-                : line.peerAddress().host();
-    }
-
-    private static String clientHost(ServerLine line) {
-        return line.clientAddress() == null ? "" : line.clientAddress().host();
     }
 
     private static boolean isWildcard(String host) {

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
+import synod.members.ServerLine;
+import synod.members.ServerList;
 import synod.server.PropertiesText.Entry;
 import synod.wire.quorum.ServerProtocol;
 
@@ -65,6 +67,23 @@ record LockSettings(HostPort address, String cell, @Nullable HostPort dns, Map<I
     private static String clientHost(@Nullable HostPort plain, @Nullable ClientPortTls tls) {
         HostPort followed = tls == null || tls.address() == null ? plain : tls.address();
         return followed == null || followed.host().isEmpty() ? "0.0.0.0" : followed.host();
+    }
+
+    /**
+     * Returns the host at which clients find the lock port of a server. If the own port listens on the client address of a server
+     * line, this assumes the same of the other servers.
+     */
+    String hostOf(ServerLine line, ServerList all) {
+        boolean followsLines =
+                all.servers().stream().anyMatch(any -> address.host().equals(boundHost(any)));
+        String bound = boundHost(line);
+        return followsLines && bound != null ? bound : line.peerAddress().host();
+    }
+
+    /** Returns the host of the client address in a line; null for all addresses. */
+    private static @Nullable String boundHost(ServerLine line) {
+        HostPort client = line.clientAddress();
+        return client == null || client.host().isEmpty() || client.host().equals("0.0.0.0") ? null : client.host();
     }
 
     /** Reads a key with the ports of servers, by their numbers. */

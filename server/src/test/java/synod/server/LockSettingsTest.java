@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.HostPort;
+import synod.members.ServerList;
 
 final class LockSettingsTest {
     private static final String LOCKS =
@@ -35,6 +36,19 @@ final class LockSettingsTest {
         LockSettings settings = Objects.requireNonNull(parse(lines).locks());
         assertThat(settings.address()).isEqualTo(new HostPort(host, 2281));
         assertThat(settings.dns()).isEqualTo(new HostPort(host, 53));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server.1=a:1:2;10.0.0.1:2181 server.2=b:1:2;10.0.0.2:2181, 10.0.0.2",
+        "server.1=a:1:2;10.0.0.1:2181 server.2=b:1:2;10.0.0.2:2181 synod.locks.address=0.0.0.0, b",
+        "server.1=a:1:2;10.0.0.1:2181 server.2=b:1:2;2181, b"
+    })
+    void dnsNamesTheAddressOnWhichAnotherServerListens(String lines, String host) {
+        ServerConfiguration read = parse(lines);
+        ServerList all = Objects.requireNonNull(read.ensemble()).list();
+        assertThat(Objects.requireNonNull(read.locks()).hostOf(all.servers().get(1), all))
+                .isEqualTo(host);
     }
 
     @Test

@@ -247,6 +247,9 @@ class LockPortRightsIT {
                             check(client, caller, rows, isStreamed);
                         }
                         checkOtherServices(client);
+                        assertThat(client.step(new byte[0]).status()).isEqualTo("NEXT_TOKEN");
+                        assertThat(client.step(new byte[] {-1, 0, '"'}).status())
+                                .isEqualTo("NO_LOGIN");
                     }
                 }
             }
