@@ -15,6 +15,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.client.text.TypedText;
+import synod.client.text.UnreadableTextException;
 import synod.lab.Lab;
 import synod.lab.Lab.Format;
 import synod.lab.Library;
@@ -202,7 +204,9 @@ final class LabVerb implements Callable<Integer> {
             return known;
         }
         try {
-            return Files.readString(Path.of(wanted));
+            return TypedText.read(Path.of(wanted));
+        } catch (UnreadableTextException e) {
+            throw new UserErrorException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new UserErrorException("\"" + wanted
                     + "\" is neither an included scenario (synod lab lists them) nor a readable" + " file");

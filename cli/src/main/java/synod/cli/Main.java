@@ -131,6 +131,14 @@ public final class Main implements Runnable {
     }
 
     static int run(String... args) {
+        // Java has replaced the bytes that the locale cannot decode, so a znode would get other data than the user
+        // typed.
+        if (args.length > 0 && Verbs.isVerb(args[0]) && String.join("", args).indexOf('\ufffd') >= 0) {
+            System.err.println("synod: an argument is not text in the encoding of the locale, "
+                    + System.getProperty("native.encoding")
+                    + ". For UTF-8, set LC_ALL=C.UTF-8. Other data can come from --file or the standard input");
+            return CommandLine.ExitCode.USAGE;
+        }
         // A single command starts faster if the other commands are not created.
         boolean isSingle = args.length > 0 && (Verbs.isVerb(args[0]) || OTHERS.contains(args[0]));
         try (Verbs verbs = new Verbs()) {

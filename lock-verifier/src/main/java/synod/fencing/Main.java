@@ -1,8 +1,10 @@
 package synod.fencing;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Checks a sequencer for a script. */
 public final class Main {
@@ -23,14 +25,22 @@ public final class Main {
         System.exit(run(args));
     }
 
+    /** Reads the lines by the rules of Synod's other programs. This library must not depend on their reader. */
+    private static List<String> keys(Path file) throws IOException {
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        if (text.indexOf(0) >= 0) {
+            throw new IllegalArgumentException("the encoding is UTF-16 or UTF-32: save the file as UTF-8");
+        }
+        return text.replace("\ufeff", "").lines().toList();
+    }
+
     private static int run(String[] args) {
         if (args.length != 3) {
             System.err.print(USAGE);
             return WRONG_USAGE;
         }
         try {
-            System.out.println(
-                    new SequencerVerifier(Files.readAllLines(Path.of(args[0]))).exclusiveHolder(args[1], args[2]));
+            System.out.println(new SequencerVerifier(keys(Path.of(args[0]))).exclusiveHolder(args[1], args[2]));
             return 0;
         } catch (InvalidSequencerException e) {
             System.err.println("refused: " + e.getMessage());

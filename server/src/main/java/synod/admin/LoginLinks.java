@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import synod.runtime.DurableFile;
 
 /**
  * Links that log a browser in once. A link contains one half of a new token. The other half is in a file next to the token
@@ -37,13 +38,13 @@ public final class LoginLinks {
      */
     public String create(String console, String name, AdminRole role, Instant now) throws IOException {
         TokenFile tokens = new TokenFile(tokenFile);
-        tokens.reload();
-        AdminTokens.Created created = tokens.tokens().with(name, role);
+        AdminTokens.Created created = tokens.read().with(name, role);
         String token = created.secret();
         String code = token.substring(0, token.length() / 2);
         deleteExpired(now);
         tokens.write(created.all());
-        Path file = Files.writeString(fileOf(code), token.substring(code.length()), StandardCharsets.US_ASCII);
+        Path file = fileOf(code);
+        DurableFile.secret(file).orNewLike(tokenFile).replace(token.substring(code.length()));
         Files.setLastModifiedTime(file, FileTime.from(now));
         // Browsers do not send the fragment, so the code reaches no log of a proxy.
         return console + "/#/login?code=" + code;

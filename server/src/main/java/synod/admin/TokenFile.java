@@ -1,15 +1,14 @@
 package synod.admin;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.text.TypedText;
+import synod.runtime.DurableFile;
 
 /** File of {@link AdminTokens}. A running server reads it again after a change. */
 public final class TokenFile {
@@ -21,6 +20,7 @@ public final class TokenFile {
 
     private final Path path;
     private String text = "";
+    private boolean isUnreadable;
     private volatile AdminTokens tokens = AdminTokens.NONE;
 
     public TokenFile(Path path) {
@@ -40,15 +40,32 @@ public final class TokenFile {
     public void reload() {
         String latest;
         try {
-            latest = Files.readString(path, StandardCharsets.UTF_8);
+            latest = TypedText.read(path);
         } catch (NoSuchFileException e) {
             latest = "";
         } catch (IOException e) {
-            latest = "";
-            if (!text.isEmpty()) {
+            if (!isUnreadable) {
                 log.warn("nobody can log in with a token: cannot read {} ({})", path, e.toString());
             }
+            isUnreadable = true;
+            use("");
+            return;
         }
+        isUnreadable = false;
+        use(latest);
+    }
+
+    /**
+     * Reads the file before a change. A missing file has no tokens.
+     *
+     * @throws IOException if the file is unreadable: a change would delete all its tokens
+     */
+    public AdminTokens read() throws IOException {
+        use(Files.notExists(path) ? "" : TypedText.read(path));
+        return tokens;
+    }
+
+    private void use(String latest) {
         if (!latest.equals(text)) {
             text = latest;
             tokens = AdminTokens.parse(latest);
@@ -59,18 +76,16 @@ public final class TokenFile {
     }
 
     /**
-     * Replaces the file in one step. Only its owner may read it.
+     * Replaces the file in one step. It keeps its owner and mode. Only the user of the server may read a new file.
      *
      * @throws IOException if the folder cannot be written
      */
     public void write(AdminTokens all) throws IOException {
-        Path next = path.resolveSibling(path.getFileName() + ".tmp");
-        Files.deleteIfExists(next);
-        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
-        Files.writeString(next, all.text(), StandardCharsets.UTF_8);
-        Files.move(next, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        // The server has created its folder synod, whereas the data folder itself can be a volume of root.
+        Path ofServer = path.resolveSibling("synod");
+        DurableFile.secret(path)
+                .orNewLike(Files.isDirectory(ofServer) ? ofServer : path.resolveSibling("."))
+                .replace(all.text());
     }
 
     /** Returns the token in a header {@code Authorization}; null if there is none, or if it is not valid. */

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.runtime.DurableFile;
 
 /**
  * File of an audit log. At its maximum length it gets the extension {@code .1}, and older files move up to {@code .9}. If a line
@@ -82,6 +83,10 @@ public final class AuditFile implements Consumer<String> {
                 if (Files.exists(old(i))) {
                     Files.move(old(i), old(i + 1), StandardCopyOption.REPLACE_EXISTING);
                 }
+            }
+            if (Files.exists(old(1))) {
+                // The operator may have restricted the readers of the log.
+                DurableFile.of(path).orNewLike(old(1)).replace("");
             }
         }
         OutputStream open = out;

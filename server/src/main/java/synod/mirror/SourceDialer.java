@@ -8,7 +8,6 @@ import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import synod.client.text.TypedText;
 import synod.mirror.apache.ApacheSources;
 import synod.replica.mirror.MirrorLink;
 import synod.replica.mirror.MirrorMessage;
@@ -81,7 +81,7 @@ final class SourceDialer implements AutoCloseable {
         Path file = logins.resolve(isNamed ? config.credentials() : config.name());
         String text;
         try (InputStream in = Files.newInputStream(file)) {
-            text = new String(in.readNBytes(MAX_LOGIN_BYTES), StandardCharsets.UTF_8).strip();
+            text = TypedText.read(file.toString(), in, MAX_LOGIN_BYTES).strip();
         } catch (NoSuchFileException e) {
             if (config.isApache() && !isNamed) {
                 return null;

@@ -56,7 +56,7 @@ public final class FileDisk implements Disk, AutoCloseable {
                 Files.createDirectories(folder);
                 Path parent = folder.toAbsolutePath().getParent();
                 if (parent != null) {
-                    fsyncFolder(parent);
+                    DurableFile.sync(parent);
                 }
             }
             lockFile = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -161,7 +161,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public void fsyncDirectory() {
         try {
-            fsyncFolder(folder);
+            DurableFile.sync(folder);
         } catch (IOException e) {
             throw new DiskFailureException("fsync failed on the folder " + folder + ": " + e.getMessage(), e);
         }
@@ -192,12 +192,6 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     private Path path(String name) {
         return folder.resolve(name);
-    }
-
-    static void fsyncFolder(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     private static FolderInUseException inUse(Path folder, @Nullable Throwable cause) {

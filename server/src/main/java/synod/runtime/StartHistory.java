@@ -2,11 +2,9 @@ package synod.runtime;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -124,7 +122,7 @@ final class StartHistory {
         try {
             if (!Files.exists(oldCopyFile)) {
                 Files.move(ownFile, oldCopyFile, StandardCopyOption.ATOMIC_MOVE);
-                FileDisk.fsyncFolder(ownFile.resolveSibling("."));
+                DurableFile.sync(ownFile.resolveSibling("."));
             }
         } catch (IOException e) {
             log.warn("cannot write {}", oldCopyFile, e);
@@ -173,18 +171,9 @@ final class StartHistory {
     private boolean write(Path file, List<Long> numbers) {
         ByteBuffer bytes = ByteBuffer.allocate((numbers.size() + 1) * Long.BYTES);
         numbers.forEach(bytes::putLong);
-        bytes.putLong(checksum(bytes, bytes.position())).flip();
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
+        bytes.putLong(checksum(bytes, bytes.position()));
         try {
-            try (FileChannel channel = FileChannel.open(
-                    fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
-                channel.force(true);
-            }
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-            FileDisk.fsyncFolder(ownFile.resolveSibling("."));
+            DurableFile.of(file).replace(bytes.array());
             return true;
         } catch (IOException e) {
             log.warn("cannot write {}: {}. An old copy of a data folder may stay undetected", file, e.toString());

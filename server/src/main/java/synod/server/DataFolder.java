@@ -10,13 +10,14 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.client.text.TypedText;
 import synod.kernel.NodeId;
+import synod.runtime.DurableFile;
 import synod.transfer.TransferException;
 import synod.transfer.VoterFolder;
 
@@ -106,10 +107,9 @@ final class DataFolder implements AutoCloseable {
     static @Nullable String readMyId(Path dataDirectory) {
         Path file = dataDirectory.resolve("myid");
         try {
-            // Limit the length, because the file can be anything. Its first bytes are enough to refuse it.
-            try (var in = Files.newInputStream(file)) {
-                return new String(in.readNBytes(64), StandardCharsets.UTF_8);
-            }
+            // As in ZooKeeper, only the first line counts, so a comment after it may have any encoding.
+            String text = TypedText.readProperties(file);
+            return text.substring(0, Math.min(text.length(), 64));
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
@@ -236,7 +236,7 @@ final class DataFolder implements AutoCloseable {
         Path file = root.resolve("format");
         if (!Files.exists(file)) {
             NodeId server = expected == null ? ALONE : expected;
-            writeFormat(root, file, server);
+            DurableFile.of(file).replace(TITLE + "\nformat " + FORMAT + "\nserver " + server.value() + "\n");
             return server;
         }
         List<String> lines =
@@ -262,21 +262,6 @@ final class DataFolder implements AutoCloseable {
         return server;
     }
 
-    private static void writeFormat(Path root, Path file, NodeId server) throws IOException {
-        Path fresh = root.resolve("format.new");
-        String text = TITLE + "\nformat " + FORMAT + "\nserver " + server.value() + "\n";
-        try (FileChannel channel = FileChannel.open(
-                fresh, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        fsync(root);
-    }
-
     /** Returns the number of the server that the folder belongs to. */
     NodeId server() {
         return server;
@@ -291,8 +276,8 @@ final class DataFolder implements AutoCloseable {
                 Files.move(folder, Path.of(folder + suffix));
             }
             Files.createDirectories(folder);
-            fsync(folder.resolve(".."));
-            fsync(folder.resolve("../.."));
+            DurableFile.sync(folder.resolve(".."));
+            DurableFile.sync(folder.resolve("../.."));
         }
     }
 
@@ -308,13 +293,7 @@ final class DataFolder implements AutoCloseable {
         } else {
             Files.deleteIfExists(root.resolve(EXCHANGE));
         }
-        fsync(root);
-    }
-
-    private static void fsync(Path folder) throws IOException {
-        try (FileChannel opened = FileChannel.open(folder, StandardOpenOption.READ)) {
-            opened.force(true);
-        }
+        DurableFile.sync(root);
     }
 
     /** Returns the folder of the snapshots. */

@@ -1,14 +1,15 @@
 package synod.server;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.client.text.TypedText;
+import synod.runtime.DurableFile;
 import synod.wire.quorum.ServerProtocol;
 
 /**
@@ -65,16 +66,20 @@ final class DynamicConfigFiles {
                 file.resolveSibling(file.getFileName() + ".dynamic." + members.substring(end + VERSION.length()));
         written = members;
         try {
-            replace(dynamic, members.substring(0, end));
+            DurableFile.of(dynamic).orNewLike(file).replace(members.substring(0, end));
+            // One character for each byte keeps the other lines in their encoding.
+            byte[] before = TypedText.bytes(file, TypedText.SMALL_BYTES);
             Path backup = file.resolveSibling(file.getFileName() + ".bak");
             if (!Files.exists(backup)) {
-                Files.copy(file, backup);
+                DurableFile.of(backup).orNewLike(file).replace(before);
             }
-            List<String> lines = new ArrayList<>(Files.readAllLines(file));
-            lines.removeIf(line -> line.strip().matches("(server|group|weight)\\..*")
-                    || line.strip().startsWith(POINTER));
-            lines.add(POINTER + dynamic);
-            replace(file, String.join("\n", lines) + "\n");
+            String kept = new String(before, StandardCharsets.ISO_8859_1)
+                    .lines()
+                    .filter(line -> !line.strip().matches("(?s)((server|group|weight)\\.|dynamicConfigFile[=:\\s]).*"))
+                    .map(line -> line + "\n")
+                    .collect(Collectors.joining());
+            DurableFile.of(file)
+                    .replace((kept + POINTER + escaped(dynamic) + "\n").getBytes(StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
             log.warn(
                     "cannot write the new members to {} ({}). The ensemble does not need this file",
@@ -89,10 +94,11 @@ final class DynamicConfigFiles {
         isClosed = true;
     }
 
-    private static void replace(Path target, String text) throws IOException {
-        Path fresh = target.resolveSibling(target.getFileName() + ".tmp");
-        Files.writeString(
-                fresh, text, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-        Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+    /** Returns a path as a value of a property that is the same in every encoding. */
+    private static String escaped(Path path) {
+        return path.toString()
+                .chars()
+                .mapToObj(c -> c == '\\' || c > '~' ? String.format(Locale.ROOT, "\\u%04x", c) : Character.toString(c))
+                .collect(Collectors.joining());
     }
 }

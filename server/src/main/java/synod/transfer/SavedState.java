@@ -2,13 +2,10 @@ package synod.transfer;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,6 +22,7 @@ import synod.replica.log.LogApplier;
 import synod.replica.log.UnusableStateException;
 import synod.replica.transfer.NewState;
 import synod.replica.zookeeper.ZooKeeperState;
+import synod.runtime.DurableFile;
 import synod.runtime.FileDisk;
 import synod.snapshot.DamagedSnapshotException;
 import synod.snapshot.SnapshotStore;
@@ -163,11 +161,11 @@ public record SavedState(ZooKeeperState state, String source) {
             delete(next);
             Files.createDirectories(next);
             String epoch = Long.toString(state.zxid() >>> EPOCH_BITS);
-            write(next.resolve("acceptedEpoch"), epoch);
-            write(next.resolve("currentEpoch"), epoch);
+            DurableFile.of(next.resolve("acceptedEpoch")).replace(epoch);
+            DurableFile.of(next.resolve("currentEpoch")).replace(epoch);
             ZooKeeperFiles.writeSnapshot(next, state);
             if (myid != null) {
-                write(folder.resolve("myid"), myid + "\n");
+                DurableFile.of(folder.resolve("myid")).replace(myid + "\n");
             }
             Files.move(next, version, StandardCopyOption.ATOMIC_MOVE);
             force(folder);
@@ -197,22 +195,9 @@ public record SavedState(ZooKeeperState state, String source) {
         }
     }
 
-    static void write(Path file, String text) throws IOException {
-        try (FileChannel out = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII));
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-    }
-
     static void force(@Nullable Path path) throws IOException {
         if (path != null) {
-            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+            DurableFile.sync(path);
         }
     }
 

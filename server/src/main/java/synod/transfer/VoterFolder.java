@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import synod.kernel.MalformedBytesException;
 import synod.replica.zab.ZabData;
+import synod.runtime.DurableFile;
 import synod.wire.quorum.ZabTransactions;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Transaction;
@@ -108,11 +109,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
     }
 
     private void replace(String name, String content) throws IOException {
-        // Not .tmp: Apache ZooKeeper takes the epoch from a file with that name.
-        Path fresh = file(name + ".new");
-        SavedState.write(fresh, content);
-        Files.move(fresh, file(name), StandardCopyOption.ATOMIC_MOVE);
-        SavedState.force(fresh.getParent());
+        DurableFile.of(file(name)).replace(content);
     }
 
     private long epoch(String name) throws TransferException {

@@ -3,8 +3,10 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -48,6 +50,25 @@ class DynamicConfigFilesTest {
 
         files.write("server.1=a:1:2:participant\nversion=2000000ff");
         assertThat(Files.readAllLines(file)).hasSize(3).last().asString().endsWith(".dynamic.2000000ff");
+    }
+
+    @Test
+    void keepsTheModeAndTheEncodingOfTheFile() throws IOException {
+        Files.writeString(file, "# für db1\r\nserver.1=a:1:2\r\n", StandardCharsets.ISO_8859_1);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        files.write(LINES + "version=1");
+        Path dynamic = folder.resolve("zoo.cfg.dynamic.1");
+        assertThat(Files.readAllLines(file, StandardCharsets.ISO_8859_1))
+                .containsExactly("# für db1", "dynamicConfigFile=" + dynamic);
+        for (Path each : List.of(file, dynamic, folder.resolve("zoo.cfg.bak"))) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(each)))
+                    .isEqualTo("rw-r-----");
+        }
+
+        Files.writeString(file, "\ufeffserver.1=a:1:2\n");
+        files.write(LINES + "version=2");
+        assertThat(Files.readAllLines(file))
+                .containsExactly("dynamicConfigFile=" + folder.resolve("zoo.cfg.dynamic.2"));
     }
 
     @Test

@@ -2,11 +2,13 @@ package synod.cli.admin;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.cli.shell.JsonText;
 import synod.kernel.Bytes;
+import synod.security.Tls;
 import synod.transfer.BackupName;
 import synod.transfer.BackupWriter;
 import synod.transfer.TransferException;
@@ -23,7 +26,7 @@ import synod.transfer.TransferException;
 final class AdminClient {
     static final String DEFAULT_ADDRESS = "127.0.0.1:8080";
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** The server writes a new snapshot before it answers. */
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(30);
@@ -33,8 +36,8 @@ final class AdminClient {
 
     private static final int PIECE_BYTES = 1 << 20;
 
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+    private final HttpClient http;
+    private final String scheme;
     private final String address;
     private final @Nullable String authorization;
 
@@ -42,10 +45,13 @@ final class AdminClient {
     private String body = "";
 
     /**
+     * @param scheme the start of the URL, unless the address has its own
      * @param address host and port of the server's HTTP port
      * @param authorization the header {@code Authorization}, or null
      */
-    AdminClient(String address, @Nullable String authorization) {
+    AdminClient(HttpClient http, String scheme, String address, @Nullable String authorization) {
+        this.http = http;
+        this.scheme = address.contains("://") ? "" : scheme;
         this.address = address;
         this.authorization = authorization;
     }
@@ -109,31 +115,26 @@ final class AdminClient {
         try {
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {
-            throw new AdminException(
-                    AdminException.NOT_CONNECTED,
-                    "no answer from the HTTP port " + address + " (" + e
-                            + "). Name the port with --admin HOST:PORT. The"
-                            + " server's zoo.cfg sets it with admin.serverPort");
+            throw failure("no answer", e);
         }
     }
 
-    /** Reads a file with the caller's login; null without a file. */
-    static @Nullable String authorization(@Nullable Path file) {
-        if (file == null) {
-            return null;
+    private AdminException failure(String what, IOException cause) {
+        boolean isSecure = (scheme + address).startsWith("https://");
+        String advice;
+        if (Tls.isTlsFailure(cause)) {
+            advice = Tls.reason(cause)
+                    + "). Check that the port uses TLS, that --tls-trust has the issuer of its certificate,"
+                    + " and that the certificate names this host. With admin.needClientAuth, add --tls-key";
+        } else if (cause instanceof ConnectException || cause instanceof HttpTimeoutException) {
+            advice = cause
+                    + "). Name the port with --admin HOST:PORT. The server's zoo.cfg sets it with admin.serverPort";
+        } else {
+            advice = cause + "). Check that this is the admin.serverPort of a running server. "
+                    + (isSecure ? "With admin.needClientAuth, add --tls-key" : "If it uses TLS, add --tls-trust FILE");
         }
-        try {
-            String text = Files.readString(file, StandardCharsets.UTF_8).strip();
-            int colon = text.indexOf(':');
-            if (colon < 1 || text.indexOf('\n') >= 0) {
-                throw new AdminException(
-                        AdminException.USAGE,
-                        file + " must have one line, as synod token create prints it, or digest:user:password");
-            }
-            return text.substring(0, colon) + ' ' + text.substring(colon + 1);
-        } catch (IOException e) {
-            throw new AdminException(AdminException.USAGE, "cannot read " + file + ": " + e);
-        }
+        return new AdminException(
+                AdminException.NOT_CONNECTED, what + " from the HTTP port " + address + " (" + advice, cause);
     }
 
     /**
@@ -164,11 +165,7 @@ final class AdminClient {
                 return file;
             }
         } catch (IOException e) {
-            throw new AdminException(
-                    AdminException.NOT_CONNECTED,
-                    "no backup from the HTTP port " + address + " (" + e
-                            + "). Name the port with --admin HOST:PORT. The"
-                            + " server's zoo.cfg sets it with admin.serverPort");
+            throw failure("no backup", e);
         }
     }
 
@@ -209,7 +206,7 @@ final class AdminClient {
 
     private URI uri(String command) {
         try {
-            return URI.create((address.contains("://") ? "" : "http://") + address + "/commands/" + command);
+            return URI.create(scheme + address + "/commands/" + command);
         } catch (IllegalArgumentException e) {
             throw new AdminException(AdminException.USAGE, "--admin must be HOST:PORT, not " + address);
         }

@@ -10,6 +10,11 @@ final class AdminException extends RuntimeException {
 
     private final int exitCode;
 
+    AdminException(int exitCode, String message, Throwable cause) {
+        this(exitCode, message);
+        initCause(cause);
+    }
+
     AdminException(int exitCode, String message) {
         super(message);
         this.exitCode = exitCode;

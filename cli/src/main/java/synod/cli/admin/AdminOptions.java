@@ -1,7 +1,6 @@
 package synod.cli.admin;
 
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options that name the HTTP port of a server and the login for it. */
@@ -13,17 +12,16 @@ final class AdminOptions {
             description = "HTTP port of any server (${DEFAULT-VALUE}).")
     private String address = "";
 
-    @Option(names = "--auth-file", paramLabel = "FILE", description = "File with your login, from synod token create.")
-    private @Nullable Path authFile;
+    @Mixin
+    private AdminLogin login = new AdminLogin();
 
     /** Returns these options as the end of a command line. */
     String text() {
-        return (address.equals(AdminClient.DEFAULT_ADDRESS) ? "" : " --admin " + address) + " --auth-file "
-                + (authFile == null ? "FILE" : authFile);
+        return (address.equals(AdminClient.DEFAULT_ADDRESS) ? "" : " --admin " + address) + login.text();
     }
 
     /** Returns a client for the server. */
     AdminClient client() {
-        return new AdminClient(address, AdminClient.authorization(authFile));
+        return login.client(address);
     }
 }

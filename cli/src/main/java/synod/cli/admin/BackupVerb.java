@@ -5,10 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.transfer.BackupFolder;
@@ -69,21 +68,10 @@ public final class BackupVerb {
     int save(
             @Parameters(paramLabel = "FILE", description = "New file, or a folder, which then gets a new file.")
                     Path target,
-            @Option(
-                            names = "--admin",
-                            paramLabel = "HOST:PORT",
-                            defaultValue = AdminClient.DEFAULT_ADDRESS,
-                            description = "HTTP port of any server (${DEFAULT-VALUE}).")
-                    String admin,
-            @Option(
-                            names = "--auth-file",
-                            paramLabel = "FILE",
-                            description = "File with your login, from synod token create.")
-                    @Nullable
-                    Path authFile)
+            @Mixin AdminOptions server)
             throws InterruptedException {
         return run(out -> {
-            AdminClient client = new AdminClient(admin, AdminClient.authorization(authFile));
+            AdminClient client = server.client();
             Path file = client.download(target);
             out.println(file + " contains " + summary(file));
         });

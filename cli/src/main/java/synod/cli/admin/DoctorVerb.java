@@ -1,7 +1,8 @@
 package synod.cli.admin;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.net.ConnectException;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,12 +12,14 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.admin.AdminSettings;
 import synod.cli.shell.JsonText;
+import synod.client.text.TypedText;
 import synod.server.DoctorCommand;
 import synod.server.doctor.DoctorFinding;
 import synod.server.doctor.DoctorReport;
@@ -66,8 +69,8 @@ public final class DoctorVerb implements Callable<Integer> {
             description = "Asks running servers at their HTTP ports (8080), and compares them.")
     private List<String> servers = new ArrayList<>();
 
-    @Option(names = "--auth-file", paramLabel = "FILE", description = "File with your login, if the servers need one.")
-    private @Nullable Path authFile;
+    @Mixin
+    private AdminLogin login = new AdminLogin();
 
     @Option(
             names = "--kubernetes",
@@ -115,12 +118,11 @@ public final class DoctorVerb implements Callable<Integer> {
     }
 
     private DoctorReport ensemble() throws InterruptedException {
-        String login = AdminClient.authorization(authFile);
         List<DoctorAnswer> answers = new ArrayList<>();
         List<DoctorFinding> failures = new ArrayList<>();
         for (String server : servers) {
             String address = server.matches(".*:[0-9]+") ? server : server + ":" + AdminSettings.DEFAULT_PORT;
-            AdminClient client = new AdminClient(address, login);
+            AdminClient client = login.client(address);
             try {
                 // The second answer comes at once, so it shows the clock of the server exactly.
                 client.page("/doctor");
@@ -129,7 +131,7 @@ public final class DoctorVerb implements Callable<Integer> {
                 answers.add(new DoctorAnswer(address, fields, sent, System.currentTimeMillis()));
             } catch (AdminException e) {
                 failures.add(
-                        e.exitCode() == AdminException.NOT_CONNECTED
+                        e.getCause() instanceof ConnectException || e.getCause() instanceof HttpTimeoutException
                                 ? FindingKind.NO_ANSWER.of(
                                         "There is no HTTP answer from " + address + ".",
                                         "Start the server, or name its admin.serverPort. That is not the port for clients.")
@@ -143,7 +145,8 @@ public final class DoctorVerb implements Callable<Integer> {
         try {
             byte[] json = name.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(name));
             return KubernetesChecks.of(
-                    JsonText.parse(new String(json, StandardCharsets.UTF_8)), DoctorCommand.stopPatienceMillis(file));
+                    JsonText.parse(TypedText.decode(name.equals("-") ? "the standard input" : name, json)),
+                    DoctorCommand.stopPatienceMillis(file));
         } catch (NoSuchFileException e) {
             throw new AdminException(AdminException.USAGE, "there is no file " + name);
         } catch (IOException e) {

@@ -2,21 +2,21 @@ package synod.cli.admin;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.changes.Position;
 import synod.cli.shell.HumanText;
 import synod.cli.shell.JsonText;
+import synod.runtime.DurableFile;
 
 /** The steps of {@code synod mirror} that need several requests to a server. */
 final class MirrorClient {
@@ -201,13 +201,11 @@ final class MirrorClient {
         try {
             read(null, after, Map.of(), event -> lines.add(JsonText.line(event.values())));
             // The file has data and access lists, whatever these allow.
-            if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.createFile(
-                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            } else {
-                Files.createFile(file);
+            if (Files.exists(file)) {
+                throw new FileAlreadyExistsException(file.toString());
             }
-            Files.write(file, lines, StandardCharsets.UTF_8, StandardOpenOption.SYNC);
+            DurableFile.secret(file)
+                    .replace(lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
         } catch (IOException | AdminException e) {
             throw failure("cannot save the branch (" + (e instanceof IOException ? e : e.getMessage())
                     + "). Nothing has changed. Take a backup, and add --discard-branch");

@@ -1,6 +1,5 @@
 package synod.cli.admin;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options that name the HTTP ports of all servers, and the questions to those ports about a migration. */
@@ -23,8 +23,8 @@ final class SwitchOptions {
             description = "HTTP ports of all servers.")
     private List<String> addresses = new ArrayList<>();
 
-    @Option(names = "--auth-file", paramLabel = "FILE", description = "File with your login, from synod token create.")
-    private @Nullable Path authFile;
+    @Mixin
+    private AdminLogin login = new AdminLogin();
 
     @Option(
             names = "--timeout",
@@ -66,8 +66,7 @@ final class SwitchOptions {
     }
 
     Report ask(String address) throws InterruptedException {
-        AdminClient client =
-                clients.computeIfAbsent(address, named -> new AdminClient(named, AdminClient.authorization(authFile)));
+        AdminClient client = clients.computeIfAbsent(address, login::client);
         return new Report(address, client, client.run("migration"));
     }
 

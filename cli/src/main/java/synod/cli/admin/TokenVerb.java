@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
 import synod.admin.AdminRole;
 import synod.admin.AdminTokens;
 import synod.admin.TokenFile;
+import synod.client.text.TypedText;
 
 /** Implements {@code synod token}, which manages the logins for the HTTP port of a server. */
 @Command(
@@ -23,10 +24,10 @@ import synod.admin.TokenFile;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Run it on the machine of the server, as the owner of its data folder. The file",
-            "admin-tokens in this folder contains only a hash of each token. A running",
-            "server reads the file within seconds. For an ensemble, copy the file to the",
-            "other servers.",
+            "Run it on the machine of the server, as the user of the server or as root.",
+            "The file admin-tokens in this folder contains only a hash of each token. A",
+            "running server reads the file within seconds. For an ensemble, copy the file to",
+            "the other servers.",
             "",
             "Roles: viewer reads metrics and lists, operator also takes backups and finishes",
             "upgrades, mirror follows all changes and may fence this ensemble, admin does",
@@ -98,13 +99,13 @@ public final class TokenVerb {
         }
         if (source != null) {
             try {
-                String token = Files.readString(source).strip();
+                String token = TypedText.read(source).strip();
                 return change(
                         location,
                         file -> file.write(
                                 file.tokens().with(name, given, token).all()));
             } catch (IOException e) {
-                return usage("cannot read " + source + ": " + e);
+                return usage("cannot read --from: " + e);
             }
         }
         return change(location, file -> {
@@ -145,13 +146,13 @@ public final class TokenVerb {
     private int change(Location location, Change change) {
         try {
             TokenFile file = new TokenFile(location.path());
-            file.reload();
+            file.read();
             change.run(file);
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
             return usage(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            spec.commandLine().getErr().println("synod: cannot write " + location.path() + ": " + e);
+            spec.commandLine().getErr().println("synod: cannot read or write " + location.path() + ": " + e);
             return ExitCode.SOFTWARE;
         }
     }

@@ -1,12 +1,10 @@
 package synod.cli.admin;
 
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -71,20 +69,15 @@ public final class UpgradeVerb {
                             paramLabel = "HOST:PORT",
                             description = "HTTP ports of all servers.")
                     List<String> addresses,
-            @Option(
-                            names = "--auth-file",
-                            paramLabel = "FILE",
-                            description = "File with your login, if the ports need one.")
-                    @Nullable
-                    Path authFile)
+            @Mixin AdminLogin login)
             throws InterruptedException {
         return run(() -> {
-            String login = AdminClient.authorization(authFile);
             Map<String, String> metrics = new LinkedHashMap<>();
             for (String address : addresses) {
-                metrics.put(address, new AdminClient(address, login).metrics());
+                metrics.put(address, login.client(address).metrics());
             }
-            UpgradeStatus status = UpgradeStatus.of(new AdminClient(addresses.get(0), login).run("upgrade"));
+            UpgradeStatus status =
+                    UpgradeStatus.of(login.client(addresses.get(0)).run("upgrade"));
             UpgradeCheck check = new UpgradeCheck(
                     metrics,
                     status.servers().stream().map(UpgradeStatus.Server::id).toList());

@@ -5,12 +5,11 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Consumer;
+import synod.client.text.TypedText;
+import synod.runtime.DurableFile;
 
 /**
  * File system of a container, with the checks that all set-ups share.
@@ -84,7 +83,7 @@ record ContainerFiles(Path root, List<Path> mounts, Consumer<String> notes) {
         if (!Files.exists(file)) {
             write(file, wanted + "\n");
         }
-        String kept = Files.readString(file).strip();
+        String kept = TypedText.readProperties(file).strip();
         if (!kept.equals(wanted)) {
             notes.accept("this is server " + kept + ", as " + file + " says, although " + source + " gives " + wanted);
         }
@@ -114,19 +113,13 @@ record ContainerFiles(Path root, List<Path> mounts, Consumer<String> notes) {
     /** Returns the keys of a configuration file. */
     static Properties read(Path file) throws IOException {
         Properties keys = new Properties();
-        keys.load(new StringReader(Files.readString(file, StandardCharsets.ISO_8859_1)));
+        keys.load(new StringReader(TypedText.readProperties(file)));
         return keys;
     }
 
-    /** Replaces a file in one step. Other users cannot read it, because it may contain passwords. */
+    /** Replaces a file in one step. Other users cannot read a new one, because it may contain passwords. */
     static void write(Path file, String text) throws IOException {
-        Path folder = Files.createDirectories(file.resolve("..").normalize());
-        Path fresh = Files.createTempFile(
-                folder,
-                "new",
-                null,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
-        Files.writeString(fresh, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.createDirectories(file.resolve("..").normalize());
+        DurableFile.secret(file).orNewWith("rw-r-----").replace(text);
     }
 }

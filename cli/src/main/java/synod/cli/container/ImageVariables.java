@@ -1,7 +1,6 @@
 package synod.cli.container;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -11,6 +10,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import synod.client.text.TypedText;
+import synod.client.text.UnreadableTextException;
 
 /** Environment variables of a container. An empty variable counts as not set. {@code NAME_FILE} names a file with the value. */
 final class ImageVariables {
@@ -36,7 +37,9 @@ final class ImageVariables {
             return values.getOrDefault(name, fallback).strip();
         }
         try {
-            return Files.readString(Path.of(file)).strip();
+            return TypedText.read(Path.of(file)).strip();
+        } catch (UnreadableTextException e) {
+            throw new SetupException(name + FILE + ": " + e.getMessage());
         } catch (IOException e) {
             throw new SetupException(name + FILE + " names " + file + ", which cannot be read ("
                     + e.getClass().getSimpleName() + "). Mount it, and allow the user of the container to read it");

@@ -1,9 +1,9 @@
 package synod.cli.shell;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -11,6 +11,9 @@ import synod.client.Auth;
 import synod.client.Client;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.client.text.TypedText;
+import synod.security.JaasFile;
+import synod.security.SaslConfigurationException;
 
 /** Options for the connection: servers, timeout, credentials and TLS. */
 public final class ConnectionOptions {
@@ -76,12 +79,27 @@ public final class ConnectionOptions {
     private List<Auth> credentials() throws IOException {
         List<String> all = new ArrayList<>(auths);
         if (authFile != null) {
-            String text = new String(WriteArguments.readFile(authFile), StandardCharsets.UTF_8);
-            text.lines()
+            TypedText.decode(authFile, WriteArguments.readFile(authFile))
+                    .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .forEach(all::add);
         }
+        if (all.contains("sasl:")) {
+            loadJaas();
+        }
         return all.stream().map(ConnectionOptions::credential).toList();
+    }
+
+    /** Reads the JAAS configuration as a server does. Java's own errors can contain a password. */
+    private static void loadJaas() {
+        String file = System.getProperty(JaasFile.PROPERTY);
+        try {
+            if (file != null) {
+                Configuration.setConfiguration(JaasFile.read(file));
+            }
+        } catch (SaslConfigurationException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
     }
 
     static Auth credential(String text) {

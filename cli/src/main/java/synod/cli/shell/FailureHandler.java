@@ -11,6 +11,7 @@ import picocli.CommandLine.ParseResult;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
+import synod.client.text.UnreadableTextException;
 
 /** Reports the failure of a command, and determines the exit code. */
 final class FailureHandler implements IExecutionExceptionHandler {
@@ -45,7 +46,7 @@ final class FailureHandler implements IExecutionExceptionHandler {
         if (failure instanceof NotConnectedException) {
             return report(NOT_CONNECTED, null, String.valueOf(failure.getMessage()), isJson);
         }
-        if (failure instanceof UsageException) {
+        if (failure instanceof UsageException || failure instanceof UnreadableTextException) {
             return report(CommandLine.ExitCode.USAGE, null, String.valueOf(failure.getMessage()), isJson);
         }
         if (failure instanceof IOException || failure instanceof UncheckedIOException) {

@@ -1,6 +1,5 @@
 package synod.cli.shell;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +8,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.client.text.TypedText;
+import synod.client.text.UnreadableTextException;
 
 /** Implements {@code import}, which writes the text of {@code export} to an ensemble. */
 @Command(
@@ -44,9 +45,11 @@ final class ImportVerb implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Map<String, SavedTree.Znode> saved;
         InputLimit limit = InputLimit.ofSubtree();
-        try (BufferedReader reader = Files.newBufferedReader(file)) {
+        try (TypedText reader = new TypedText(file.toString(), Files.newInputStream(file), limit.maxBytes())) {
             limit.check(file.toString(), Files.size(file));
             saved = SubtreeText.parse(file.toString(), reader);
+        } catch (UnreadableTextException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new UsageException("cannot read " + file + " (" + e + "): name a file of synod export");
         }

@@ -1,7 +1,6 @@
 package synod.cli.shell;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import synod.client.Call;
 import synod.client.ServerErrorException;
+import synod.client.text.TypedText;
 import synod.tree.Stat;
 import synod.wire.zookeeper.ReplyDecoder;
 
@@ -77,13 +77,13 @@ final class MultiVerb implements Callable<Integer> {
             throw new UsageException("use OPERATION or --file, not both");
         }
         if (isInput) {
-            return text(context.standardInput());
+            return text("the standard input", context.standardInput());
         }
-        return source == null ? given : text(WriteArguments.readFile(source));
+        return source == null ? given : text(source, WriteArguments.readFile(source));
     }
 
-    private static List<String> text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8).lines().toList();
+    private static List<String> text(String name, byte[] bytes) throws IOException {
+        return TypedText.decode(name, bytes).lines().toList();
     }
 
     /** Throws if the server refused the multi. Its first result with an error belongs to the operation that failed. */

@@ -1,25 +1,23 @@
 package synod.cli.shell;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import synod.client.text.TypedText;
 
 /** Lines from a pipe or a file, without a prompt and a history. */
 final class PipedLines implements LineSource {
-    private final BufferedReader in;
+    private final TypedText in;
     private final Printer out;
 
     PipedLines(InputStream in, Printer out) {
-        this.in = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+        this.in = new TypedText("the standard input", in, InputLimit.ofRequest().maxBytes());
         this.out = out;
     }
 
     @Override
     public @Nullable String next(String prompt) throws IOException {
-        return in.readLine();
+        return in.nextLine();
     }
 
     @Override

@@ -15,6 +15,7 @@ import synod.client.Client;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
+import synod.client.text.UnreadableTextException;
 
 /** Implements {@code shell}, which runs all commands in one session. */
 @Command(
@@ -76,7 +77,7 @@ final class ShellVerb implements Callable<Integer> {
             return report(err, FailureHandler.REFUSED, reason == null ? String.valueOf(e.getMessage()) : reason);
         } catch (LoginFailedException e) {
             return report(err, FailureHandler.REFUSED, String.valueOf(e.getMessage()));
-        } catch (UsageException e) {
+        } catch (UsageException | UnreadableTextException e) {
             return report(err, CommandLine.ExitCode.USAGE, String.valueOf(e.getMessage()));
         }
     }

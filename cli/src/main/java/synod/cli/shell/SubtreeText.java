@@ -1,6 +1,5 @@
 package synod.cli.shell;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -10,6 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.client.AccessRule;
 import synod.client.CreateOptions;
+import synod.client.text.TypedText;
 import synod.kernel.Bytes;
 
 /** Text form of a subtree: one JSON object per znode and line, with its path, data and access list. */
@@ -30,10 +30,10 @@ final class SubtreeText {
      * @param name the name of the file, for messages
      * @throws UsageException if a line is wrong
      */
-    static Map<String, SavedTree.Znode> parse(String name, BufferedReader lines) throws IOException {
+    static Map<String, SavedTree.Znode> parse(String name, TypedText lines) throws IOException {
         Map<String, SavedTree.Znode> znodes = new LinkedHashMap<>();
         int number = 0;
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        for (String line = lines.nextLine(); line != null; line = lines.nextLine()) {
             number++;
             try {
                 if (!line.isBlank()) {

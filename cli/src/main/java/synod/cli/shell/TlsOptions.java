@@ -1,9 +1,15 @@
 package synod.cli.shell;
 
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import synod.client.Transport;
@@ -64,7 +70,40 @@ public final class TlsOptions {
         };
     }
 
-    private boolean isUsed() {
+    /** Returns the context for an HTTP client, which checks the host name unless the options disable that. */
+    public SSLContext forHttp() {
+        StoreFile keys = store("--tls-key", key);
+        StoreFile trusted = store("--tls-trust", trust);
+        try {
+            TrustManager checks = (trusted == null ? trustOfJava() : ClientTls.trust(trusted)).getTrustManagers()[0];
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    keys == null ? null : ClientTls.keys(keys).getKeyManagers(),
+                    new TrustManager[] {isAnyHost ? new AnyHostTrust((X509TrustManager) checks) : checks},
+                    null);
+            return context;
+        } catch (GeneralSecurityException | TlsConfigurationException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static TrustManagerFactory trustOfJava() throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init((KeyStore) null);
+        return factory;
+    }
+
+    /** Returns the given options as the end of a command line. */
+    public String text() {
+        return (isEnabled ? " --tls" : "")
+                + (trust == null ? "" : " --tls-trust " + trust)
+                + (key == null ? "" : " --tls-key " + key)
+                + (passwordFile == null ? "" : " " + PASSWORD + " " + passwordFile)
+                + (isAnyHost ? " --tls-any-host" : "");
+    }
+
+    /** Returns true if any of the options is given. */
+    public boolean isUsed() {
         return isEnabled || trust != null || key != null || passwordFile != null || isAnyHost;
     }
 

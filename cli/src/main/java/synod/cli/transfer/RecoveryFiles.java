@@ -2,7 +2,6 @@ package synod.cli.transfer;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,8 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import synod.cli.shell.JsonText;
+import synod.client.text.TypedText;
+import synod.client.text.UnreadableTextException;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -25,7 +26,7 @@ import synod.kernel.MalformedBytesException;
 import synod.multipaxos.Entry;
 import synod.paxos.Ballot;
 import synod.replica.transfer.RecoveryPlan;
-import synod.transfer.SavedState;
+import synod.runtime.DurableFile;
 import synod.transfer.TransferException;
 import synod.wire.peer.ValueCodec;
 
@@ -81,10 +82,8 @@ final class RecoveryFiles {
                         throw new TransferException(file + " exists already, with other content: choose another name");
                     }
                 }
-            } else {
-                SavedState.restrictToOwner(Files.createFile(file));
             }
-            Files.writeString(file, text + "\n");
+            DurableFile.secret(file).replace(text + "\n");
         } catch (IOException e) {
             throw new TransferException("cannot write " + file + ": " + e);
         }
@@ -134,11 +133,14 @@ final class RecoveryFiles {
 
     private static Map<String, @Nullable Object> read(Path file, String kind, String command) throws TransferException {
         try {
-            Map<String, @Nullable Object> object = JsonText.parse(Files.readString(file));
+            Map<String, @Nullable Object> object =
+                    JsonText.parse(TypedText.decode(file.toString(), Files.readAllBytes(file)));
             if (kind.equals(object.get("kind"))) {
                 return object;
             }
-        } catch (CharacterCodingException | IllegalArgumentException e) {
+        } catch (UnreadableTextException e) {
+            throw new TransferException(file + " is not a file of " + command + ": " + e.getMessage());
+        } catch (IllegalArgumentException e) {
             // The message below says what to use.
         } catch (IOException e) {
             throw new TransferException("cannot read " + file + ": " + e);

@@ -2,11 +2,12 @@ package synod.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import synod.client.AccessRule;
+import synod.client.text.TypedText;
 
 final class SubtreeTextTest {
     private static String line(String path) {
@@ -14,7 +15,8 @@ final class SubtreeTextTest {
     }
 
     private static void parse(String name, String... lines) throws IOException {
-        SubtreeText.parse(name, new BufferedReader(new StringReader(String.join("\n", lines))));
+        byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
+        SubtreeText.parse(name, new TypedText(name, new ByteArrayInputStream(text), text.length));
     }
 
     private static void assertRefused(String second, String reason) {
