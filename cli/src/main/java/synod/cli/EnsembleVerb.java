@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,8 @@ import synod.admin.AdminRole;
 import synod.admin.LoginLinks;
 import synod.admin.TokenFile;
 import synod.cli.admin.LoginVerb;
+import synod.kernel.HostPort;
+import synod.runtime.DurableFile;
 
 /** Implements {@code synod ensemble}, which runs several servers on this machine, each in its own process. */
 @Command(
@@ -38,6 +41,7 @@ import synod.cli.admin.LoginVerb;
             "",
             "Server N uses port P+N-1 for clients, P+100+N-1 for locks, P+200+N-1 for the",
             "web console and other HTTP requests, and P+1000+N-1 for the other servers.",
+            "Only programs on this machine can connect, unless you set --listen.",
             "If you start the command again with the same folder, it keeps the data.",
             "To start a killed server again: synod server DIR/N/zoo.cfg",
             "",
@@ -47,6 +51,7 @@ import synod.cli.admin.LoginVerb;
             "  synod ensemble -D synod.reads=lease -D 4lw.commands.whitelist=*"
         })
 final class EnsembleVerb implements Callable<Integer> {
+    private static final String LOOPBACK = "127.0.0.1";
     private static final String WHITELIST = "4lw.commands.whitelist";
 
     /** Lines of {@code -D} with which the printed link would not work. */
@@ -79,6 +84,15 @@ final class EnsembleVerb implements Callable<Integer> {
             description = "First client port (${DEFAULT-VALUE}).",
             defaultValue = "2181")
     private int basePort = 2181;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "ADDRESS",
+            description =
+                    "Address of all ports (${DEFAULT-VALUE}). 0.0.0.0 opens the client, lock and HTTP ports on all"
+                            + " addresses. The client and lock ports need no login.",
+            defaultValue = LOOPBACK)
+    private InetAddress listen = InetAddress.getLoopbackAddress();
 
     @Option(
             names = "-D",
@@ -136,6 +150,11 @@ final class EnsembleVerb implements Callable<Integer> {
     }
 
     private void refusePortsInUse() {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(listen, 0));
+        } catch (IOException e) {
+            throw new UserErrorException("--listen must be an address of this machine, not " + listen.getHostAddress());
+        }
         for (int number = 1; number <= servers; number++) {
             List<Integer> ports = List.of(
                     basePort + number - 1,
@@ -145,7 +164,7 @@ final class EnsembleVerb implements Callable<Integer> {
             for (int port : ports) {
                 try (ServerSocket probe = new ServerSocket()) {
                     probe.setReuseAddress(true);
-                    probe.bind(new InetSocketAddress(port));
+                    probe.bind(new InetSocketAddress(listen, port));
                 } catch (IOException e) {
                     throw new UserErrorException("port " + port + " is in use; choose others with --base-port");
                 }
@@ -162,11 +181,14 @@ final class EnsembleVerb implements Callable<Integer> {
                 "  connect string   " + connectString(),
                 "  use it           export SYNOD_SERVER=" + connectString()));
         if (lines.stream().noneMatch(line -> line.matches(OWN_ADMIN_PORT))) {
-            String admin = "127.0.0.1:" + (basePort + ADMIN_DISTANCE);
+            String admin = address(basePort + ADMIN_DISTANCE);
             String link = new LoginLinks(tokenFile())
                     .create("http://" + admin, "ensemble" + LoginVerb.SUFFIX, AdminRole.ADMIN, Instant.now());
             summary.add("  web console      " + link);
             summary.add("  log in again     bin/synod login --data-dir " + quoted(home) + " --admin " + admin);
+        }
+        if (listen.isAnyLocalAddress()) {
+            summary.add("  other machines   can use the same ports at every address of this machine");
         }
         summary.addAll(List.of(
                 "  data             " + home + ", one folder for each server",
@@ -193,10 +215,15 @@ final class EnsembleVerb implements Callable<Integer> {
         return text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
+    /** Returns the address at which programs on this machine reach a port. The servers use it too. */
+    private String address(int port) {
+        return new HostPort(listen.isAnyLocalAddress() ? LOOPBACK : listen.getHostAddress(), port).toString();
+    }
+
     private String connectString() {
         List<String> addresses = new ArrayList<>();
         for (int number = 1; number <= servers; number++) {
-            addresses.add("127.0.0.1:" + (basePort + number - 1));
+            addresses.add(address(basePort + number - 1));
         }
         return String.join(",", addresses);
     }
@@ -204,8 +231,9 @@ final class EnsembleVerb implements Callable<Integer> {
     private void start(int number, CountDownLatch ready, PrintWriter out) throws IOException {
         Path home = folder.toAbsolutePath().resolve(Integer.toString(number));
         Files.createDirectories(home);
-        Files.writeString(home.resolve("myid"), number + "\n");
-        Path file = Files.writeString(home.resolve("zoo.cfg"), configuration(home, number));
+        DurableFile.of(home.resolve("myid")).replace(number + "\n");
+        Path file = home.resolve("zoo.cfg");
+        DurableFile.of(file).replace(configuration(home, number));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
@@ -229,7 +257,9 @@ final class EnsembleVerb implements Callable<Integer> {
                 new StringBuilder("# Written by synod ensemble, which replaces this file at its next start.\n");
         text.append("tickTime=2000\ninitLimit=10\nsyncLimit=5\n");
         text.append("dataDir=").append(home.toString().replace("\\", "\\\\")).append('\n');
-        text.append("admin.serverAddress=127.0.0.1\n");
+        for (String key : addressKeys()) {
+            text.append(key).append('=').append(listen.getHostAddress()).append('\n');
+        }
         text.append("admin.serverPort=")
                 .append(basePort + ADMIN_DISTANCE + number - 1)
                 .append('\n');
@@ -252,14 +282,32 @@ final class EnsembleVerb implements Callable<Integer> {
             text.append("standaloneEnabled=false\n");
         }
         for (int other = 1; other <= servers; other++) {
-            text.append("server.").append(other).append("=127.0.0.1:");
-            text.append(basePort + PEER_DISTANCE + other - 1).append(':');
+            text.append("server.").append(other).append('=');
+            text.append(address(basePort + PEER_DISTANCE + other - 1)).append(':');
             text.append(basePort + ELECTION_DISTANCE + other - 1).append('\n');
         }
         for (String line : lines) {
             text.append(line).append('\n');
         }
         return text.toString();
+    }
+
+    /** Returns the keys for the addresses of all ports, also of those that {@code -D} opens, unless {@code -D} sets them. */
+    private List<String> addressKeys() {
+        List<String> keys = new ArrayList<>(List.of("clientPortAddress", "admin.serverAddress", "synod.locks.address"));
+        if (isGiven("secureClientPort")) {
+            keys.add("secureClientPortAddress");
+        }
+        if (isGiven("metricsProvider.className")) {
+            keys.add("metricsProvider.httpHost");
+        }
+        keys.removeIf(this::isGiven);
+        return keys;
+    }
+
+    private boolean isGiven(String key) {
+        return lines.stream()
+                .anyMatch(line -> line.strip().split("[=:\\s]", 2)[0].equals(key));
     }
 
     /** Returns a line with one port of each server. */
