@@ -2,7 +2,6 @@ package synod.session;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.LongMap;
 
 /**
@@ -31,8 +30,10 @@ public final class LocalSessions {
     private static final int SECONDS_SHIFT = 16;
     private static final long BELOW_SERVER = (1L << SERVER_SHIFT) - 1;
 
+    private record Session(int timeoutMillis, PasswordHash hash) {}
+
     private final SessionTimers timers;
-    private final LongMap<Integer> timeouts = new LongMap<>();
+    private final LongMap<Session> sessions = new LongMap<>();
     private final LongMap<Integer> leaving = new LongMap<>();
     private final List<Long> temporary = new ArrayList<>();
     private final long prefix;
@@ -61,15 +62,20 @@ public final class LocalSessions {
         return id >>> HIGH_SHIFT == HIGH_BYTE;
     }
 
+    /** Returns the id of a local session that has the lower 56 of these bits. */
+    static long idOf(long bits) {
+        return HIGH_BYTE << HIGH_SHIFT | (bits & ((1L << HIGH_SHIFT) - 1));
+    }
+
     /**
      * Creates a session and returns its id.
      *
      * @param isTemporary true if {@link #endTemporary} ends the session
      */
-    public long create(int timeoutMillis, boolean isTemporary, long now) {
+    public long create(int timeoutMillis, boolean isTemporary, long now, PasswordHash hash) {
         lastNumber = (lastNumber + 1) & BELOW_SERVER;
         long id = prefix | lastNumber;
-        timeouts.put(id, timeoutMillis);
+        sessions.put(id, new Session(timeoutMillis, hash));
         timers.add(id, timeoutMillis, now);
         if (isTemporary) {
             temporary.add(id);
@@ -79,12 +85,18 @@ public final class LocalSessions {
 
     /** Returns true if the session exists here and is not being upgraded. */
     public boolean contains(long id) {
-        return timeouts.find(id) != null;
+        return sessions.find(id) != null;
+    }
+
+    /** Returns the hash of a session's password; none if the password follows from the id, or if {@link #contains} is false. */
+    public PasswordHash hash(long id) {
+        Session session = sessions.find(id);
+        return session == null ? PasswordHash.NONE : session.hash;
     }
 
     /** Changes the timeout of a session, if it exists here, and restarts the timeout. */
     public void attach(long id, int timeoutMillis, long now) {
-        timeouts.put(id, timeoutMillis);
+        sessions.put(id, new Session(timeoutMillis, hash(id)));
         timers.add(id, timeoutMillis, now);
     }
 
@@ -96,19 +108,19 @@ public final class LocalSessions {
     /** Ends a session. Returns false if it did not exist here. */
     public boolean close(long id) {
         timers.remove(id);
-        return timeouts.remove(id) != null;
+        return sessions.remove(id) != null;
     }
 
     /** Starts the upgrade of a session to a session of the log. Returns its timeout in milliseconds. */
     public int beginUpgrade(long id) {
-        @Nullable Integer timeout = timeouts.remove(id);
-        if (timeout == null) {
+        Session session = sessions.remove(id);
+        if (session == null) {
             throw new IllegalArgumentException(
                     "session " + Long.toHexString(id) + " is not a local session of this server");
         }
         timers.remove(id);
-        leaving.put(id, timeout);
-        return timeout;
+        leaving.put(id, session.timeoutMillis);
+        return session.timeoutMillis;
     }
 
     /** Returns true if the session is being upgraded. */
@@ -135,7 +147,7 @@ public final class LocalSessions {
 
     /** Returns the number of local sessions. */
     public int size() {
-        return timeouts.size();
+        return sessions.size();
     }
 
     /** Starts or stops the timers. */
@@ -150,8 +162,8 @@ public final class LocalSessions {
     /** Ends every session that has expired, and reports it. */
     public void expire(long now, Expired expired) {
         timers.expire(now, (id, silentMillis) -> {
-            @Nullable Integer timeout = timeouts.remove(id);
-            expired.onExpired(id, timeout == null ? 0 : timeout, silentMillis);
+            Session session = sessions.remove(id);
+            expired.onExpired(id, session == null ? 0 : session.timeoutMillis, silentMillis);
         });
     }
 

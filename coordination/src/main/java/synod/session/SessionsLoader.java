@@ -12,11 +12,12 @@ import synod.tree.MalformedSnapshotException;
 public final class SessionsLoader {
     private final Sessions sessions;
     /** The current item: the header, a session or the digest at the end. */
-    private final byte[] item = new byte[Sessions.Snapshot.HEADER_SIZE];
+    private final byte[] item = new byte[Sessions.Snapshot.SESSION_SIZE_WITH_HASH];
 
     private int itemSize = Sessions.Snapshot.HEADER_SIZE;
     private int filled;
     private boolean hasHeader;
+    private boolean hasHashes;
     private int left;
     private long lastId = Long.MIN_VALUE;
     private long check = Hash64.SEED;
@@ -73,7 +74,8 @@ public final class SessionsLoader {
         } else {
             readHeader(in);
         }
-        itemSize = left > 0 ? Sessions.Snapshot.SESSION_SIZE : Long.BYTES;
+        int sessionSize = hasHashes ? Sessions.Snapshot.SESSION_SIZE_WITH_HASH : Sessions.Snapshot.SESSION_SIZE;
+        itemSize = left > 0 ? sessionSize : Long.BYTES;
     }
 
     private void readHeader(ByteBuffer in) throws MalformedSnapshotException {
@@ -81,9 +83,10 @@ public final class SessionsLoader {
             throw malformed("this is not a snapshot of sessions");
         }
         int version = in.getInt();
-        if (version != Sessions.Snapshot.VERSION) {
-            throw malformed(
-                    "unknown format version " + version + "; this release reads version " + Sessions.Snapshot.VERSION);
+        hasHashes = version == Sessions.Snapshot.VERSION_WITH_HASHES;
+        if (version != Sessions.Snapshot.VERSION && !hasHashes) {
+            throw malformed("unknown format version " + version + "; this release reads versions up to "
+                    + Sessions.Snapshot.VERSION_WITH_HASHES);
         }
         long created = in.getLong();
         sessions.restore(created, in.getLong());
@@ -96,7 +99,10 @@ public final class SessionsLoader {
 
     private void readSession(ByteBuffer in) throws MalformedSnapshotException {
         long id = in.getLong();
-        if (id <= lastId || !sessions.restoreSession(id, in.getInt(), in.getLong())) {
+        int timeout = in.getInt();
+        long attachment = in.getLong();
+        PasswordHash hash = hasHashes ? new PasswordHash(in.getLong(), in.getLong()) : PasswordHash.NONE;
+        if (id <= lastId || !sessions.restoreSession(id, timeout, attachment, hash)) {
             throw malformed("session " + Long.toHexString(id) + " has an invalid id or is out of order");
         }
         lastId = id;

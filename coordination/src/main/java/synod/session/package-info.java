@@ -2,8 +2,9 @@
  * Sessions: the replicated table of open sessions, and the timers that expire them.
  *
  * <p>{@link synod.session.Sessions} is part of the replicated state. Only commands in the log change it, every snapshot
- * contains it, and its digest is equal on all servers after the same log. An ensemble never uses an id twice, because
- * an id depends on the number of sessions created before.
+ * contains it, and its digest is equal on all servers after the same log. An id has a random range and the number of
+ * sessions created before. The table has only the hash of a password. {@link synod.session.SessionSecrets} draws ranges and
+ * passwords on the server of the client (decision 0052).
  *
  * <p>{@link synod.session.SessionTimers} is not replicated. Only the leader has it. When a session expires, the leader
  * proposes its end, and the session ends when the log contains that command. The timers stop while the leader has no

@@ -27,7 +27,7 @@ final class LocalSessionsTest {
     void idsAreOfTheServerAndOfNoOtherKind() {
         TreeSet<Long> seen = new TreeSet<>();
         for (int i = 0; i < 1_000; i++) {
-            long id = locals.create(1_000, false, 0);
+            long id = locals.create(1_000, false, 0, PasswordHash.NONE);
             assertThat(seen.add(id)).isTrue();
             assertThat(LocalSessions.isLocalId(id)).isTrue();
             assertThat(id >>> 48).isEqualTo(0x0203);
@@ -35,18 +35,19 @@ final class LocalSessionsTest {
         Sessions shared = new Sessions(Bytes.EMPTY);
         assertThat(LocalSessions.isLocalId(shared.create(1_000, 1, 1))).isFalse();
         LocalSessions next = new LocalSessions(3, START_MILLIS + 1_000, 77, 100 * MILLI);
-        assertThat(seen).as("a later life").doesNotContain(next.create(1_000, false, 0));
+        assertThat(seen).as("a later life").doesNotContain(next.create(1_000, false, 0, PasswordHash.NONE));
         LocalSessions other = new LocalSessions(200, START_MILLIS, 77, 100 * MILLI);
-        assertThat(LocalSessions.isLocalId(other.create(1_000, false, 0))).isTrue();
+        assertThat(LocalSessions.isLocalId(other.create(1_000, false, 0, PasswordHash.NONE)))
+                .isTrue();
         LocalSessions sameLowByte = new LocalSessions(3 + 256, START_MILLIS, 77, 100 * MILLI);
-        assertThat(seen).as("another server").doesNotContain(sameLowByte.create(1_000, false, 0));
+        assertThat(seen).as("another server").doesNotContain(sameLowByte.create(1_000, false, 0, PasswordHash.NONE));
     }
 
     @Test
     void theSilentEndAndOthersGoOn() {
         locals.run(true, 0);
-        long silent = locals.create(300, false, 0);
-        long heard = locals.create(500, false, 0);
+        long silent = locals.create(300, false, 0, PasswordHash.NONE);
+        long heard = locals.create(500, false, 0, PasswordHash.NONE);
         assertThat(locals.size()).isEqualTo(2);
         expire(100);
         expire(200);
@@ -69,7 +70,7 @@ final class LocalSessionsTest {
     @Test
     void timeStandsStillWhenItShall() {
         locals.run(true, 0);
-        long id = locals.create(300, false, 0);
+        long id = locals.create(300, false, 0, PasswordHash.NONE);
         locals.run(false, 100 * MILLI);
         expire(100_000);
         assertThat(locals.contains(id)).isTrue();
@@ -83,7 +84,7 @@ final class LocalSessionsTest {
     @Test
     void whatBecomesOneOfAllIsNeitherHereNorSilent() {
         locals.run(true, 0);
-        long id = locals.create(300, false, 0);
+        long id = locals.create(300, false, 0, PasswordHash.NONE);
         assertThat(locals.beginUpgrade(id)).isEqualTo(300);
         assertThat(locals.contains(id)).isFalse();
         assertThat(locals.isLeaving(id)).isTrue();
@@ -99,9 +100,9 @@ final class LocalSessionsTest {
 
     @Test
     void temporaryOnesEndTogether() {
-        long stays = locals.create(300, false, 0);
-        long goes = locals.create(300, true, 0);
-        long closed = locals.create(300, true, 0);
+        long stays = locals.create(300, false, 0, PasswordHash.NONE);
+        long goes = locals.create(300, true, 0, PasswordHash.NONE);
+        long closed = locals.create(300, true, 0, PasswordHash.NONE);
         assertThat(locals.close(closed)).isTrue();
         assertThat(locals.close(closed)).isFalse();
         locals.endTemporary();
@@ -114,14 +115,18 @@ final class LocalSessionsTest {
     @Test
     void theTableOfAllAdoptsALocalSessionOnce() throws MalformedSnapshotException {
         Sessions shared = new Sessions(Bytes.EMPTY);
-        long id = locals.create(300, false, 0);
+        long id = locals.create(300, false, 0, PasswordHash.NONE);
         long before = shared.digest();
-        assertThat(shared.adopt(id, 300, 4, 9)).isTrue();
+        assertThat(shared.adopt(id, 300, 4, 9, PasswordHash.NONE)).isTrue();
         assertThat(shared.digest()).isNotEqualTo(before);
         assertThat(shared.timeoutMillis(id)).isEqualTo(300);
         assertThat(shared.attachment(id)).isEqualTo(4);
-        assertThat(shared.adopt(id, 500, 5, 10)).as("it lives").isFalse();
-        assertThat(shared.adopt(12, 500, 5, 10)).as("no local session").isFalse();
+        assertThat(shared.adopt(id, 500, 5, 10, PasswordHash.NONE))
+                .as("it lives")
+                .isFalse();
+        assertThat(shared.adopt(12, 500, 5, 10, PasswordHash.NONE))
+                .as("no local session")
+                .isFalse();
         assertThat(shared.attachment(id)).isEqualTo(4);
 
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -12,6 +12,7 @@ import synod.replica.paxos.PaxosLogLoader;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.zookeeper.ReadMode;
 import synod.replica.zookeeper.ZooKeeperState;
+import synod.session.SessionSecrets;
 import synod.snapshot.SnapshotInfo;
 
 /**
@@ -89,16 +90,18 @@ public final class ReplicaStart implements DiskReader {
         }
     }
 
+    /** Starts a simulated replica. Its passwords follow from the coin. */
+    public Replica start(OpenedJournal opened, Ports ports, long now, long wallMillis, long coin) {
+        return start(opened, ports, new ServerStart(settings.self(), now, wallMillis, coin));
+    }
+
     /**
      * Starts the replica.
      *
      * @param opened the journal and its damage
-     * @param now monotonic nanoseconds
-     * @param wallMillis milliseconds since 1970
-     * @param coin 64 random bits, drawn for this start alone
      * @throws synod.replica.log.UnusableStateException if the data cannot be used and no other server can repair them
      */
-    public Replica start(OpenedJournal opened, Ports ports, long now, long wallMillis, long coin) {
+    public Replica start(OpenedJournal opened, Ports ports, ServerStart start) {
         LogApplier loaded = state.finish();
         long seed = state.isSeed() ? loaded.identity() : 0;
         if (state.isSeed()) {
@@ -114,18 +117,14 @@ public final class ReplicaStart implements DiskReader {
                 ports,
                 ports,
                 ports::note,
-                now - waitedNanos,
-                coin);
-        Replica replica = new Replica(
-                settings,
-                ports,
-                paxos,
-                loaded,
-                services,
-                new ServerStart(settings.self(), now, wallMillis, coin),
-                opened.diskId(),
-                wayBack);
+                start.now() - waitedNanos,
+                start.coin());
+        Replica replica = new Replica(settings, ports, paxos, loaded, services, start, opened.diskId(), wayBack);
         ZooKeeperState zookeeper = services.zookeeper();
+        if (state.isSeed() && zookeeper.isMigrating()) {
+            // A new ensemble has no way back to ZAB, so its sessions do not need the passwords of Apache ZooKeeper.
+            replica.switcher().finish(new SessionSecrets(start.key()).nextEnsembleKey());
+        }
         ports.note(new ReplicaNote.Restored(
                 state.slot(),
                 log.lastSlot(),

@@ -1,20 +1,25 @@
 package synod.runtime;
 
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
+import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.multipaxos.VoterList;
 import synod.replica.ReplicaStart;
+import synod.replica.log.ServerStart;
 import synod.replica.migration.WayBack;
+import synod.session.SessionSecrets;
 import synod.wire.quorum.ProtocolSwitch;
 
 /** Node that uses Multi-Paxos. */
 final class PaxosProtocol implements NodeProtocol {
+    private final NodeId self;
     private final ReplicaLoop loop;
     private final @Nullable PeerLinks peers;
 
@@ -33,6 +38,7 @@ final class PaxosProtocol implements NodeProtocol {
             NodeLoop.Context process,
             Background names,
             @Nullable ProtocolSwitch since) {
+        this.self = settings.replica().self();
         this.loop = new ReplicaLoop(process);
         PeerSettings links = settings.peers();
         if (links == null) {
@@ -104,7 +110,8 @@ final class PaxosProtocol implements NodeProtocol {
         }
         start = null;
         loop.install(
-                (now, wallMillis, coin) -> loader.start(files.opened(), loop, now, wallMillis, coin),
+                (now, wallMillis, coin) ->
+                        loader.start(files.opened(), loop, new ServerStart(self, now, wallMillis, coin, newKey())),
                 files.journal().lastPosition(),
                 journal,
                 snapshots);
@@ -149,5 +156,12 @@ final class PaxosProtocol implements NodeProtocol {
     @Override
     public List<NodeId> missing() {
         return peers == null ? List.of() : List.copyOf(peers.missing());
+    }
+
+    /** Does not use the coins of the event loop, because other servers and clients see some of them. */
+    private static Bytes newKey() {
+        byte[] key = new byte[SessionSecrets.KEY_SIZE];
+        new SecureRandom().nextBytes(key);
+        return Bytes.wrap(key);
     }
 }

@@ -7,6 +7,7 @@ import synod.changes.Position;
 import synod.changes.TreeChunk;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.session.SessionRows;
 import synod.tree.Changes;
 import synod.tree.FencePaths;
@@ -83,12 +84,12 @@ public final class ChangeRecorder {
     }
 
     /** Applies an entry to a whole mirror, and passes it on unchanged. */
-    void repeat(ChangeEntry entry, Consumer<Changes> work) {
+    void repeat(ChangeEntry entry, int featureLevel, Consumer<Changes> work) {
         Position next = entry.position();
         if (next.formation() != state.formation) {
             state.earlier = state.earlier.with(state.position(host.zxid()));
         }
-        adopt(next, entry.sessions(), false, work);
+        adopt(next, storable(entry.sessions(), featureLevel), false, work);
         state.entryMillis = entry.timeMillis();
         if (state.logGeneration != 0) {
             observer.onEntry(entry);
@@ -96,10 +97,10 @@ public final class ChangeRecorder {
     }
 
     /** Moves a whole mirror to the position of the last chunk of a copy. */
-    void jump(TreeChunk last, long coin, Consumer<Changes> work) {
+    void jump(TreeChunk last, long coin, int featureLevel, Consumer<Changes> work) {
         state.earlier = last.earlier();
         boolean goesBack = last.position().zxid() < host.zxid();
-        adopt(last.position(), last.sessions(), true, work);
+        adopt(last.position(), storable(last.sessions(), featureLevel), true, work);
         if (goesBack) {
             // A copy cannot delete reserved znodes, so they stay if the source does not send them.
             host.tree().rows().lowerNewerZxids();
@@ -107,6 +108,11 @@ public final class ChangeRecorder {
         if (state.logGeneration != 0) {
             restartLog(coin);
         }
+    }
+
+    /** The source can have a higher feature level than this ensemble. */
+    private static SessionRows storable(SessionRows sessions, int featureLevel) {
+        return featureLevel < FeatureLevel.SECOND ? sessions.withoutHashes() : sessions;
     }
 
     private void adopt(Position position, SessionRows sessions, boolean isJump, Consumer<Changes> work) {

@@ -80,7 +80,7 @@ record MirrorApplier(ShippingState state, ShippingHost host, ChangeRecorder reco
         }
         Consumer<Changes> work = changes -> rows.forEach(row -> tree.apply(row, changes));
         if (mirror.config.filter().isWhole()) {
-            recorder.repeat(entry, work);
+            recorder.repeat(entry, turn.featureLevel(), work);
         } else {
             recorder.write(host.zxid() + 1, entry.timeMillis(), entry.session(), work);
         }
@@ -106,7 +106,7 @@ record MirrorApplier(ShippingState state, ShippingHost host, ChangeRecorder reco
         copy.add(chunk, tree.scan(chunk.range()), mirror.config.filter().isWhole());
         if (chunk.range().isLast()) {
             if (mirror.config.filter().isWhole()) {
-                recorder.jump(chunk, coin, changes -> tree.apply(copy, changes));
+                recorder.jump(chunk, coin, turn.featureLevel(), changes -> tree.apply(copy, changes));
             } else {
                 recorder.write(host.zxid() + 1, turn.timeMillis(), 0, changes -> {
                     recorder.listOnly(mirror.config.roots());

@@ -23,7 +23,13 @@ enum RequestKind {
     /** The operator gives up the way back to ZAB. */
     FINISH_MIGRATION(9),
     /** A command of log shipping. */
-    SHIPPING(10);
+    SHIPPING(10),
+    /** Like {@link #CREATE_SESSION}, with a range for the id and the hash of a random password. Needs feature level 2. */
+    CREATE_WITH_HASH(11),
+    /** Like {@link #ATTACH_SESSION}, with the hash in place of the password. Needs feature level 2. */
+    ATTACH_WITH_HASH(12),
+    /** Like {@link #UPGRADE_SESSION}, with the hash of a random password. Needs feature level 2. */
+    UPGRADE_WITH_HASH(13);
 
     private static final RequestKind[] BY_CODE = byCode();
 

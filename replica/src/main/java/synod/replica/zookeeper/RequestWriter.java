@@ -2,6 +2,7 @@ package synod.replica.zookeeper;
 
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.session.PasswordHash;
 
 /**
  * Writes the commands of the ZooKeeper service. A command contains every value that could differ between servers.
@@ -17,6 +18,9 @@ import synod.kernel.Bytes;
  * upgrade        = 8:1  session:8  timeoutMillis:4
  * finish         = 9:1 key:sized
  * shipping       = 10:1 coin:8 kind:1 fields, see ShippingCommand
+ * create, hash   = 11:1 timeoutMillis:4  range:4  hash:16
+ * attach, hash   = 12:1 session:8  timeoutMillis:4  hash:16
+ * upgrade, hash  = 13:1 session:8  timeoutMillis:4  hash:16
  * sized          = length:4  bytes:length
  * </pre>
  *
@@ -52,11 +56,25 @@ final class RequestWriter {
         out.writeInt(timeoutMillis);
     }
 
+    static void createSession(ByteWriter out, int timeoutMillis, int range, PasswordHash hash) {
+        out.writeByte(RequestKind.CREATE_WITH_HASH.code());
+        out.writeInt(timeoutMillis);
+        out.writeInt(range);
+        hash.write(out);
+    }
+
     static void attachSession(ByteWriter out, long session, int timeoutMillis, Bytes password) {
         out.writeByte(RequestKind.ATTACH_SESSION.code());
         out.writeLong(session);
         out.writeInt(timeoutMillis);
         out.writeSized(password);
+    }
+
+    static void attachSession(ByteWriter out, long session, int timeoutMillis, PasswordHash hash) {
+        out.writeByte(RequestKind.ATTACH_WITH_HASH.code());
+        out.writeLong(session);
+        out.writeInt(timeoutMillis);
+        hash.write(out);
     }
 
     static void closeSession(ByteWriter out, int xid, long session, long attachment) {
@@ -74,10 +92,13 @@ final class RequestWriter {
         out.writeLong(pzxid);
     }
 
-    static void upgradeSession(ByteWriter out, long session, int timeoutMillis) {
-        out.writeByte(RequestKind.UPGRADE_SESSION.code());
+    static void upgradeSession(ByteWriter out, long session, int timeoutMillis, PasswordHash hash) {
+        out.writeByte((hash.isNone() ? RequestKind.UPGRADE_SESSION : RequestKind.UPGRADE_WITH_HASH).code());
         out.writeLong(session);
         out.writeInt(timeoutMillis);
+        if (!hash.isNone()) {
+            hash.write(out);
+        }
     }
 
     /** @param leadership the present one; the command has no effect in any other */

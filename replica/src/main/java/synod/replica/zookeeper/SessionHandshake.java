@@ -3,11 +3,14 @@ package synod.replica.zookeeper;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.CommandLog;
 import synod.replica.shipping.MirrorConfig;
 import synod.session.LocalSessions;
+import synod.session.PasswordHash;
+import synod.session.SessionSecrets;
 import synod.session.Sessions;
 import synod.wire.zookeeper.ConnectRequest;
 import synod.wire.zookeeper.ReplyEncoder;
@@ -28,6 +31,7 @@ final class SessionHandshake {
     private final ServerContext server;
     private final ClientTable clients;
     private final LocalSessions locals;
+    private final SessionSecrets secrets;
     private final Replies replies;
     private final Backpressure backpressure;
     private final ClientPort port;
@@ -41,6 +45,7 @@ final class SessionHandshake {
             ServerContext server,
             ClientTable clients,
             LocalSessions locals,
+            SessionSecrets secrets,
             Replies replies,
             Backpressure backpressure,
             ClientPort port,
@@ -52,6 +57,7 @@ final class SessionHandshake {
         this.server = server;
         this.clients = clients;
         this.locals = locals;
+        this.secrets = secrets;
         this.replies = replies;
         this.backpressure = backpressure;
         this.port = port;
@@ -61,7 +67,10 @@ final class SessionHandshake {
     }
 
     /** Takes the first frame of a connection. */
-    void greet(ClientState connection, ConnectRequest request) {
+    void greet(ClientState connection, ConnectRequest received) {
+        // From here on, the request has the password of the session that it will get.
+        ConnectRequest request =
+                received.sessionId() == 0 && hasHashes() ? received.withPassword(secrets.nextPassword()) : received;
         boolean isReadOnly = request.readOnly() && server.isReadOnly();
         if (!isReadOnly && !server.isServing()) {
             clients.close(connection, CloseReason.NOT_SERVING);
@@ -106,11 +115,50 @@ final class SessionHandshake {
     /** Asks the log for a session of the ensemble, or for the attachment of the client's session to this connection. */
     private void join(ClientState connection, ConnectRequest request, int timeoutMillis) {
         if (request.sessionId() == 0) {
-            RequestWriter.createSession(log.begin(), timeoutMillis);
+            create(request, timeoutMillis);
+        } else if (hasHashes()) {
+            RequestWriter.attachSession(log.begin(), request.sessionId(), timeoutMillis, hashOf(request));
         } else {
             RequestWriter.attachSession(log.begin(), request.sessionId(), timeoutMillis, passwordOf(request));
         }
         await(connection, new ClientState.Paused(request, 0, new ArrayDeque<>(0)));
+    }
+
+    private void create(ConnectRequest request, int timeoutMillis) {
+        if (hasHashes()) {
+            RequestWriter.createSession(log.begin(), timeoutMillis, secrets.range(), hashOf(request));
+        } else if (state.sessions().isZooKeeper()
+                || state.isMigrating()
+                || state.shipping().acceptsApachePasswords(log.turn().timeMillis())) {
+            // The rules of Apache ZooKeeper apply, and would take a random id for one of its sessions.
+            RequestWriter.createSession(log.begin(), timeoutMillis);
+        } else {
+            // At feature level 1 only this command takes an id. Counted ids would be the same after a restore.
+            RequestWriter.upgradeSession(log.begin(), secrets.nextAdoptableId(), timeoutMillis, PasswordHash.NONE);
+        }
+    }
+
+    /** Returns true if all servers can store the hash of a password. */
+    private boolean hasHashes() {
+        return log.turn().featureLevel() >= FeatureLevel.SECOND;
+    }
+
+    private static PasswordHash hashOf(ConnectRequest request) {
+        return PasswordHash.of(passwordOf(request));
+    }
+
+    /** Returns the stored hash of a session of this server or of the ensemble. */
+    private PasswordHash storedHash(long session) {
+        return locals.contains(session)
+                ? locals.hash(session)
+                : state.sessions().hash(session);
+    }
+
+    private boolean hasPassword(ConnectRequest request) {
+        PasswordHash stored = storedHash(request.sessionId());
+        return stored.isNone()
+                ? state.sessions().isPassword(request.sessionId(), passwordOf(request))
+                : stored.matches(hashOf(request));
     }
 
     private static Bytes passwordOf(ConnectRequest request) {
@@ -130,8 +178,9 @@ final class SessionHandshake {
     private void joinLocal(ClientState connection, ConnectRequest request, int timeoutMillis, boolean isReadOnly) {
         long session = request.sessionId();
         if (session == 0) {
-            session = locals.create(timeoutMillis, isReadOnly, server.now);
-        } else if (state.sessions().isPassword(session, passwordOf(request))) {
+            session = locals.create(
+                    timeoutMillis, isReadOnly, server.now, hasHashes() ? hashOf(request) : PasswordHash.NONE);
+        } else if (hasPassword(request)) {
             clients.closeOlder(session);
             locals.attach(session, timeoutMillis, server.now);
         } else {
@@ -149,7 +198,7 @@ final class SessionHandshake {
      */
     private void joinReadOnly(ClientState connection, ConnectRequest request, int timeoutMillis) {
         long session = request.sessionId();
-        if (state.sessions().contains(session) && state.sessions().isPassword(session, passwordOf(request))) {
+        if (state.sessions().contains(session) && hasPassword(request)) {
             clients.closeOlder(session);
             open(connection, request, session, timeoutMillis, true);
         } else {
@@ -160,11 +209,14 @@ final class SessionHandshake {
     /** Lets a client of the source read here. Only the source keeps its session alive, and it may know sessions that have not arrived. */
     private void joinMirror(ClientState connection, ConnectRequest request, int timeoutMillis) {
         long session = request.sessionId();
-        if (state.sessions().contains(session) && state.sessions().isPassword(session, passwordOf(request))) {
+        if (state.sessions().contains(session) && hasPassword(request)) {
             clients.closeOlder(session);
             connection.isLocal = true;
             open(connection, request, session, timeoutMillis, false);
-        } else if (state.sessions().wasPassword(session, passwordOf(request))) {
+        } else if (state.sessions().contains(session) && storedHash(session).isNone()) {
+            // The source may have a hash, which a mirror drops at feature level 1.
+            clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
+        } else if (state.sessions().wasPassword(session, hashOf(request))) {
             // The session may live at Apache ZooKeeper, whose ids can look like local ones.
             clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
         } else if (LocalSessions.isLocalId(session) || state.sessions().wasGiven(session)) {
@@ -190,7 +242,7 @@ final class SessionHandshake {
                 request,
                 timeoutMillis,
                 session,
-                state.sessions().password(session),
+                storedHash(session).isNone() ? state.sessions().password(session) : passwordOf(request),
                 isReadOnly);
     }
 
@@ -202,8 +254,9 @@ final class SessionHandshake {
     void upgrade(ClientState connection, Bytes frame) {
         ArrayDeque<Bytes> early = new ArrayDeque<>(1);
         early.addLast(frame);
+        PasswordHash hash = locals.hash(connection.session);
         int timeoutMillis = locals.beginUpgrade(connection.session);
-        RequestWriter.upgradeSession(log.begin(), connection.session, timeoutMillis);
+        RequestWriter.upgradeSession(log.begin(), connection.session, timeoutMillis, hash);
         await(connection, new ClientState.Paused(null, 0, early));
     }
 
@@ -230,11 +283,13 @@ final class SessionHandshake {
         clients.close(connection, CloseReason.SESSION_REFUSED);
     }
 
-    /** The log has made a local session one of the ensemble. */
-    void onUpgraded(@Nullable ClientState connection, long session, long attachment) {
+    /** The log has made a local session one of the ensemble, or has created a session with the id of {@link #create}. */
+    void onUpgraded(@Nullable ClientState connection, long session, int timeoutMillis, long attachment) {
         locals.endUpgrade(session);
         ClientState.Paused paused = connection == null ? null : connection.paused;
-        if (connection != null && paused != null) {
+        if (paused != null && paused.request() != null) {
+            onJoined(connection, session, timeoutMillis, attachment);
+        } else if (connection != null && paused != null) {
             connection.isLocal = false;
             connection.attachment = attachment;
             resume(connection, paused);

@@ -185,7 +185,7 @@ final class WriteReplies implements WriteResults {
     public void onSessionUpgraded(long session, int timeoutMillis, long attachment) {
         server.countTransaction();
         expiry.onActive(session, timeoutMillis, server.now);
-        handshake.onUpgraded(waiter(), session, attachment);
+        handshake.onUpgraded(waiter(), session, timeoutMillis, attachment);
     }
 
     @Override

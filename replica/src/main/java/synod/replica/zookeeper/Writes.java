@@ -60,7 +60,7 @@ public interface Writes {
                     in.readLong();
                     writes.expireSession(in.readLong());
                 }
-                case FINISH_MIGRATION, SHIPPING ->
+                case FINISH_MIGRATION, SHIPPING, CREATE_WITH_HASH, ATTACH_WITH_HASH, UPGRADE_WITH_HASH ->
                     throw new MalformedBytesException("only Multi-Paxos has this command");
                 case REMOVE_LAPSED -> writes.removeExpired(in.readSized());
                 case UPGRADE_SESSION -> writes.upgradeSession(in.readLong(), in.readInt());

@@ -14,6 +14,7 @@ import synod.replica.log.ServingMode;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberSettings;
 import synod.session.LocalSessions;
+import synod.session.SessionSecrets;
 import synod.session.SessionTimers;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
@@ -67,6 +68,7 @@ public final class ZooKeeperClients implements ClientSide {
             ZooKeeperSettings settings,
             ZooKeeperCommands commands,
             LocalSessions locals,
+            SessionSecrets secrets,
             CommandLog log,
             ClientPort connections,
             long now) {
@@ -112,7 +114,18 @@ public final class ZooKeeperClients implements ClientSide {
                 blocked,
                 this::upgrade);
         this.handshake = new SessionHandshake(
-                settings, state, server, clients, locals, replies, backpressure, port, router, log, this::takePaused);
+                settings,
+                state,
+                server,
+                clients,
+                locals,
+                secrets,
+                replies,
+                backpressure,
+                port,
+                router,
+                log,
+                this::takePaused);
         this.duties = new LeaderDuties(settings, state, log, port);
         this.results = new WriteReplies(
                 state,

@@ -16,6 +16,7 @@ import synod.replica.shipping.ChangeRecorder;
 import synod.replica.shipping.ShippingCommand;
 import synod.replica.shipping.ShippingMachine;
 import synod.replica.shipping.ShippingObserver;
+import synod.session.PasswordHash;
 import synod.session.Sessions;
 import synod.tree.Caller;
 import synod.tree.Changes;
@@ -175,9 +176,16 @@ public final class ZooKeeperCommands implements StateMachine {
             case FINISH_MIGRATION -> endMigration(command.readSized());
             case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command));
             case REMOVE_LAPSED -> removeExpired(command, turn);
-            case CREATE_SESSION -> createSession(command, turn);
-            case ATTACH_SESSION -> attachSession(command, turn);
-            case UPGRADE_SESSION -> upgradeSession(command, turn);
+            case CREATE_SESSION -> createSession(turn, command.readInt(), 0, PasswordHash.NONE);
+            case CREATE_WITH_HASH ->
+                createSession(turn, command.readInt(), command.readInt(), PasswordHash.read(command));
+            case ATTACH_SESSION ->
+                attachSession(turn, command.readLong(), command.readInt(), PasswordHash.of(command.readSized()));
+            case ATTACH_WITH_HASH ->
+                attachSession(turn, command.readLong(), command.readInt(), PasswordHash.read(command));
+            case UPGRADE_SESSION -> upgradeSession(turn, command.readLong(), command.readInt(), PasswordHash.NONE);
+            case UPGRADE_WITH_HASH ->
+                upgradeSession(turn, command.readLong(), command.readInt(), PasswordHash.read(command));
             case CLOSE_SESSION -> closeSession(command.readInt(), command, turn, false);
             case EXPIRE_SESSION -> expireSession(command, turn);
         }
@@ -287,8 +295,7 @@ public final class ZooKeeperCommands implements StateMachine {
         }
     }
 
-    private void createSession(ByteReader in, Turn turn) throws MalformedBytesException {
-        int timeoutMillis = in.readInt();
+    private void createSession(Turn turn, int timeoutMillis, int range, PasswordHash hash) {
         if (isReadOnly()) {
             return;
         }
@@ -298,17 +305,19 @@ public final class ZooKeeperCommands implements StateMachine {
         }
         long zxid = state.nextZxid();
         long attachment = state.nextAttachment();
-        long session = state.isMigrating()
-                ? sessions.createPortable(timeoutMillis, attachment, zxid)
-                : sessions.create(timeoutMillis, attachment, zxid);
+        long session;
+        if (state.isMigrating()) {
+            session = sessions.createPortable(timeoutMillis, attachment, zxid, range);
+        } else if (hash.isNone()) {
+            session = sessions.create(timeoutMillis, attachment, zxid);
+        } else {
+            session = sessions.create(timeoutMillis, attachment, zxid, range, hash);
+        }
         recorder.end(turn.timeMillis(), session, true);
         results.onSessionCreated(session, timeoutMillis, attachment);
     }
 
-    private void attachSession(ByteReader in, Turn turn) throws MalformedBytesException {
-        long session = in.readLong();
-        int timeoutMillis = in.readInt();
-        Bytes password = in.readSized();
+    private void attachSession(Turn turn, long session, int timeoutMillis, PasswordHash password) {
         if (isReadOnly()) {
             return;
         }
@@ -323,9 +332,7 @@ public final class ZooKeeperCommands implements StateMachine {
         results.onSessionAttached(session, timeoutMillis, attachment);
     }
 
-    private void upgradeSession(ByteReader in, Turn turn) throws MalformedBytesException {
-        long session = in.readLong();
-        int timeoutMillis = in.readInt();
+    private void upgradeSession(Turn turn, long session, int timeoutMillis, PasswordHash hash) {
         if (isReadOnly()) {
             return;
         }
@@ -334,7 +341,7 @@ public final class ZooKeeperCommands implements StateMachine {
             results.onUpgradeRefused(session);
             return;
         }
-        if (!sessions.adopt(session, timeoutMillis, state.attachments() + 1, state.zxid() + 1)) {
+        if (!sessions.adopt(session, timeoutMillis, state.attachments() + 1, state.zxid() + 1, hash)) {
             results.onUpgradeRefused(session);
             return;
         }

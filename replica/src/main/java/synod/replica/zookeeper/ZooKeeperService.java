@@ -9,6 +9,7 @@ import synod.replica.log.CommandLog;
 import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
 import synod.session.LocalSessions;
+import synod.session.SessionSecrets;
 import synod.tree.Tree;
 
 /** ZooKeeper: znodes, sessions and watches. */
@@ -48,6 +49,6 @@ public final class ZooKeeperService implements Service<ZooKeeperCommands> {
     public ZooKeeperClients clientSide(ZooKeeperCommands state, CommandLog log, ClientPort port, ServerStart start) {
         LocalSessions locals =
                 new LocalSessions(start.self().value(), start.wallMillis(), start.coin(), settings.tickNanos());
-        return new ZooKeeperClients(settings, state, locals, log, port, start.now());
+        return new ZooKeeperClients(settings, state, locals, new SessionSecrets(start.key()), log, port, start.now());
     }
 }

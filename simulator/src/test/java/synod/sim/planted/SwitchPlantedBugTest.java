@@ -97,8 +97,8 @@ final class SwitchPlantedBugTest {
                 PlantedBug.of(
                         "SW16: sessions of the log get passwords that ZAB refuses",
                         REPLICA + "zookeeper/ZooKeeperCommands.java",
-                        "session = state.isMigrating()",
-                        "session = false"));
+                        "if (state.isMigrating()) {\n            session",
+                        "if (false) {\n            session"));
     }
 
     @ParameterizedTest

@@ -54,6 +54,19 @@ public record ConnectRequest(
                 protocolVersion, lastZxidSeen, timeoutMillis, sessionId, password, readOnly, true, true);
     }
 
+    /** Returns the same request with another password. */
+    public ConnectRequest withPassword(Bytes other) {
+        return new ConnectRequest(
+                protocolVersion,
+                lastZxidSeen,
+                timeoutMillis,
+                sessionId,
+                other,
+                readOnly,
+                saidReadOnly,
+                acceptsRefusals);
+    }
+
     /** Reads the body of the first frame, without its length. Ignores unknown bytes after the record. */
     public static ConnectRequest decode(Bytes frame) throws MalformedBytesException {
         JuteReader in = new JuteReader(frame);
