@@ -55,8 +55,10 @@ public final class MixedLevelWorld implements WorldVariant {
 
     @Override
     public ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
-        startedAt.put(node.id, node.world().now());
-        boolean isNewer = isLastPhase || refused.remove(node.id) || random.nextInt(4) > 0;
+        // A node with data refuses an older release by itself. Only without data does it get as far as the other nodes.
+        boolean isReplaced = startedAt.put(node.id, node.world().now()) != null
+                && node.disk().list().isEmpty();
+        boolean isNewer = isLastPhase || refused.remove(node.id) || (random.nextInt(4) > 0 && !isReplaced);
         return settings.withUpgrade(
                 new UpgradeSettings(isNewer ? NEWER : OLDER, 5 * SECOND + random.nextLong(20 * SECOND)));
     }
