@@ -200,6 +200,19 @@ class KerberosIT {
         assertThat(connectAs("svc/host", server).getData("/bob", false, null)).isNull();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"APACHE", "SYNOD"})
+    void rulesReplaceTheFirstPartOfAName(Product product) throws Exception {
+        String rules = "RULE:[2:$1-$2@$0](svc-.*@SYNOD.TEST)s/@.*// RULE:[1:$1](b.*)s/b/x/g DEFAULT";
+        ServerProcess server = start(
+                        product, "security.auth_to_local=" + rules, "kerberos.removeRealmFromPrincipal=true")
+                .servers()
+                .get(0);
+        assertThat(ownerOf(connectAs("bob", server), "/bob")).isEqualTo(new Id("sasl", "xox"));
+        assertThat(ownerOf(connectAs("svc/host", server), "/svc")).isEqualTo(new Id("sasl", "svc-host/host"));
+        assertThat(ownerOf(connectAs(SERVICE, server), "/own")).isEqualTo(new Id("sasl", SERVICE));
+    }
+
     @Test
     void ourClientsLogInWithKerberos() throws Exception {
         ServerProcess server = start(Product.SYNOD, "sessionRequireClientSASLAuth=true")

@@ -26,6 +26,8 @@ final class ElectionConnection extends ByteToMessageDecoder {
     /** The other server; null before it has sent its number. */
     private @Nullable NodeId peer;
 
+    private boolean wasReady;
+
     ElectionConnection(ElectionLinks links, Channel channel, @Nullable NodeId dialled) {
         this.links = links;
         this.channel = channel;
@@ -35,6 +37,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
 
     @Override
     public void channelActive(ChannelHandlerContext context) throws Exception {
+        wasReady = true;
         NodeId dialled = peer;
         if (isDialled && dialled != null) {
             links.onDialled(channel, dialled);
@@ -95,7 +98,9 @@ final class ElectionConnection extends ByteToMessageDecoder {
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
         NodeId other = peer;
-        if (other != null) {
+        if (other != null && !wasReady) {
+            links.onDialFailed(other);
+        } else if (other != null) {
             links.onClosed(channel, other);
         }
         super.channelInactive(context);
@@ -103,6 +108,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        links.onFailure(channel, cause);
         // The other server opens a new connection, or this one does when it has a vote to send.
         channel.close();
     }

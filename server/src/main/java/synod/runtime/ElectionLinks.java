@@ -56,6 +56,7 @@ final class ElectionLinks {
     private final NodeLoop<?> events;
     private final Background names;
     private final NodeId self;
+    private final PeerGuard guard;
     private final RateLimitedLog warnings = new RateLimitedLog(WARNING_NANOS);
 
     /** The addresses of the last servers that have connected and are no members. They may want to join. */
@@ -73,6 +74,7 @@ final class ElectionLinks {
         this.events = events;
         this.names = names;
         this.self = settings.own().id();
+        this.guard = PeerGuard.of(settings.security(), events);
     }
 
     private @Nullable HostPort addressOf(NodeId server) {
@@ -96,9 +98,10 @@ final class ElectionLinks {
             @Override
             protected void initChannel(SocketChannel channel) {
                 if (dialled == null) {
-                    settings.secureAccepted(channel);
+                    guard.accept(channel, PeerGuard.Port.ELECTION);
                 } else {
-                    settings.secureDialled(channel, address);
+                    HostPort own = settings.own().electionAddress();
+                    guard.dial(channel, address, new ElectionHello(self.value(), own.toString()).encoded());
                 }
                 channel.pipeline().addLast(new ElectionConnection(ElectionLinks.this, channel, dialled));
             }
@@ -185,21 +188,32 @@ final class ElectionLinks {
                     .option(ChannelOption.TCP_NODELAY, true)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                     .handler(initializer(to, address));
-            AllAddresses.connect(bootstrap, AllAddresses.of(address), failure -> connecting.remove(to));
+            AllAddresses.connect(bootstrap, AllAddresses.of(address), failure -> {
+                if (failure != null) {
+                    onDialFailed(to);
+                }
+            });
         });
     }
 
-    /** A connection that this server has opened is ready. */
+    /** A connection that this server has opened was closed before it was ready. */
+    void onDialFailed(NodeId peer) {
+        connecting.remove(peer);
+    }
+
+    /** A connection that this server has opened is ready: the hello is written, and the login is complete. */
     void onDialled(Channel channel, NodeId peer) {
-        HostPort own = settings.own().electionAddress();
-        Bytes hello = new ElectionHello(self.value(), own.toString()).encoded();
+        connecting.remove(peer);
         if (peer.compareTo(self) > 0) {
             // The peer opens the connection that stays.
-            write(channel, hello).addListener(ChannelFutureListener.CLOSE);
+            write(channel, Bytes.EMPTY).addListener(ChannelFutureListener.CLOSE);
             return;
         }
-        write(channel, hello);
         keep(channel, peer);
+    }
+
+    void onFailure(Channel channel, Throwable cause) {
+        guard.onFailure(channel, cause);
     }
 
     /** A server has connected. Returns its number if the connection stays. */

@@ -21,6 +21,7 @@ import synod.security.TlsOrPlain;
 import synod.wire.peer.PeerCodec;
 import synod.wire.peer.PeerHello;
 import synod.wire.peer.PeerMessage;
+import synod.wire.quorum.LoginPacket;
 
 /**
  * Connection between two servers. Each side first sends a {@link PeerHello}, then messages. A message is its length
@@ -134,7 +135,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
                 in.readBytes(hello, helloFilled, taken);
                 helloFilled += taken;
                 if (helloFilled >= PeerHello.MAGIC_LENGTH) {
-                    PeerHello.checkMagic(new ByteReader(Bytes.wrap(hello)));
+                    checkMagic();
                 }
                 if (helloFilled < hello.length) {
                     return;
@@ -155,6 +156,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
         }
     }
 
+    private void checkMagic() throws MalformedBytesException {
+        if (LoginPacket.isAtStartOf(Bytes.wrap(hello))) {
+            throw new MalformedBytesException("it logs in with SASL: set quorum.auth.enableSasl=true on this server");
+        }
+        PeerHello.checkMagic(new ByteReader(Bytes.wrap(hello)));
+    }
+
     private void onPartReceived() {
         NodeId from = peer;
         if (!isOpen || from == null || cutter.isBetweenFrames()) {
@@ -168,6 +176,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     }
 
     private void onHello(PeerHello said) {
+        if (links.refusesHost(said, this)) {
+            // No answer: the greeting describes the ensemble.
+            channel.close();
+            return;
+        }
         String objection = links.objection(said, this);
         if (!isDialled) {
             // Answer a refused peer too, so that it can log the reason.

@@ -16,6 +16,11 @@ public interface PeerEvents {
      */
     void onLinkUp(NodeId peer, LevelRange supported);
 
+    /** Returns true if a server learns the log and has no server line, as during {@code member add}. */
+    default boolean isJoining(NodeId server) {
+        return false;
+    }
+
     /** Reports that the connection to the peer is closed. */
     void onLinkDown(NodeId peer);
 

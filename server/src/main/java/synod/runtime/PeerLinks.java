@@ -1,13 +1,10 @@
 package synod.runtime;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -20,20 +17,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.multipaxos.VoterList;
-import synod.security.PeerTls;
-import synod.security.TlsOrPlain;
 import synod.wire.peer.PeerCodec;
 import synod.wire.peer.PeerHello;
 import synod.wire.peer.PeerMessage;
@@ -56,7 +52,6 @@ public final class PeerLinks implements ServerLinks {
     private static final Logger log = LoggerFactory.getLogger("peers");
     private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
     private static final int CONNECT_MILLIS = 1_000;
-    private static final int DEAD_PEER_MILLIS = 5_000;
     private static final int MAX_UNIDENTIFIED = 64;
     private static final int MAX_GUESTS = 64;
     private static final int LOWER_DIALS_MILLIS = 1_000;
@@ -96,6 +91,8 @@ public final class PeerLinks implements ServerLinks {
     private final Executor background;
     private final StartHistory starts;
     private final PeerBuffers buffers;
+    private final PeerGuard guard;
+    private final Applicants applicants = new Applicants();
     private final SortedMap<NodeId, Link> links = new TreeMap<>();
     private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final long incarnation = ThreadLocalRandom.current().nextLong() | 1;
@@ -128,6 +125,7 @@ public final class PeerLinks implements ServerLinks {
         this.sockets = sockets;
         this.settings = settings;
         this.buffers = new PeerBuffers(settings.maxQueuedBytes(), this::onBuffersFull);
+        this.guard = new PeerGuard(settings.security(), this::memberHosts);
         this.voters = voters;
         this.quorums = PeerHello.checksum(voters.quorums());
         this.ensembleId = ensembleId;
@@ -276,6 +274,13 @@ public final class PeerLinks implements ServerLinks {
         });
     }
 
+    /** Returns the {@link Applicants}, except those that claim the number of a member or of a connected server. */
+    List<NodeId> applicants() {
+        List<NodeId> all = new ArrayList<>(applicants.current(System.nanoTime()));
+        all.removeIf(peer -> links.containsKey(peer) || peer.equals(settings.self()));
+        return all;
+    }
+
     /** Returns the members without a connection, in order of their numbers. */
     public List<NodeId> missing() {
         List<NodeId> missing = new ArrayList<>();
@@ -285,6 +290,13 @@ public final class PeerLinks implements ServerLinks {
             }
         });
         return missing;
+    }
+
+    private List<String> memberHosts() {
+        return links.values().stream()
+                .flatMap(link -> Stream.ofNullable(link.address))
+                .map(HostPort::host)
+                .toList();
     }
 
     private final class Acceptor extends ChannelInitializer<SocketChannel> {
@@ -300,23 +312,9 @@ public final class PeerLinks implements ServerLinks {
                 return;
             }
             unidentified++;
-            setOptions(channel);
-            PeerTls tls = settings.tls();
-            if (tls != null) {
-                Supplier<SslHandler> handler = () -> tls.tls().accept(channel.alloc(), channel.remoteAddress());
-                channel.pipeline().addLast(tls.acceptsPlain() ? new TlsOrPlain(handler) : handler.get());
-            }
+            PeerSocket.configure(channel, sockets);
+            guard.accept(channel, PeerGuard.Port.PEER);
             channel.pipeline().addLast(new PeerConnection(PeerLinks.this, channel, null));
-        }
-    }
-
-    private void setOptions(SocketChannel channel) {
-        channel.config().setTcpNoDelay(true);
-        channel.config().setKeepAlive(true);
-        channel.config().setOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT);
-        if (sockets.isEpoll()) {
-            // Without this option, a write to a machine that has lost power or network fails only after many minutes.
-            channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, DEAD_PEER_MILLIS);
         }
     }
 
@@ -348,11 +346,8 @@ public final class PeerLinks implements ServerLinks {
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        setOptions(channel);
-                        PeerTls tls = settings.tls();
-                        if (tls != null && tls.isDialled()) {
-                            channel.pipeline().addLast(tls.tls().dial(channel.alloc(), named.host(), named.port()));
-                        }
+                        PeerSocket.configure(channel, sockets);
+                        guard.dial(channel, named, Bytes.EMPTY);
                         channel.pipeline().addLast(new PeerConnection(PeerLinks.this, channel, peer));
                     }
                 });
@@ -369,6 +364,17 @@ public final class PeerLinks implements ServerLinks {
             long millis = link.delay.nextMillis(ThreadLocalRandom.current());
             sockets.loop().schedule(() -> dial(peer, link), millis, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** Refuses the identity of another host, such as that of a client. Only a joining server has no line yet. */
+    boolean refusesHost(PeerHello said, PeerConnection connection) {
+        String objection = connection.isDialled() ? null : guard.objectionToHost(connection.channel());
+        if (objection == null || events.isJoining(said.from())) {
+            return false;
+        }
+        applicants.onRefused(said.from(), System.nanoTime());
+        warn("host " + objection, "refused a connection from the server at {}: {}", connection, objection);
+        return true;
     }
 
     /** Returns the reason to refuse a peer, as the end of a log line, or null. */

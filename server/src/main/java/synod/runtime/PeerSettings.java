@@ -2,12 +2,10 @@ package synod.runtime;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
 import synod.kernel.NodeId;
-import synod.security.PeerTls;
 
 /**
  * Settings of the connections to other servers.
@@ -17,7 +15,7 @@ import synod.security.PeerTls;
  * @param peers the addresses of all other servers, voters and observers
  * @param maxFrameBytes the maximum length of a message
  * @param maxQueuedBytes the maximum number of bytes that wait for all peers together, see {@link PeerBuffers}
- * @param tls the TLS settings; null for connections without TLS
+ * @param security TLS and SASL
  */
 public record PeerSettings(
         NodeId self,
@@ -25,7 +23,7 @@ public record PeerSettings(
         SortedMap<NodeId, HostPort> peers,
         int maxFrameBytes,
         long maxQueuedBytes,
-        @Nullable PeerTls tls) {
+        PeerSecurity security) {
     /** @throws IllegalArgumentException if a value is out of range, or if {@code peers} contains this server */
     public PeerSettings {
         peers = new TreeMap<>(peers);
@@ -40,13 +38,12 @@ public record PeerSettings(
 
     /** Returns settings with limits that fit this memory. A peer with a larger heap may send longer requests than a client. */
     public static PeerSettings of(
-            NodeId self, HostPort listen, SortedMap<NodeId, HostPort> peers, MemoryBudget memory) {
+            NodeId self,
+            HostPort listen,
+            SortedMap<NodeId, HostPort> peers,
+            MemoryBudget memory,
+            PeerSecurity security) {
         long bytes = memory.bytes(MemoryShare.PEER_BUFFERS);
-        return new PeerSettings(self, listen, peers, (int) Math.min(bytes, Integer.MAX_VALUE - 1024), bytes, null);
-    }
-
-    /** Returns the same settings with other TLS settings, or with null for none. */
-    public PeerSettings withTls(@Nullable PeerTls other) {
-        return new PeerSettings(self, listen, peers, maxFrameBytes, maxQueuedBytes, other);
+        return new PeerSettings(self, listen, peers, (int) Math.min(bytes, Integer.MAX_VALUE - 1024), bytes, security);
     }
 }

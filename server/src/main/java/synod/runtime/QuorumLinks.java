@@ -43,6 +43,7 @@ final class QuorumLinks {
     private final ZabLinkSettings settings;
     private final ZabEvents events;
     private final Background names;
+    private final PeerGuard guard;
     private final Map<Long, Connection> connections = new TreeMap<>();
     private final List<Connection> written = new ArrayList<>();
     private @Nullable Channel listener;
@@ -50,7 +51,8 @@ final class QuorumLinks {
     /** Number of the last accepted connection. The numbers of other connections begin with random bits. */
     private long lastAccepted;
 
-    QuorumLinks(Sockets sockets, ZabLinkSettings settings, ZabEvents events, Background names) {
+    QuorumLinks(Sockets sockets, ZabLinkSettings settings, ZabEvents events, Background names, PeerGuard guard) {
+        this.guard = guard;
         this.sockets = sockets;
         this.settings = settings;
         this.events = events;
@@ -163,7 +165,7 @@ final class QuorumLinks {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            log.debug("connection to {} failed", context.channel().remoteAddress(), cause);
+            guard.onFailure(context.channel(), cause);
             context.close();
         }
     }
@@ -179,7 +181,7 @@ final class QuorumLinks {
                             return;
                         }
                         channel.config().setKeepAlive(true);
-                        settings.secureAccepted(channel);
+                        guard.accept(channel, PeerGuard.Port.QUORUM);
                         channel.pipeline().addLast(accept());
                     }
                 })
@@ -224,7 +226,7 @@ final class QuorumLinks {
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        settings.secureDialled(channel, addresses.peerAddress());
+                        guard.dial(channel, addresses.peerAddress(), Bytes.EMPTY);
                         channel.pipeline().addLast(connection);
                     }
                 });

@@ -70,6 +70,12 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
     }
 
     @Override
+    public boolean isJoining(NodeId server) {
+        Replica node = current();
+        return node != null && node.membership().contains(server) && node.lineOf(server) == null;
+    }
+
+    @Override
     public void onLinkDown(NodeId peer) {
         progress.forget(peer);
         take("link down", peer.value(), node -> node.onLinkDown(peer));

@@ -33,7 +33,12 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
         this.replica = settings.replica();
         this.since = since;
         this.elections = new ElectionLinks(sockets, settings.links(), loop, names);
-        this.quorum = new QuorumLinks(sockets, settings.links(), loop, names);
+        this.quorum = new QuorumLinks(
+                sockets,
+                settings.links(),
+                loop,
+                names,
+                PeerGuard.of(settings.links().security(), loop));
         loop.connect(quorum);
         loop.connect(elections);
     }

@@ -1,23 +1,21 @@
 package synod.security;
 
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.security.auth.kerberos.KerberosPrincipal;
 
 /**
- * Rules that turn the Kerberos name of a client into its name in ACLs. They are ZooKeeper's default rules: a name of the
- * server's own realm can be shortened, a name of another realm is not changed.
+ * Turns the Kerberos name of a client into its name in ACLs. As in ZooKeeper, a rule replaces the first part, and the host and
+ * the realm stay unless they are removed. A name to which no rule applies is not changed.
  */
 final class PrincipalNames {
-    private static final Pattern FORM = Pattern.compile("([^/@]*)(?:/([^/@]*))?@([^/@]*)");
-
+    private final NameRules rules;
     private final boolean removesHost;
     private final boolean removesRealm;
     private final Supplier<String> ownRealm;
 
     /** @param ownRealm returns the server's own realm, or an empty text; called only for names with a realm */
-    PrincipalNames(boolean removesHost, boolean removesRealm, Supplier<String> ownRealm) {
+    PrincipalNames(NameRules rules, boolean removesHost, boolean removesRealm, Supplier<String> ownRealm) {
+        this.rules = rules;
         this.removesHost = removesHost;
         this.removesRealm = removesRealm;
         this.ownRealm = ownRealm;
@@ -32,16 +30,13 @@ final class PrincipalNames {
         if (name.indexOf('@') < 0) {
             return name;
         }
-        Matcher parts = FORM.matcher(name);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException("\"" + name + "\" is not the name of a principal");
-        }
-        String host = parts.group(2);
-        String realm = parts.group(3);
-        if (!realm.equals(ownRealm.get())) {
+        KerberosName parts = KerberosName.parse(name);
+        String user = rules.shortName(parts, ownRealm.get());
+        if (user == null) {
             return name;
         }
-        return parts.group(1) + (host == null || removesHost ? "" : "/" + host) + (removesRealm ? "" : "@" + realm);
+        String host = parts.host();
+        return user + (host == null || removesHost ? "" : "/" + host) + (removesRealm ? "" : "@" + parts.realm());
     }
 
     /** Returns the default realm of the Kerberos configuration; empty if there is none. */

@@ -1,20 +1,13 @@
 package synod.security;
 
-import java.security.Principal;
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
-import javax.security.auth.callback.UnsupportedCallbackException;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
-import javax.security.auth.login.Configuration;
-import javax.security.auth.login.LoginContext;
-import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
@@ -30,7 +23,6 @@ import synod.tree.Identity;
  */
 public final class SaslLogins {
     private static final Logger log = LoggerFactory.getLogger("sasl");
-    private static final String KERBEROS_MODULE = "Krb5LoginModule";
     private static final String USER = "user_";
     private static final String SUPER = "super";
     private static final String PROTOCOL = "zookeeper";
@@ -39,14 +31,14 @@ public final class SaslLogins {
     private final SaslSettings settings;
     private final Map<String, char[]> users;
     private final PrincipalNames names;
-    private final @Nullable Subject service;
+    private final @Nullable KerberosLogin service;
 
-    private SaslLogins(SaslSettings settings, Map<String, char[]> users, @Nullable Subject service) {
+    private SaslLogins(SaslSettings settings, Map<String, char[]> users, @Nullable KerberosLogin service) {
         this.settings = settings;
         this.users = users;
         this.service = service;
-        this.names =
-                new PrincipalNames(settings.removesHost(), settings.removesRealm(), PrincipalNames::realmOfMachine);
+        this.names = new PrincipalNames(
+                settings.nameRules(), settings.removesHost(), settings.removesRealm(), PrincipalNames::realmOfMachine);
     }
 
     /**
@@ -67,7 +59,7 @@ public final class SaslLogins {
         Map<String, char[]> users = new HashMap<>();
         List<AppConfigurationEntry> kerberos = new ArrayList<>();
         for (AppConfigurationEntry entry : entries) {
-            if (entry.getLoginModuleName().endsWith(KERBEROS_MODULE)) {
+            if (KerberosLogin.isUsedBy(entry)) {
                 kerberos.add(entry);
             }
             // As in ZooKeeper, the options of any module name the users. No module checks a client, so none is loaded.
@@ -83,7 +75,9 @@ public final class SaslLogins {
         }
         if (!kerberos.isEmpty()) {
             try {
-                return new SaslLogins(settings, users, logIn(settings, kerberos));
+                KerberosLogin own =
+                        new KerberosLogin(settings.file(), settings.section(), kerberos, InstantSource.system());
+                return new SaslLogins(settings, users, own.asService());
             } catch (SaslConfigurationException e) {
                 if (users.isEmpty() || !kerberos.stream().allMatch(SaslLogins::mayFail)) {
                     throw e;
@@ -105,41 +99,6 @@ public final class SaslLogins {
                 .contains(entry.getControlFlag());
     }
 
-    private static Subject logIn(SaslSettings settings, List<AppConfigurationEntry> entries) {
-        Configuration own = new Configuration() {
-            @Override
-            public AppConfigurationEntry[] getAppConfigurationEntry(String section) {
-                return entries.toArray(new AppConfigurationEntry[0]);
-            }
-        };
-        CallbackHandler refusal = callbacks -> {
-            throw new UnsupportedCallbackException(callbacks[0], "the login needs a password: use a keytab");
-        };
-        try {
-            LoginContext context = new LoginContext(settings.section(), new Subject(), refusal, own);
-            context.login();
-            principal(context.getSubject());
-            return context.getSubject();
-        } catch (LoginException e) {
-            throw new SaslConfigurationException(settings.file() + ": section " + settings.section()
-                    + ": cannot log in to Kerberos: " + e.getMessage());
-        }
-    }
-
-    /** Returns the service and the host of the server's principal. */
-    private static String[] principal(Subject subject) throws LoginException {
-        for (Principal principal : subject.getPrincipals()) {
-            String name = principal.getName();
-            int slash = name.indexOf('/');
-            int at = name.indexOf('@');
-            if (slash > 0 && at > slash) {
-                return new String[] {name.substring(0, slash), name.substring(slash + 1, at)};
-            }
-            throw new LoginException("the principal must be service/host@REALM, not " + name);
-        }
-        throw new LoginException("the login returned no principal");
-    }
-
     /** Returns the SASL mechanism that clients must use. */
     public String mechanism() {
         return service == null ? "DIGEST-MD5" : "GSSAPI";
@@ -156,27 +115,9 @@ public final class SaslLogins {
     }
 
     SaslServer server(CallbackHandler callbacks) throws SaslException {
-        Subject subject = service;
-        if (subject == null) {
-            return checked(Sasl.createSaslServer("DIGEST-MD5", PROTOCOL, DIGEST_SERVER, null, callbacks));
-        }
-        try {
-            String[] own = principal(subject);
-            PrivilegedExceptionAction<SaslServer> made =
-                    () -> checked(Sasl.createSaslServer("GSSAPI", own[0], own[1], null, callbacks));
-            return Subject.doAs(subject, made);
-        } catch (PrivilegedActionException e) {
-            throw new SaslException("Kerberos is not available: " + e.getCause(), e);
-        } catch (LoginException e) {
-            throw new SaslException("this server has not logged in to Kerberos", e);
-        }
-    }
-
-    private static SaslServer checked(@Nullable SaslServer server) throws SaslException {
-        if (server == null) {
-            throw new SaslException("this Java does not support the mechanism");
-        }
-        return server;
+        return service == null
+                ? KerberosLogin.supported(Sasl.createSaslServer("DIGEST-MD5", PROTOCOL, DIGEST_SERVER, null, callbacks))
+                : service.accept(callbacks);
     }
 
     /** Returns the password of a user; null for an unknown user. */

@@ -11,6 +11,7 @@ import synod.client.tls.Password;
  * @param section the section of the file for this server
  * @param isRequired true if the server must not start without this section
  * @param toleratesFailure true if a client whose login fails can continue without an identity
+ * @param nameRules the rules that shorten the names of principals
  * @param removesHost true if {@code service/host@REALM} becomes {@code service@REALM}
  * @param removesRealm true if names of the server's own realm are used without the realm
  * @param superUsers the names of the users with all rights
@@ -22,6 +23,7 @@ public record SaslSettings(
         String section,
         boolean isRequired,
         boolean toleratesFailure,
+        NameRules nameRules,
         boolean removesHost,
         boolean removesRealm,
         Set<String> superUsers,

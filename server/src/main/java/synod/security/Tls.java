@@ -20,12 +20,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,17 +61,19 @@ public final class Tls {
 
     private final TlsSettings settings;
     private final Executor handshakes;
+    private final UnaryOperator<X509ExtendedTrustManager> checks;
     private volatile Contexts contexts;
     private List<String> lastSeen;
 
     /** The reason why the last reload failed; empty after a success. */
     private String refusal = "";
 
-    private Tls(TlsSettings settings, Executor handshakes) {
+    private Tls(TlsSettings settings, Executor handshakes, UnaryOperator<X509ExtendedTrustManager> checks) {
+        this.checks = checks;
         this.settings = settings;
         this.handshakes = handshakes;
         this.lastSeen = fingerprints();
-        this.contexts = load(settings);
+        this.contexts = load(settings, checks);
         contexts.warnings().forEach(log::warn);
     }
 
@@ -80,7 +84,12 @@ public final class Tls {
      * @throws TlsConfigurationException if a store cannot be used
      */
     public static Tls open(TlsSettings settings, Executor handshakes) {
-        return new Tls(settings, handshakes);
+        return open(settings, handshakes, UnaryOperator.identity());
+    }
+
+    /** Loads the stores. {@code checks} adds further checks of certificates to those of the trust store. */
+    public static Tls open(TlsSettings settings, Executor handshakes, UnaryOperator<X509ExtendedTrustManager> checks) {
+        return new Tls(settings, handshakes, checks);
     }
 
     public TlsSettings settings() {
@@ -172,7 +181,7 @@ public final class Tls {
             return;
         }
         try {
-            Contexts next = load(settings);
+            Contexts next = load(settings, checks);
             if (!next.keys().isValid() && contexts.keys().isValid() && expiryMillis() > System.currentTimeMillis()) {
                 refuse(String.join("; ", next.keys().warnings()));
                 return;
@@ -223,10 +232,10 @@ public final class Tls {
         }
     }
 
-    private static Contexts load(TlsSettings settings) {
+    private static Contexts load(TlsSettings settings, UnaryOperator<X509ExtendedTrustManager> checks) {
         try {
             OwnKeys keys = OwnKeys.open(settings.keyStore(), Instant.now());
-            TrustManager trust = Trust.of(settings);
+            TrustManager trust = checks.apply(Trust.of(settings));
             TlsAlgorithms algorithms = TlsAlgorithms.of(settings);
             KeyManagerFactory factory = keys.factory();
             SslContext accepting = common(SslContextBuilder.forServer(factory), algorithms, trust)

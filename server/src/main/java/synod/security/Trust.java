@@ -9,8 +9,8 @@ import java.security.cert.X509CertSelector;
 import java.util.EnumSet;
 import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import synod.client.tls.StoreFile;
 import synod.client.tls.TlsConfigurationException;
 
@@ -21,7 +21,7 @@ final class Trust {
     private Trust() {}
 
     /** @throws TlsConfigurationException if the trust store cannot be used */
-    static TrustManager of(TlsSettings settings) {
+    static X509ExtendedTrustManager of(TlsSettings settings) {
         StoreFile file = settings.trustStore();
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance(ALGORITHM);
@@ -31,7 +31,7 @@ final class Trust {
             } else {
                 factory.init(new CertPathTrustManagerParameters(parameters(settings, file.openTrust())));
             }
-            return factory.getTrustManagers()[0];
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException e) {
             String named = file == null ? settings.prefix() + "trustStore" : file.label();
             throw new TlsConfigurationException(named + " cannot be used: " + Tls.reason(e));

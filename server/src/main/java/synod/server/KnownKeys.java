@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All configuration keys of Synod and of ZooKeeper 3.9, with their effect on this server. Every file with which
- * ZooKeeper starts must start this server too. A key that only ZooKeeper supports is therefore never an error; the log
- * says that it has no effect, and why.
+ * All configuration keys of Synod and of ZooKeeper 3.9, with their effect on this server. A key that only
+ * ZooKeeper supports causes a warning with the reason. It stops the start only if it asks for a protection, see
+ * {@link MissingProtections}.
  */
 final class KnownKeys {
     /** Sources from which ZooKeeper reads a key. They decide if a {@code -D} option can set it. */
@@ -37,7 +37,6 @@ final class KnownKeys {
     /** The minimum length of a suggested key. Two changed letters turn a shorter word into an unrelated one. */
     private static final int MIN_TYPO_LENGTH = 5;
 
-    private static final String QUORUM_SASL = "Synod does not support SASL between servers yet; use sslQuorum=true";
     private static final String OWN_ELECTION = "Synod has its own election and its own connections between servers";
     private static final String CLIENT_SIDE = "only clients read it";
     private static final String OWN_CLASSES = "Synod does not load additional classes";
@@ -138,12 +137,18 @@ final class KnownKeys {
                 "ssl.authProvider",
                 "x509",
                 "Synod always uses the scheme x509 with the subject of the certificate");
-        for (String key :
-                List.of("quorum.auth.enableSasl", "quorum.auth.learnerRequireSasl", "quorum.auth.serverRequireSasl")) {
-            noEffect(Scope.FILE, key, "false", QUORUM_SASL);
-        }
-        family(Scope.FILE, "quorum.auth.", QUORUM_SASL);
-        noEffect(Scope.FILE, "quorum.cnxn.threads.size", null, QUORUM_SASL);
+        supported(
+                Scope.FILE,
+                "quorum.auth.enableSasl quorum.auth.learnerRequireSasl quorum.auth.serverRequireSasl"
+                        + " quorum.auth.learner.saslLoginContext quorum.auth.server.saslLoginContext"
+                        + " quorum.auth.kerberos.servicePrincipal");
+        supported(Scope.PREFIXED, "kerberos.canonicalizeHostNames ssl.quorum.allowReverseDnsLookup");
+        noEffect(Scope.FILE, "quorum.cnxn.threads.size", null, OWN_PIPELINE);
+        noEffect(
+                Scope.PREFIXED,
+                "ssl.allowReverseDnsLookup",
+                "false",
+                "Synod does not look up the names of clients; put the IP address into the certificate");
         family(
                 Scope.PREFIXED,
                 "authProvider.",
@@ -160,13 +165,8 @@ final class KnownKeys {
                         + " kerberos.removeRealmFromPrincipal security.auth_to_local ensembleAuthName enableEagerACLCheck");
         supported(Scope.BARE, "java.security.auth.login.config");
         families.put("superUser.", new Key("superUser.NAME", Scope.PREFIXED, null, ""));
-        noEffect(
-                Scope.PREFIXED,
-                "kerberos.canonicalizeHostNames",
-                "false",
-                "Synod uses the host names of the server lines");
         for (String key : List.of("kerberos.minReLoginTimeMs", "kinit", "requireKerberosConfig")) {
-            noEffect(Scope.PREFIXED, key, null, "Java renews the Kerberos login automatically");
+            noEffect(Scope.PREFIXED, key, null, "Synod logs in to Kerberos again when its tickets are old");
         }
     }
 
@@ -194,11 +194,6 @@ final class KnownKeys {
                 prefix + "context.supplier.class",
                 null,
                 OWN_CLASSES + "; use " + prefix + "keyStore.location and " + prefix + "trustStore.location");
-        noEffect(
-                Scope.PREFIXED,
-                prefix + "allowReverseDnsLookup",
-                "false",
-                "Synod does not trust reverse DNS; put the IP address into the certificate");
     }
 
     private void ofLimits() {

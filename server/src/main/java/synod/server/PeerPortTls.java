@@ -1,5 +1,7 @@
 package synod.server;
 
+import org.jspecify.annotations.Nullable;
+import synod.security.PeerCertificates;
 import synod.security.TlsSettings;
 
 /**
@@ -8,5 +10,7 @@ import synod.security.TlsSettings;
  * @param settings the stores and the rules to check certificates
  * @param isDialled true if this server uses TLS when it dials another server
  * @param acceptsPlain true if this server also accepts connections without TLS
+ * @param hostCheck the check of the certificates of connecting servers; null for none
  */
-record PeerPortTls(TlsSettings settings, boolean isDialled, boolean acceptsPlain) {}
+record PeerPortTls(
+        TlsSettings settings, boolean isDialled, boolean acceptsPlain, PeerCertificates.@Nullable Rule hostCheck) {}

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.client.tls.Password;
 import synod.kernel.Bytes;
+import synod.security.NameRules;
 import synod.security.SaslSettings;
 import synod.server.PropertiesText.Entry;
 
@@ -47,7 +48,7 @@ final class SaslKeys {
         boolean removesRealm = values.flag("kerberos.removeRealmFromPrincipal", false);
         Entry anybody = values.find("letAnySaslUserDoX");
         Entry superPassword = values.find("SASLAuthenticationProvider.superPassword");
-        checkNameRules();
+        NameRules nameRules = nameRules();
         if (file == null) {
             warnOfKeysWithoutUse();
             return null;
@@ -61,6 +62,7 @@ final class SaslKeys {
                 section,
                 isInSchemes || values.find("sasl.serverconfig") != null,
                 tolerates,
+                nameRules,
                 removesHost,
                 removesRealm,
                 superUsers(),
@@ -68,12 +70,12 @@ final class SaslKeys {
                 anybody == null ? null : anybody.value());
     }
 
-    private void checkNameRules() {
-        Entry rules = values.find("security.auth_to_local");
-        if (rules != null && !rules.value().equals("DEFAULT")) {
-            values.warn(rules.key() + " (" + rules.origin() + ") is treated as DEFAULT: Synod does not support other"
-                    + " rules for the names of principals. ACLs can therefore refuse clients. Use"
-                    + " kerberos.removeHostFromPrincipal and kerberos.removeRealmFromPrincipal");
+    private NameRules nameRules() {
+        try {
+            return NameRules.parse(values.text("security.auth_to_local", "DEFAULT"));
+        } catch (IllegalArgumentException e) {
+            values.problem("security.auth_to_local is invalid: " + e.getMessage());
+            return NameRules.DEFAULT;
         }
     }
 
@@ -109,6 +111,7 @@ final class SaslKeys {
                 "allowSaslFailedClients",
                 "letAnySaslUserDoX",
                 "SASLAuthenticationProvider.superPassword",
+                "security.auth_to_local",
                 "kerberos.removeHostFromPrincipal",
                 "kerberos.removeRealmFromPrincipal")) {
             Entry entry = values.find(key);

@@ -48,10 +48,10 @@ import synod.runtime.LimitReason;
 import synod.runtime.MembersFile;
 import synod.runtime.NodeHost;
 import synod.runtime.NodeSettings;
+import synod.runtime.PeerSecurity;
 import synod.runtime.PeerSettings;
 import synod.runtime.Sockets;
 import synod.runtime.SpareMemory;
-import synod.security.PeerTls;
 import synod.security.SaslLogins;
 import synod.security.SaslSettings;
 import synod.wire.quorum.ServerProtocol;
@@ -428,7 +428,7 @@ public final class Server implements AutoCloseable {
     }
 
     private static @Nullable PeerSettings peers(
-            @Nullable Ensemble ensemble, @Nullable PeerTls tls, MemoryBudget memory) {
+            @Nullable Ensemble ensemble, PeerSecurity security, MemoryBudget memory) {
         if (ensemble == null) {
             return null;
         }
@@ -438,8 +438,7 @@ public final class Server implements AutoCloseable {
                 others.put(server.id(), server.peerAddress());
             }
         }
-        return PeerSettings.of(ensemble.self(), ensemble.listenForPeers(), others, memory)
-                .withTls(tls);
+        return PeerSettings.of(ensemble.self(), ensemble.listenForPeers(), others, memory, security);
     }
 
     /** Stops with the least harm to the ensemble and its clients, see {@link PoliteStop}. */

@@ -17,6 +17,7 @@ import synod.replica.zookeeper.ReconfigRules;
 import synod.replica.zookeeper.SessionRules;
 import synod.replica.zookeeper.ZnodeExpirySettings;
 import synod.runtime.Sockets;
+import synod.security.PeerSaslSettings;
 import synod.security.SaslSettings;
 import synod.wire.quorum.ServerProtocol;
 
@@ -32,6 +33,7 @@ import synod.wire.quorum.ServerProtocol;
  * @param ensemble the members of the ensemble; null for a server alone
  * @param clientTls the TLS settings for clients; null for none
  * @param quorumTls the TLS settings between servers; null for none
+ * @param quorumSasl the settings for SASL between servers; null for none
  * @param sasl the settings for SASL logins; null for none
  * @param admin the settings of the HTTP server for commands; null for none
  * @param adminTls the TLS settings of the HTTP server; null for none
@@ -72,6 +74,7 @@ record ServerConfiguration(
         @Nullable Ensemble ensemble,
         @Nullable ClientPortTls clientTls,
         @Nullable PeerPortTls quorumTls,
+        @Nullable PeerSaslSettings quorumSasl,
         @Nullable SaslSettings sasl,
         @Nullable AdminSettings admin,
         @Nullable AdminPortTls adminTls,

@@ -21,6 +21,7 @@ import synod.replica.migration.ProtocolFiles;
 import synod.replica.zab.ZabData;
 import synod.replica.zab.ZabStart;
 import synod.runtime.FileDisk;
+import synod.runtime.PeerSecurity;
 import synod.runtime.Sockets;
 import synod.transfer.TransferException;
 import synod.transfer.VoterFolder;
@@ -168,7 +169,9 @@ public final class ServerReplacement {
                     ensemble.list().membership(),
                     configuration.timing().tickMillis());
             ZabStart reader = new ZabStart(
-                    ZabConfiguration.of(configuration, common, null).replica(), last);
+                    ZabConfiguration.of(configuration, common, PeerSecurity.none())
+                            .replica(),
+                    last);
             NodeStorage storage = NodeStorage.open(journal, snapshots, Server.journal(configuration), reader);
             try {
                 return reader.data(storage.opened());

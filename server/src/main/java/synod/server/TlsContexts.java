@@ -8,6 +8,7 @@ import synod.gateway.SecurePort;
 import synod.metrics.MetricNames;
 import synod.metrics.MetricsText;
 import synod.runtime.Background;
+import synod.runtime.PeerSecurity;
 import synod.runtime.Sockets;
 import synod.security.PeerTls;
 import synod.security.Tls;
@@ -21,23 +22,24 @@ final class TlsContexts implements AutoCloseable {
 
     private final Background handshakes;
     private final @Nullable SecurePort clients;
+    private final PeerProtection protection;
     private final @Nullable PeerTls peers;
     private final @Nullable AdminTls admin;
     private @Nullable ScheduledFuture<?> watch;
 
     private TlsContexts(
-            Background handshakes, @Nullable SecurePort clients, @Nullable PeerTls peers, @Nullable AdminTls admin) {
+            Background handshakes, @Nullable SecurePort clients, PeerProtection protection, @Nullable AdminTls admin) {
         this.admin = admin;
         this.handshakes = handshakes;
         this.clients = clients;
-        this.peers = peers;
+        this.protection = protection;
+        this.peers = protection.security().tls();
     }
 
     /** @throws synod.client.tls.TlsConfigurationException if a store cannot be used */
     static TlsContexts open(ServerConfiguration configuration) {
         Background handshakes = new Background("synod-tls");
         ClientPortTls ofClients = configuration.clientTls();
-        PeerPortTls ofPeers = configuration.quorumTls();
         AdminPortTls ofAdmin = configuration.adminTls();
         return new TlsContexts(
                 handshakes,
@@ -48,10 +50,7 @@ final class TlsContexts implements AutoCloseable {
                                 ofClients.address(),
                                 ofClients.isUnified(),
                                 ofClients.superUser()),
-                ofPeers == null
-                        ? null
-                        : new PeerTls(
-                                Tls.open(ofPeers.settings(), handshakes), ofPeers.isDialled(), ofPeers.acceptsPlain()),
+                new PeerProtection(configuration, handshakes),
                 ofAdmin == null
                         ? null
                         : new AdminTls(Tls.open(ofAdmin.settings(), handshakes), ofAdmin.acceptsPlain()));
@@ -62,9 +61,9 @@ final class TlsContexts implements AutoCloseable {
         return clients;
     }
 
-    @Nullable
-    PeerTls peers() {
-        return peers;
+    /** Returns TLS and SASL between servers. */
+    PeerSecurity peers() {
+        return protection.security();
     }
 
     @Nullable
@@ -130,5 +129,6 @@ final class TlsContexts implements AutoCloseable {
             timer.cancel(false);
         }
         handshakes.close();
+        protection.close();
     }
 }

@@ -11,6 +11,7 @@ import synod.client.tls.StoreType;
 import synod.client.tls.TlsConfigurationException;
 import synod.kernel.HostPort;
 import synod.security.ClientCertificate;
+import synod.security.PeerCertificates;
 import synod.security.TlsSettings;
 import synod.server.PropertiesText.Entry;
 
@@ -18,6 +19,7 @@ import synod.server.PropertiesText.Entry;
 final class TlsKeys {
     private static final String CLIENTS = "ssl.";
     private static final String SERVERS = "ssl.quorum.";
+    private static final String CHECKS_CONNECTING = "clientHostnameVerification";
     private static final int DEFAULT_HANDSHAKE_MILLIS = 5_000;
     private static final String NEWEST = "TLSv1.3";
 
@@ -52,7 +54,7 @@ final class TlsKeys {
                     + "keyStore.location, this server's key and certificate");
             return null;
         }
-        TlsSettings settings = settings(CLIENTS, isReloaded);
+        TlsSettings settings = settings(CLIENTS, isReloaded, values.flag(CLIENTS + CHECKS_CONNECTING, false));
         Entry superUser = values.find("X509AuthenticationProvider.superUser");
         return settings == null
                 ? null
@@ -96,12 +98,26 @@ final class TlsKeys {
                     isAlone ? "there are no other servers" : "neither sslQuorum nor portUnification is true");
             return null;
         }
-        TlsSettings settings = settings(SERVERS, isReloaded);
+        TlsSettings settings = settings(SERVERS, isReloaded, false);
         if (settings != null && settings.trustStore() == null) {
             values.problem(SERVERS + "trustStore.location is missing: set the store with the certificates that the"
                     + " servers trust");
         }
-        return settings == null ? null : new PeerPortTls(settings, isDialled, acceptsBoth);
+        return settings == null ? null : new PeerPortTls(settings, isDialled, acceptsBoth, hostCheck(settings));
+    }
+
+    /** Returns the check of connecting servers. As in ZooKeeper, it is on unless one of two keys switches it off. */
+    private PeerCertificates.@Nullable Rule hostCheck(TlsSettings settings) {
+        boolean asksDns = values.flag(SERVERS + "allowReverseDnsLookup", true);
+        return values.flag(SERVERS + CHECKS_CONNECTING, settings.checksHosts())
+                ? new PeerCertificates.Rule(needsAddress(), asksDns)
+                : null;
+    }
+
+    /** Returns true if the operator has asked for the check of the connecting address, which fails behind a proxy. */
+    private boolean needsAddress() {
+        Entry entry = values.find(SERVERS + CHECKS_CONNECTING);
+        return entry != null && entry.value().equalsIgnoreCase("true");
     }
 
     /** Returns true if the HTTP port uses TLS, with the stores of the connections between servers as in ZooKeeper. */
@@ -120,7 +136,7 @@ final class TlsKeys {
             }
             return null;
         }
-        TlsSettings settings = settings(SERVERS, values.flag("sslQuorumReloadCertFiles", false));
+        TlsSettings settings = settings(SERVERS, values.flag("sslQuorumReloadCertFiles", false), needsAddress());
         return settings == null
                 ? null
                 : new AdminPortTls(
@@ -148,14 +164,13 @@ final class TlsKeys {
         }
     }
 
-    private @Nullable TlsSettings settings(String prefix, boolean isReloaded) {
+    private @Nullable TlsSettings settings(String prefix, boolean isReloaded, boolean checksAddresses) {
         StoreFile keys = store(prefix + "keyStore");
         StoreFile trust = store(prefix + "trustStore");
         ClientCertificate asked = clientCertificate(prefix);
         List<String> protocols = protocols(prefix);
         List<String> ciphers = list(values.text(prefix + "ciphersuites", ""));
         boolean checksHosts = values.flag(prefix + "hostnameVerification", true);
-        boolean checksAddresses = values.flag(prefix + "clientHostnameVerification", false);
         boolean checksCrl = values.flag(prefix + "crl", false);
         boolean checksOcsp = values.flag(prefix + "ocsp", false);
         int handshakeMillis = handshakeMillis(prefix + "handshakeDetectionTimeoutMillis");

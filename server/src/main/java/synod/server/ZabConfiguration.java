@@ -10,9 +10,9 @@ import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zookeeper.ReadMode;
 import synod.replica.zookeeper.ZooKeeperSettings;
+import synod.runtime.PeerSecurity;
 import synod.runtime.ZabLinkSettings;
 import synod.runtime.ZabNodeSettings;
-import synod.security.PeerTls;
 import synod.session.Sessions;
 import synod.zab.ZabSettings;
 
@@ -28,9 +28,7 @@ final class ZabConfiguration {
             "readonlymode.enabled",
             "remove it on this server",
             "multiAddress.enabled",
-            "give each server one address, and remove it on all servers",
-            "quorum.auth.enableSasl",
-            "use TLS between the servers (sslQuorum)"));
+            "give each server one address, and remove it on all servers"));
 
     private ZabConfiguration() {}
 
@@ -65,9 +63,8 @@ final class ZabConfiguration {
      * Returns the settings.
      *
      * @param common the settings that do not depend on the protocol
-     * @param tls the TLS settings between servers; null for none
      */
-    static ZabNodeSettings of(ServerConfiguration configuration, ReplicaSettings common, @Nullable PeerTls tls) {
+    static ZabNodeSettings of(ServerConfiguration configuration, ReplicaSettings common, PeerSecurity security) {
         Ensemble ensemble = configuration.ensemble();
         if (ensemble == null) {
             throw new ConfigurationException(
@@ -80,7 +77,7 @@ final class ZabConfiguration {
                         ensemble.listensOnAll(),
                         configuration.memory().bytes(MemoryShare.PEER_BUFFERS),
                         UNANSWERED_MILLIS,
-                        tls));
+                        security));
     }
 
     private static ZabReplicaSettings replica(

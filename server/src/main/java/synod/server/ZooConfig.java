@@ -36,6 +36,7 @@ import synod.replica.zookeeper.SaslMode;
 import synod.replica.zookeeper.SessionRules;
 import synod.replica.zookeeper.ZnodeExpirySettings;
 import synod.runtime.Sockets;
+import synod.security.PeerSaslSettings;
 import synod.security.SaslSettings;
 import synod.server.PropertiesText.Entry;
 import synod.wire.quorum.ServerProtocol;
@@ -188,6 +189,8 @@ final class ZooConfig {
         MemberSettings members = new MemberKeys(values).settings();
         MirrorHostSettings mirrors = MirrorKeys.read(values, dataDirectory, memory);
         boolean importsData = new AdminKeys(values).importsData();
+        PeerSaslSettings quorumSasl = PeerSaslKeys.read(values, ensemble == null);
+        new MissingProtections(values).check(admin != null, metrics != null);
         values.refuseProblems(source);
         return new ServerConfiguration(
                 dataDirectory,
@@ -199,6 +202,7 @@ final class ZooConfig {
                 ensemble,
                 clientTls,
                 quorumTls,
+                quorumSasl,
                 logins,
                 admin,
                 adminTls,

@@ -75,7 +75,13 @@ final class PeerLinksTest {
         Side(Path starts, NodeId self, int port, long ensemble, SortedMap<NodeId, HostPort> peers, long maxQueued) {
             links = new PeerLinks(
                     sockets,
-                    new PeerSettings(self, new HostPort("127.0.0.1", port), peers, MAX_FRAME_BYTES, maxQueued, null),
+                    new PeerSettings(
+                            self,
+                            new HostPort("127.0.0.1", port),
+                            peers,
+                            MAX_FRAME_BYTES,
+                            maxQueued,
+                            PeerSecurity.none()),
                     VOTERS,
                     () -> ensemble,
                     () -> LEVEL,

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import synod.members.ServerLine;
 /** Tests the limits for connections between servers with ZAB. */
 @Timeout(120)
 class QuorumLinksTest {
+    private static final PeerSecurity PLAIN = PeerSecurity.none();
     private static final int LIMIT = 1 << 20;
     private static final int MORE_THAN_A_SOCKET = 32 * LIMIT;
 
@@ -51,8 +53,12 @@ class QuorumLinksTest {
                 Background names = new Background()) {
             ServerLine line = ServerLine.parse(NodeId.of(1), "127.0.0.1:" + port.getLocalPort() + ":1");
             OneLeader events = new OneLeader(line, connection -> {}, new CompletableFuture<>());
-            QuorumLinks links =
-                    new QuorumLinks(sockets, new ZabLinkSettings(line, false, LIMIT, 30_000, null), events, names);
+            QuorumLinks links = new QuorumLinks(
+                    sockets,
+                    new ZabLinkSettings(line, false, LIMIT, 30_000, PLAIN),
+                    events,
+                    names,
+                    new PeerGuard(PLAIN, List::of));
             sockets.loop()
                     .submit(() -> {
                         links.connect(line.id(), 1);
@@ -86,7 +92,12 @@ class QuorumLinksTest {
                         }
                     },
                     new CompletableFuture<>());
-            links[0] = new QuorumLinks(sockets, new ZabLinkSettings(line, false, LIMIT, 50, null), answersFirst, names);
+            links[0] = new QuorumLinks(
+                    sockets,
+                    new ZabLinkSettings(line, false, LIMIT, 50, PLAIN),
+                    answersFirst,
+                    names,
+                    new PeerGuard(PLAIN, List::of));
             links[0].start();
             try (Socket learner = connect(port)) {
                 assertThat(learner.getInputStream().read()).isOne();

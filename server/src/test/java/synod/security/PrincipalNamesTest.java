@@ -25,20 +25,20 @@ final class PrincipalNamesTest {
         "bob@ELSEWHERE, true, true, bob@ELSEWHERE"
     })
     void shortensNamesOfOwnRealm(String name, boolean removesHost, boolean removesRealm, String expected) {
-        assertThat(new PrincipalNames(removesHost, removesRealm, () -> "HERE").shorten(name))
+        assertThat(new PrincipalNames(NameRules.DEFAULT, removesHost, removesRealm, () -> "HERE").shorten(name))
                 .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a@b@c", "a/b/c@d", "a@b/c"})
     void refusesInvalidNames(String name) {
-        PrincipalNames names = new PrincipalNames(true, true, () -> "HERE");
+        PrincipalNames names = new PrincipalNames(NameRules.DEFAULT, true, true, () -> "HERE");
         assertThatThrownBy(() -> names.shorten(name)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void readsOwnRealmOnlyForNamesWithARealm() {
-        PrincipalNames names = new PrincipalNames(true, true, () -> {
+        PrincipalNames names = new PrincipalNames(NameRules.DEFAULT, true, true, () -> {
             throw new AssertionError("asked");
         });
         assertThat(names.shorten("bob")).isEqualTo("bob");

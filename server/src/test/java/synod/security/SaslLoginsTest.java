@@ -52,6 +52,7 @@ final class SaslLoginsTest {
                 SaslSettings.DEFAULT_SECTION,
                 isRequired,
                 false,
+                NameRules.DEFAULT,
                 false,
                 false,
                 Set.of("bob"),
@@ -218,6 +219,7 @@ final class SaslLoginsTest {
                 "Server",
                 false,
                 false,
+                NameRules.DEFAULT,
                 false,
                 false,
                 Set.of(),
@@ -233,7 +235,8 @@ final class SaslLoginsTest {
         SaslSettings plain = settings(USERS, true, null);
         for (String name :
                 new String[] {"=" + plain.file(), Path.of(plain.file()).toUri().toString()}) {
-            SaslSettings named = new SaslSettings(name, "Server", true, false, false, false, Set.of(), null, null);
+            SaslSettings named = new SaslSettings(
+                    name, "Server", true, false, NameRules.DEFAULT, false, false, Set.of(), null, null);
             assertThat(logIn(Objects.requireNonNull(SaslLogins.open(named)), "bob", "bobs", null)
                             .proved())
                     .containsExactly(Identity.of("sasl", "bob"));

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
+import synod.security.NameRules;
 import synod.security.SaslSettings;
 
 final class SaslKeysTest {
@@ -44,7 +45,16 @@ final class SaslKeysTest {
         SaslSettings settings = Objects.requireNonNull(parse(FILE).sasl());
         assertThat(settings)
                 .isEqualTo(new SaslSettings(
-                        "/jaas.conf", "Server", false, false, false, false, java.util.Set.of(), null, null));
+                        "/jaas.conf",
+                        "Server",
+                        false,
+                        false,
+                        NameRules.DEFAULT,
+                        false,
+                        false,
+                        java.util.Set.of(),
+                        null,
+                        null));
         assertThat(parse(FILE).warnings()).isEmpty();
     }
 
@@ -113,12 +123,11 @@ final class SaslKeysTest {
     }
 
     @Test
-    void treatsOtherNameRulesAsDefault() {
-        assertThat(parse(FILE + "security.auth_to_local=DEFAULT\n").warnings()).isEmpty();
-        assertThat(parse(FILE + "security.auth_to_local=RULE:[1:$1]\n").warnings())
-                .singleElement()
-                .asString()
-                .contains("is treated as DEFAULT");
+    void readsRulesForNames() {
+        ServerConfiguration read = parse(FILE + "security.auth_to_local=RULE:[1:$1]\n");
+
+        assertThat(read.warnings()).isEmpty();
+        assertThat(read.sasl()).extracting(SaslSettings::nameRules).isEqualTo(NameRules.parse("RULE:[1:$1]"));
     }
 
     @Test

@@ -39,8 +39,7 @@ class ZabConfigurationTest {
                 "readonlymode.enabled=true",
                 "observerMasterPort=2191",
                 "oraclePath=/oracle",
-                "multiAddress.enabled=true",
-                "quorum.auth.enableSasl=true"
+                "multiAddress.enabled=true"
             })
     void settingThatDoesNotWorkIsRefused(String line) {
         assertThatThrownBy(() -> parse(SERVERS + line))

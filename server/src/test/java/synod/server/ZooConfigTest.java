@@ -215,8 +215,7 @@ final class ZooConfigTest {
             leaderServes=no              | every server serves clients, including the leader
             forceSync=no                 | Synod always writes to disk before it answers
             synod.audit.format=json      | synod.audit.format has no effect: audit.enable is false
-            quorum.auth.enableSasl=true  | Synod does not support SASL between servers yet
-            authProvider.7=com.example.A | Synod does not load additional classes
+            quorum.auth.enableSasl=true  | quorum.auth.enableSasl has no effect: there are no other servers
             ssl.sslProvider=OPENSSL      | Synod always uses Java's TLS
             ssl.context.supplier.class=X | Synod does not load additional classes; use ssl.keyStore
             ssl.authProvider=mine        | Synod always uses the scheme x509

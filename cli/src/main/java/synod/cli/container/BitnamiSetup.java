@@ -15,6 +15,7 @@ final class BitnamiSetup {
     static final String FIRST_USERS = "synod-first-users";
 
     private static final String SEPARATORS = "[;,\\s]+";
+    private static final String QUORUM_AUTH = "ZOO_ENABLE_QUORUM_AUTH";
     private static final String KEY_PREFIX = "ZOO_CFG_";
     private static final Pattern SERVER =
             Pattern.compile("(.+:[0-9]+:[0-9]+(?::observer|:participant)?)(?:::([0-9]{1,5}))?");
@@ -34,10 +35,15 @@ final class BitnamiSetup {
         String number = variables.number("ZOO_SERVER_ID", "1");
         Path usual = files.path("/opt/bitnami/zookeeper/conf");
         if (Files.exists(usual.resolve("zoo.cfg"))) {
+            if (variables.isOn(QUORUM_AUTH)) {
+                throw new SetupException(QUORUM_AUTH + " has no effect with a mounted zoo.cfg. Remove it, and set"
+                        + " quorum.auth.* and java.security.auth.login.config in that file");
+            }
             files.writeMyId(OfficialSetup.useExisting(usual.resolve("zoo.cfg"), files), number, "ZOO_SERVER_ID");
             return usual.resolve("zoo.cfg");
         }
         ConfigurationText text = configuration();
+        String sections = logins();
         Path data = Path.of(text.value("dataDir"));
         Path journal = text.value("dataLogDir").isEmpty() ? data : Path.of(text.value("dataLogDir"));
         files.prepareVolume(data);
@@ -47,14 +53,14 @@ final class BitnamiSetup {
         ContainerFiles.requireJournal(data, journal, "ZOO_DATA_LOG_DIR");
         ContainerFiles.requireOwnLine(text, data, number, "ZOO_SERVER_ID");
         Path folder = files.configurationFolder(usual, data);
-        if (variables.isOn("ZOO_ENABLE_AUTH")) {
-            List<String> users = variables.words("ZOO_SERVER_USERS", SEPARATORS);
+        if (!sections.isEmpty()) {
             Path logins = folder.resolve("zoo_jaas.conf");
-            ContainerFiles.write(logins, logins(users));
+            ContainerFiles.write(logins, sections);
             text.put("java.security.auth.login.config", logins.toString());
-            if (number.equals("1") && !Files.exists(data.resolve("myid"))) {
-                ContainerFiles.write(files.path(DATA).resolve(FIRST_USERS), String.join("\n", users));
-            }
+        }
+        if (variables.isOn("ZOO_ENABLE_AUTH") && number.equals("1") && !Files.exists(data.resolve("myid"))) {
+            List<String> users = variables.words("ZOO_SERVER_USERS", SEPARATORS);
+            ContainerFiles.write(files.path(DATA).resolve(FIRST_USERS), String.join("\n", users));
         }
         files.writeMyId(data, number, "ZOO_SERVER_ID");
         ContainerFiles.write(folder.resolve("zoo.cfg"), text.text());
@@ -63,11 +69,6 @@ final class BitnamiSetup {
 
     /** Refuses settings with which the operator expects a protection that the server would not have. */
     private void refuseUnsafe() {
-        if (variables.isOn("ZOO_ENABLE_QUORUM_AUTH")) {
-            throw new SetupException(
-                    "ZOO_ENABLE_QUORUM_AUTH: Synod has no SASL between servers. Use TLS between servers"
-                            + " instead: ZOO_TLS_QUORUM_ENABLE=true, or tls.quorum.enabled in the chart");
-        }
         if (variables.flag("ALLOW_ANONYMOUS_LOGIN", "").equals("false") && !variables.isOn("ZOO_ENABLE_AUTH")) {
             throw new SetupException(
                     "ALLOW_ANONYMOUS_LOGIN=no needs logins: set ZOO_ENABLE_AUTH=yes, ZOO_SERVER_USERS and"
@@ -128,6 +129,11 @@ final class BitnamiSetup {
                     .put("ssl.quorum.clientAuth", variables.text("ZOO_TLS_QUORUM_CLIENT_AUTH", ""));
             addStores(text, "ZOO_TLS_QUORUM_", "ssl.quorum.");
         }
+        if (variables.isOn(QUORUM_AUTH)) {
+            text.put("quorum.auth.enableSasl", "true")
+                    .put("quorum.auth.learnerRequireSasl", "true")
+                    .put("quorum.auth.serverRequireSasl", "true");
+        }
         for (String variable : variables.unread(KEY_PREFIX)) {
             String name = variable.replaceFirst("_FILE$", "");
             text.put(name.substring(KEY_PREFIX.length()).replace('_', '.'), variables.text(name, ""));
@@ -170,20 +176,43 @@ final class BitnamiSetup {
                 .put(key + "type", variables.text(variable + "TYPE", ""));
     }
 
-    /** Returns the JAAS configuration with the passwords of the users. */
-    private String logins(List<String> users) {
-        List<String> passwords = variables.words("ZOO_SERVER_PASSWORDS", SEPARATORS);
+    /** Returns the JAAS configuration with the passwords of clients and servers; empty if neither log in. */
+    private String logins() {
+        String text =
+                variables.isOn("ZOO_ENABLE_AUTH") ? section("Server", users("ZOO_ENABLE_AUTH", "ZOO_SERVER_")) : "";
+        if (!variables.isOn(QUORUM_AUTH)) {
+            return text;
+        }
+        String user = variables.text("ZOO_QUORUM_LEARNER_USER", "");
+        String password = variables.text("ZOO_QUORUM_LEARNER_PASSWORD", "");
+        if (user.isEmpty() || password.isEmpty()) {
+            throw new SetupException(QUORUM_AUTH + " needs ZOO_QUORUM_LEARNER_USER and ZOO_QUORUM_LEARNER_PASSWORD");
+        }
+        return text
+                + section("QuorumServer", users(QUORUM_AUTH, "ZOO_QUORUM_SERVER_"))
+                + section("QuorumLearner", option("username", user) + option("password", password));
+    }
+
+    private String users(String enabledBy, String prefix) {
+        List<String> users = variables.words(prefix + "USERS", SEPARATORS);
+        List<String> passwords = variables.words(prefix + "PASSWORDS", SEPARATORS);
         if (users.isEmpty() || users.size() != passwords.size()) {
-            throw new SetupException(
-                    "ZOO_ENABLE_AUTH needs at least one user, and one password for each. ZOO_SERVER_USERS has "
-                            + users.size() + ", and ZOO_SERVER_PASSWORDS has " + passwords.size());
+            throw new SetupException(enabledBy + " needs at least one user, and one password for each. " + prefix
+                    + "USERS has " + users.size() + ", and " + prefix + "PASSWORDS has " + passwords.size());
         }
-        StringBuilder text =
-                new StringBuilder("Server {\n    org.apache.zookeeper.server.auth.DigestLoginModule required");
+        StringBuilder text = new StringBuilder();
         for (int i = 0; i < users.size(); i++) {
-            text.append("\n    " + quoted("user_" + users.get(i)) + "=" + quoted(passwords.get(i)));
+            text.append(option("user_" + users.get(i), passwords.get(i)));
         }
-        return text.append(";\n};\n").toString();
+        return text.toString();
+    }
+
+    private static String section(String name, String options) {
+        return name + " {\n    org.apache.zookeeper.server.auth.DigestLoginModule required" + options + ";\n};\n";
+    }
+
+    private static String option(String name, String value) {
+        return "\n    " + quoted(name) + "=" + quoted(value);
     }
 
     private static String quoted(String text) {

@@ -65,10 +65,21 @@ class MigrationPlanTest {
                 .contains("260 on d");
     }
 
+    @Test
+    void saslBetweenServersIsNoObstacle(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("zoo.cfg"),
+                "clientPort=2181\ndataDir=" + folder + "\n" + MEMBERS + "quorum.auth.enableSasl=true\n"
+                        + "quorum.auth.learnerRequireSasl=true\nquorum.auth.serverRequireSasl=true\n");
+
+        assertThat(new MigrationPlan(servers(APACHE), MEMBERS, List.of(file)).problems())
+                .isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "observerMasterPort=2191, observers connect to the leader",
-        "quorum.auth.enableSasl=true, use TLS",
+        "authProvider.1=com.example.Ldap, Remove this key",
         "oraclePath=o, add a third voter"
     })
     void unsupportedFeatureIsNamedWithTheNextStep(String line, String advice, @TempDir Path folder) throws IOException {

@@ -125,7 +125,7 @@ final class SetupsTest {
     @CsvSource(delimiter = '|', textBlock = """
             ZOO_TICK_TIME=2s | ZOO_TICK_TIME must be a whole number, not "2s"
             ZOO_ENABLE_AUTH=maybe | ZOO_ENABLE_AUTH must be yes, no, true or false
-            ZOO_ENABLE_QUORUM_AUTH=yes | ZOO_TLS_QUORUM_ENABLE=true
+            ZOO_ENABLE_QUORUM_AUTH=yes | needs ZOO_QUORUM_LEARNER_USER and ZOO_QUORUM_LEARNER_PASSWORD
             ALLOW_ANONYMOUS_LOGIN=no | set ZOO_ENABLE_AUTH=yes
             ZOO_ENABLE_AUTH=yes&ZOO_SERVER_USERS=a,b&ZOO_SERVER_PASSWORDS=x | ZOO_SERVER_USERS has 2, and ZOO_SERVER_PASSWORDS has 1
             ZOO_SERVER_PASSWORDS_FILE=/missing&ZOO_ENABLE_AUTH=yes | ZOO_SERVER_PASSWORDS_FILE names /missing
@@ -151,6 +151,19 @@ final class SetupsTest {
         assertThat(logins.getAppConfigurationEntry("Server")[0].getOptions())
                 .isEqualTo(Map.of("user_bob", "x\"\\y", "user_a@b.c", "z"));
         assertThat(root.resolve("bitnami/zookeeper/data/synod-first-users")).hasContent("bob\na@b.c");
+    }
+
+    @Test
+    void serversOfBitnamiLogInAtEachOther() throws IOException, NoSuchAlgorithmException {
+        Properties keys = bitnami(environment("ZOO_ENABLE_QUORUM_AUTH=yes&ZOO_QUORUM_LEARNER_USER=a"
+                + "&ZOO_QUORUM_LEARNER_PASSWORD=x&ZOO_QUORUM_SERVER_USERS=a,b&ZOO_QUORUM_SERVER_PASSWORDS=x,y"));
+        Path file = Path.of(keys.getProperty("java.security.auth.login.config"));
+        Configuration logins = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+        assertThat(keys).containsEntry("quorum.auth.serverRequireSasl", "true");
+        assertThat(logins.getAppConfigurationEntry("QuorumServer")[0].getOptions())
+                .isEqualTo(Map.of("user_a", "x", "user_b", "y"));
+        assertThat(logins.getAppConfigurationEntry("QuorumLearner")[0].getOptions())
+                .isEqualTo(Map.of("username", "a", "password", "x"));
     }
 
     @Test

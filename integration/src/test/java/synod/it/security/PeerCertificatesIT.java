@@ -1,0 +1,96 @@
+package synod.it.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static synod.it.security.PeerSaslIT.awaitLine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import synod.it.Commands;
+import synod.it.cluster.Backup;
+import synod.it.cluster.CertificateAuthority;
+import synod.it.cluster.Cluster;
+import synod.it.cluster.ClusterLogs;
+import synod.it.cluster.Ports;
+import synod.it.cluster.Product;
+import synod.it.cluster.ServerProcess;
+import synod.it.cluster.Shape;
+
+/** Each server has a certificate for its own host name. The same issuer has signed those of clients. */
+@Tag("full")
+@ExtendWith(ClusterLogs.class)
+class PeerCertificatesIT {
+    @TempDir
+    private Path folder;
+
+    private static void nameHosts(ServerProcess server) throws IOException {
+        Path file = server.folder().resolve("zoo.cfg");
+        Files.writeString(file, Files.readString(file).replaceAll("server\\.(\\d)=127.0.0.1", "server.$1=db$1.test"));
+    }
+
+    private static void restartAs(String host, ServerProcess server, CertificateAuthority authority) {
+        server.kill();
+        authority.issueFor(host, "CN=" + host).write(server.folder().resolve("own.p12"));
+        server.start();
+    }
+
+    @Test
+    void aCertificateOfAClientDoesNotPassAndANewServerJoins() throws Exception {
+        try (CertificateAuthority authority = new CertificateAuthority("CN=authority")) {
+            Path hosts = Files.writeString(
+                    folder.resolve("hosts"), "127.0.0.1 localhost db1.test db2.test db3.test client.test\n");
+            Cluster cluster = Cluster.prepare(
+                    new Shape(Product.SYNOD, 3),
+                    List.of(
+                            "sslQuorum=true",
+                            "ssl.quorum.keyStore.location=own.p12",
+                            "ssl.quorum.keyStore.password=" + CertificateAuthority.SECRET,
+                            "ssl.quorum.trustStore.location=" + authority.writeTrust(folder.resolve("trust.p12")),
+                            "ssl.quorum.trustStore.password=" + CertificateAuthority.SECRET));
+            ServerProcess one = cluster.servers().get(0);
+            ServerProcess two = cluster.servers().get(1);
+            ServerProcess three = cluster.servers().get(2);
+            cluster.list(one, 1, 2);
+            cluster.list(two, 1, 2);
+            int admin = Ports.free();
+            List.of("admin.enableServer=true", "admin.serverAddress=127.0.0.1", "admin.serverPort=" + admin)
+                    .forEach(one::configure);
+            one.configure(Backup.SUPER_DIGEST);
+            for (ServerProcess server : cluster.servers()) {
+                nameHosts(server);
+                server.addJavaOptions(List.of("-Djdk.net.hosts.file=" + hosts));
+            }
+            restartAs("db1.test", one, authority);
+
+            restartAs("elsewhere.test", two, authority);
+            awaitLine(one, "CN=elsewhere.test names neither the host of a server line nor 127.0.0.1");
+            restartAs("client.test", two, authority);
+            awaitLine(one, "its certificate names the host of no server line");
+            assertThat(one.mode()).isEmpty();
+
+            restartAs("db2.test", two, authority);
+            cluster.awaitServing();
+            restartAs("db3.test", three, authority);
+            String line = "3=db3.test:" + cluster.peerPort(three) + ":" + Ports.free();
+            Path login = Files.writeString(folder.resolve("auth"), "digest:super:test");
+            Commands.Outcome added = new Commands(folder, one.address())
+                    .run(
+                            "",
+                            "member",
+                            "add",
+                            line,
+                            "--yes",
+                            "--admin",
+                            "127.0.0.1:" + admin,
+                            "--auth-file",
+                            login.toString());
+            assertThat(added.code()).as("%s", added).isZero();
+            cluster.awaitServing();
+        }
+    }
+}
