@@ -66,11 +66,12 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
-    <preact.version>10.28.0</preact.version>
+    <!-- Preact 10.26.5 to 10.28.1 can take JSON data for an element (CVE-2026-22028). Skip them. -->
+    <preact.version>10.26.4</preact.version>
     <protobuf.version>4.36.2</protobuf.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <slf4j.version>2.0.20</slf4j.version>
