@@ -81,7 +81,7 @@ public final class BatchRouter {
         this.notes = notes;
         this.log = log;
         this.outgoingBatches = outgoingBatches;
-        this.proposals = new ProposalQueue(settings.commandBytes(), settings.waitingBytes());
+        this.proposals = new ProposalQueue(self, settings.commandBytes(), settings.waitingBytes());
         this.appliedBatches = appliedBatches;
     }
 
@@ -108,7 +108,7 @@ public final class BatchRouter {
     /** Sends a batch to the leader, or queues it if this server leads. */
     public void send(RequestBatch requestBatch) {
         if (leads) {
-            proposals.offer(requestBatch, true, appliedBatches);
+            proposals.offer(requestBatch, appliedBatches);
         } else {
             unsent.addLast(requestBatch);
             submitWhileRoom();
@@ -179,7 +179,7 @@ public final class BatchRouter {
             ByteReader in = new ByteReader(encoded);
             RequestBatch requestBatch = RequestBatch.decode(in);
             in.end();
-            AppliedBatches.Verdict verdict = proposals.offer(requestBatch, false, appliedBatches);
+            AppliedBatches.Verdict verdict = proposals.offer(requestBatch, appliedBatches);
             if (verdict == AppliedBatches.Verdict.EARLY) {
                 missing.computeIfAbsent(from, peer -> new Gap());
             } else if (verdict == AppliedBatches.Verdict.NEXT && !missing.isEmpty()) {

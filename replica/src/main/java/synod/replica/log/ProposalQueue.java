@@ -5,6 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.NodeId;
 import synod.wire.peer.ValueCodec;
 
 /**
@@ -13,6 +14,7 @@ import synod.wire.peer.ValueCodec;
  * applier lets each batch through once in any case.
  */
 public final class ProposalQueue {
+    private final NodeId self;
     private final int batchBytes;
     private final int waitingBytes;
     private final ArrayDeque<RequestBatch> waiting = new ArrayDeque<>();
@@ -21,10 +23,13 @@ public final class ProposalQueue {
     private @Nullable Incarnation[] incarnations = new @Nullable Incarnation[16];
 
     private long[] next = new long[incarnations.length];
+    /** The length of the waiting batches of other servers. Large writes at the leader must not keep these out. */
     private int bytes;
+
     private final ProposalSizes sizes = new ProposalSizes();
 
-    ProposalQueue(int batchBytes, int waitingBytes) {
+    ProposalQueue(NodeId self, int batchBytes, int waitingBytes) {
+        this.self = self;
         this.batchBytes = batchBytes;
         this.waitingBytes = waitingBytes;
     }
@@ -41,14 +46,13 @@ public final class ProposalQueue {
     }
 
     /**
-     * Takes a request batch if it is the next one of its stream.
+     * Takes a request batch if it is the next one of its stream. A batch of this server is never dropped for lack of room:
+     * {@link OutgoingBatches} limits them.
      *
-     * @param isOwn true for a batch of this server, which is never dropped for lack of room: {@link OutgoingBatches}
-     *     limits them
      * @return {@code NEXT} if the batch was taken; {@code EARLY} if an earlier batch is missing or there is no room, so
      *     that the server must send again
      */
-    AppliedBatches.Verdict offer(RequestBatch requestBatch, boolean isOwn, AppliedBatches appliedBatches) {
+    AppliedBatches.Verdict offer(RequestBatch requestBatch, AppliedBatches appliedBatches) {
         int origin = requestBatch.origin().value();
         if (origin >= next.length) {
             int length = Math.max(2 * next.length, origin + 1);
@@ -61,13 +65,17 @@ public final class ProposalQueue {
         if (requestBatch.sequence() < next[origin]) {
             return AppliedBatches.Verdict.REPEATED;
         }
-        if (requestBatch.sequence() > next[origin] || (!isOwn && bytes > waitingBytes)) {
+        if (requestBatch.sequence() > next[origin] || (!isOwn(requestBatch) && bytes > waitingBytes)) {
             return AppliedBatches.Verdict.EARLY;
         }
         next[origin]++;
         waiting.addLast(requestBatch);
-        bytes += requestBatch.encodedLength();
+        bytes += isOwn(requestBatch) ? 0 : requestBatch.encodedLength();
         return AppliedBatches.Verdict.NEXT;
+    }
+
+    private boolean isOwn(RequestBatch requestBatch) {
+        return requestBatch.origin().equals(self);
     }
 
     /** Returns true if there is room for many request batches, so that it is worth asking other servers for them. */
@@ -107,7 +115,7 @@ public final class ProposalQueue {
         LogApplier.beginBatches(out, wallMillis);
         for (int i = 0; i < count; i++) {
             RequestBatch requestBatch = waiting.removeFirst();
-            bytes -= requestBatch.encodedLength();
+            bytes -= isOwn(requestBatch) ? 0 : requestBatch.encodedLength();
             requestBatch.encode(out);
         }
         Bytes command = ValueCodec.endCommand(out);
