@@ -25,6 +25,7 @@ public final class SessionHistory {
 
     private static final Logger log = LoggerFactory.getLogger("synod");
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long LOG_INTERVAL_NANOS = 10_000 * NANOS_PER_MILLI;
 
     /**
      * The period before an expiry in which a stall of this server may be the cause, if the exact time of silence is
@@ -63,6 +64,8 @@ public final class SessionHistory {
     }
 
     private final StallHistory stalls;
+    private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
+    private final RateLimitedLog noticeLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final Ring ends = new Ring();
     private final Ring connections = new Ring();
 
@@ -82,7 +85,7 @@ public final class SessionHistory {
             String stall = stalls.within(now, silent.silentMillis() * NANOS_PER_MILLI, runningFsyncNanos);
             String reason = "no message from the client for " + silent.silentMillis() + " ms (timeout "
                     + silent.timeoutMillis() + " ms)" + (stall == null ? "" : "; in that time, " + stall);
-            log.info("session 0x{} expired: {}", Long.toHexString(silent.session()), reason);
+            logExpiry(Long.toHexString(silent.session()), reason, now);
             ends.add(new Entry(wallMillis, silent.session(), "ended by this server: " + reason));
         } else if (note instanceof ClientNote.SessionExpired expired) {
             boolean isRecent = Math.abs(wallMillis - expired.atMillis()) < RECENT_MILLIS;
@@ -95,6 +98,17 @@ public final class SessionHistory {
             ends.add(new Entry(closed.atMillis(), closed.session(), CLOSED));
         } else if (note instanceof ClientNote.ConnectionEnded ended) {
             connections.add(new Entry(wallMillis, ended.session(), text(ended.reason())));
+        }
+    }
+
+    private void logExpiry(String session, String reason, long now) {
+        if (lineLimit.allows(session, now) >= 0) {
+            log.info("session 0x{} expired: {}", session, reason);
+        } else if (noticeLimit.allows("", now) >= 0) {
+            log.info(
+                    "more sessions expire than the log lists. `synod session ID` knows the last {}, and the metric"
+                            + " stale_sessions_expired counts all",
+                    KEPT);
         }
     }
 

@@ -20,6 +20,7 @@ import synod.multipaxos.ConsensusNote.StepDownReason;
 import synod.paxos.Ballot;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
+import synod.replica.zookeeper.ClientNote;
 
 final class OperatorLogTest {
     private static final NodeId ONE = NodeId.of(1);
@@ -48,6 +49,18 @@ final class OperatorLogTest {
         logger.detachAppender(events);
         logger.setAdditive(true);
         logger.setLevel(null);
+    }
+
+    @Test
+    void manyExpiredSessionsDoNotFillTheLog() {
+        SessionHistory history = new SessionHistory(new StallHistory());
+        for (int session = 1; session <= 1_000; session++) {
+            history.onNote(new ClientNote.SessionSilent(session, 4_000, 4_100), SECOND_NANOS, 0, 0);
+        }
+        assertThat(lines()).hasSize(65).last().asString().contains("more sessions expire than the log lists");
+        assertThat(history.of(1_000)).hasSize(1);
+        history.onNote(new ClientNote.SessionSilent(0xabc, 4_000, 4_100), 11 * SECOND_NANOS, 0, 0);
+        assertThat(lines()).singleElement().asString().contains("session 0xabc expired");
     }
 
     private List<String> lines() {
