@@ -7,6 +7,16 @@ spec:
   groups:
     - name: synod
       rules:
+        - alert: AllServersDown
+          # The second part also finds jobs with other names, and targets that have left the service discovery.
+          expr: >-
+            max by (job) (up{job=~".*(synod|zookeeper).*"}) == 0
+            or (count by (job) (count_over_time(synod_info[6h])) unless count by (job) (synod_info))
+          for: 1m
+          labels: {severity: critical}
+          annotations:
+            summary: No server of the ensemble {{ $labels.job }} answers
+            runbook_url: docs/operate/alerts.md#allserversdown
         - alert: NoLeader
           expr: sum by (job) (synod_role{role=~"leader|standalone"}) == 0
           for: 1m

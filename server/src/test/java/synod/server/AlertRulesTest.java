@@ -28,8 +28,11 @@ final class AlertRulesTest extends ServersTestCase {
             synod_failures_tolerated 0+0x70
             quorum_size 3+0x70
 
-            ServerDown
+            AllServersDown ServerDown
             up 0+0x70
+
+            AllServersDown
+            synod_info{ensemble="a"} 1+0x10 stale
 
             TwoEnsembles
             synod_info{ensemble="a"} 1+0x70
@@ -220,6 +223,11 @@ final class AlertRulesTest extends ServersTestCase {
         awaitLine(followers.get(1), "synod_role{role=\"leader\"} 0\n");
         record(three, 3);
         tool.expect(series(), minutes.size() - 1, List.of("NoLeader"));
+
+        minutes.clear();
+        close(followers.get(1));
+        record(three, 3);
+        tool.expect(series(), minutes.size() - 1, List.of("AllServersDown"));
         tool.run(folder);
     }
 
