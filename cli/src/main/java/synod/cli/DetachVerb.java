@@ -1,5 +1,6 @@
 package synod.cli;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import synod.runtime.FolderOwner;
 import synod.server.DetachCommand;
 
 /** Implements {@code synod detach}, which turns a stopped voter into a single server. */
@@ -55,7 +57,12 @@ final class DetachVerb implements Callable<Integer> {
         Path journal = journalDirectory == null ? dataDirectory : journalDirectory;
         try {
             spec.commandLine().getOut().println(DetachCommand.detach(dataDirectory, journal, code));
+            FolderOwner.restore(dataDirectory.resolve("synod"));
+            FolderOwner.restore(journal.resolve("synod"));
             return ExitCode.OK;
+        } catch (IOException e) {
+            spec.commandLine().getErr().println("synod: give the new files to the user of the server with chown: " + e);
+            return ExitCode.SOFTWARE;
         } catch (DetachCommand.DetachmentException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return ExitCode.SOFTWARE;

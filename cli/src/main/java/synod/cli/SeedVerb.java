@@ -1,5 +1,6 @@
 package synod.cli;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -10,6 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.replica.EnsembleSeed;
+import synod.runtime.FolderOwner;
 import synod.server.SeedCommand;
 
 /** Implements {@code synod seed}, which writes a snapshot into the data folder of a new server. */
@@ -61,7 +63,12 @@ final class SeedVerb implements Callable<Integer> {
                     "%s now contains %d znodes and %d sessions at zxid 0x%x (seed %016x)%n",
                     dataDirectory, seed.znodes(), seed.sessions(), seed.zxid(), seed.identity());
             out.println("Seed every other voter with the same file before you start any.");
+            FolderOwner.restore(dataDirectory.resolve("synod"));
+            FolderOwner.restore(journal.resolve("synod"));
             return ExitCode.OK;
+        } catch (IOException e) {
+            spec.commandLine().getErr().println("synod: give the new files to the user of the server with chown: " + e);
+            return ExitCode.SOFTWARE;
         } catch (SeedCommand.SeedException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return ExitCode.SOFTWARE;

@@ -55,6 +55,16 @@ class EnsembleIT {
         }
     }
 
+    /** A port that listens on all addresses would also occupy this other address of the machine. */
+    private static void assertOnlyLoopback(int base) throws IOException {
+        InetAddress other = InetAddress.getByName("127.0.0.2");
+        for (int distance : List.of(0, 100, 200, 1000)) {
+            try (ServerSocket probe = new ServerSocket(base + distance, 1, other)) {
+                assertThat(probe.isBound()).isTrue();
+            }
+        }
+    }
+
     /** Reads the summary. Each line has a name and a value, separated by two or more spaces. */
     private static Map<String, String> summary(BufferedReader lines) throws IOException {
         Map<String, String> summary = new TreeMap<>();
@@ -71,11 +81,12 @@ class EnsembleIT {
 
     @Test
     void theSummaryNamesCommandsToKillAndStartAServer() throws Exception {
+        int base = basePort();
         Process ensemble = new Commands(folder, "")
                 .start(
                         "ensemble",
                         "--base-port",
-                        Integer.toString(basePort()),
+                        Integer.toString(base),
                         "--dir",
                         folder.resolve("e").toString());
         Process again = null;
@@ -84,6 +95,7 @@ class EnsembleIT {
             Map<String, String> summary = summary(lines);
             Commands commands = new Commands(folder, String.valueOf(summary.get("connect string")));
             assertThat(commands.run("", "status").code()).isZero();
+            assertOnlyLoopback(base);
 
             // The link logs in at server 1, which passes the login on to server 2.
             URI link = URI.create(String.valueOf(summary.get("web console")));

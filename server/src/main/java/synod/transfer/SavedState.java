@@ -24,6 +24,7 @@ import synod.replica.transfer.NewState;
 import synod.replica.zookeeper.ZooKeeperState;
 import synod.runtime.DurableFile;
 import synod.runtime.FileDisk;
+import synod.runtime.FolderOwner;
 import synod.snapshot.DamagedSnapshotException;
 import synod.snapshot.SnapshotStore;
 
@@ -167,6 +168,7 @@ public record SavedState(ZooKeeperState state, String source) {
             if (myid != null) {
                 DurableFile.of(folder.resolve("myid")).replace(myid + "\n");
             }
+            FolderOwner.restore(next);
             Files.move(next, version, StandardCopyOption.ATOMIC_MOVE);
             force(folder);
         } catch (IOException e) {

@@ -70,6 +70,16 @@ final class DurableFileTest {
     }
 
     @Test
+    void rootGivesAWholeFolderToTheUserOfTheServer() throws IOException {
+        Path file = Files.createFile(
+                Files.createDirectories(folder.resolve("synod/journal")).resolve("a"));
+        giveAway(folder);
+        FolderOwner.restore(folder.resolve("synod"));
+        assertThat(owner(file)).isEqualTo("4001:4002");
+        assertThat(owner(folder.resolve("synod"))).isEqualTo("4001:4002");
+    }
+
+    @Test
     void linkStaysALink() throws IOException {
         Path shared = file("shared", "rw-------");
         Path link = Files.createSymbolicLink(folder.resolve("link"), shared);
