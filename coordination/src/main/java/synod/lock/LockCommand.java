@@ -27,7 +27,9 @@ public sealed interface LockCommand {
         END_DELAY(10),
         ADD_KEY(11),
         SET_STRETCH(12),
-        FENCED(13);
+        FENCED(13),
+        ADOPT(14),
+        END_CELL_DELAY(15);
 
         /** The number of this kind in the log. */
         final int code;
@@ -162,6 +164,25 @@ public sealed interface LockCommand {
         @Override
         public Kind kind() {
             return Kind.SET_STRETCH;
+        }
+    }
+
+    /**
+     * Records the ensemble that grants the locks. If the state comes from another one, the cell takes its place. Only the master sends
+     * this command, from feature level 2 on.
+     */
+    record Adopt(long ensemble) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.ADOPT;
+        }
+    }
+
+    /** Ends the {@link CellDelay} with this number. Only the master sends this command. */
+    record EndCellDelay(long number) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.END_CELL_DELAY;
         }
     }
 

@@ -26,6 +26,8 @@ import synod.lock.LockHold.Mode;
  * add key       = session:8 public key private key
  * set stretch   = factor:1
  * fenced        = sequencer kind:1 fields
+ * adopt         = ensemble:8
+ * end cell delay = number:8
  * </pre>
  */
 public final class LockCommandCodec {
@@ -100,6 +102,8 @@ public final class LockCommandCodec {
                 add.key().write(out);
             }
             case SET_STRETCH -> out.writeByte(((LockCommand.SetStretch) command).factor());
+            case ADOPT -> out.writeLong(((LockCommand.Adopt) command).ensemble());
+            case END_CELL_DELAY -> out.writeLong(((LockCommand.EndCellDelay) command).number());
             case FENCED -> {
                 LockCommand.Fenced fenced = (LockCommand.Fenced) command;
                 out.writeSized(fenced.sequencer().encode());
@@ -199,6 +203,8 @@ public final class LockCommandCodec {
             case ADD_KEY -> new LockCommand.AddKey(in.readLong(), SigningKey.read(in));
             case SET_STRETCH -> new LockCommand.SetStretch(in.readByte());
             case FENCED -> readFenced(in);
+            case ADOPT -> new LockCommand.Adopt(in.readLong());
+            case END_CELL_DELAY -> new LockCommand.EndCellDelay(in.readLong());
         };
     }
 

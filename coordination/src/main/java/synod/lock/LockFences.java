@@ -32,6 +32,16 @@ public interface LockFences {
         return false;
     }
 
+    /** Returns true if this ensemble is read-only for longer than the pause of a switch. Its nodes are then outdated. */
+    default boolean isReplaced() {
+        return false;
+    }
+
+    /** Marks all fences as free, with versions above those that the origin of restored data can have used. Returns the new zxid. */
+    default long leap(long timeMillis) {
+        return 0;
+    }
+
     /** Returns the room that the locks share with the other services. */
     default DataRoom room() {
         return DataRoom.ANY;

@@ -120,6 +120,22 @@ public record LockNode(
                 lock);
     }
 
+    LockNode withInstance(long next) {
+        return new LockNode(
+                next,
+                path,
+                isDirectory,
+                isEphemeral,
+                owner,
+                acl,
+                aclGeneration,
+                content,
+                contentGeneration,
+                checksum,
+                children,
+                lock);
+    }
+
     LockNode withLock(NodeLock next) {
         return new LockNode(
                 instance,

@@ -10,7 +10,8 @@ import synod.kernel.SnapshotSection;
  * The state of the lock service in a snapshot. {@link LockStateCodec} has the layout of sessions and nodes.
  *
  * <pre>
- * first block = version:1  sessions opened:8  last instance:8  sessions:4  nodes:4 (cell state, unless it is new)
+ * first block = version:1  sessions opened:8  last instance:8  sessions:4  nodes:4  (cell state  (handover))
+ * handover    = ensemble:8  number of the delay:8  delay:4
  * then        = blocks of complete items: the sessions, then the nodes, each followed by its content
  * last block  = digest:8
  * </pre>
@@ -37,8 +38,13 @@ final class LockSection implements SnapshotSection {
         out.writeLong(state.lastInstance());
         out.writeInt(sessions.size());
         out.writeInt(nodes.size());
-        if (!state.cell().equals(CellState.NEW)) {
+        if (!state.cell().equals(CellState.NEW) || state.hasHandover()) {
             state.cell().write(out);
+        }
+        if (state.hasHandover()) {
+            out.writeLong(state.ensemble);
+            out.writeLong(state.delay.number());
+            out.writeInt(state.delay.millis());
         }
         header = out.toBytes();
     }

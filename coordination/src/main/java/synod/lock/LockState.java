@@ -43,6 +43,11 @@ final class LockState {
     private final ByteWriter scratch = new ByteWriter(256);
 
     final LockUsage usage = new LockUsage();
+    CellDelay delay = CellDelay.NONE;
+
+    /** The ensemble that has granted the locks; 0 if no master has recorded it. */
+    long ensemble;
+
     private CellState cell = CellState.NEW;
     private int requests;
     private long dataBytes;
@@ -132,7 +137,15 @@ final class LockState {
     }
 
     long digest() {
-        return Hash64.fold(Hash64.fold(sum, sessionsOpened), lastInstance);
+        long digest = Hash64.fold(Hash64.fold(sum, sessionsOpened), lastInstance);
+        return hasHandover()
+                ? Hash64.fold(Hash64.fold(Hash64.fold(digest, ensemble), delay.number()), delay.millis())
+                : digest;
+    }
+
+    /** Returns true if the fields that feature level 1 lacks are in use. */
+    boolean hasHandover() {
+        return ensemble != 0 || delay.number() != 0;
     }
 
     @Nullable

@@ -27,6 +27,7 @@ public final class LockTable implements StateMachine {
 
     private final LockState state;
     private final LockFences fences;
+    private final LockHandover handover;
     private LockObserver observer = new LockObserver() {};
     private LockStatus status = LockStatus.OK;
     private long value;
@@ -47,6 +48,7 @@ public final class LockTable implements StateMachine {
     LockTable(LockState state, LockFences fences) {
         this.state = state;
         this.fences = fences;
+        this.handover = new LockHandover(state, fences, session -> observer.onSessionEnded(session));
     }
 
     /** Registers the receiver of all results and changes from now on. */
@@ -76,13 +78,25 @@ public final class LockTable implements StateMachine {
     private static boolean isWrite(LockCommand.Kind kind) {
         return switch (kind) {
             case CREATE, DELETE, SET_CONTENT, SET_ACL, ACQUIRE -> true;
-            case OPEN_SESSION, END_SESSION, DELETE_UNUSED, RELEASE, END_DELAY, ADD_KEY, SET_STRETCH, FENCED -> false;
+            case OPEN_SESSION,
+                    END_SESSION,
+                    DELETE_UNUSED,
+                    RELEASE,
+                    END_DELAY,
+                    ADD_KEY,
+                    SET_STRETCH,
+                    FENCED,
+                    ADOPT,
+                    END_CELL_DELAY -> false;
         };
     }
 
     private LockStatus apply(LockCommand command) {
         if (isWrite(command.kind()) && fences.isReadOnly()) {
             return LockStatus.READ_ONLY;
+        }
+        if (isWrite(command.kind()) && state.delay.refuses(command)) {
+            return LockStatus.TAKING_OVER;
         }
         return switch (command.kind()) {
             case OPEN_SESSION -> openSession((LockCommand.OpenSession) command);
@@ -104,7 +118,26 @@ public final class LockTable implements StateMachine {
                 LockCommand.Fenced fenced = (LockCommand.Fenced) command;
                 yield isValid(fenced.sequencer()) ? apply(fenced.change()) : LockStatus.NOT_HELD;
             }
+            case ADOPT -> handover.adopt(((LockCommand.Adopt) command).ensemble(), timeMillis);
+            case END_CELL_DELAY -> endCellDelay(((LockCommand.EndCellDelay) command).number());
         };
+    }
+
+    private LockStatus endCellDelay(long number) {
+        if (number != state.delay.number()) {
+            return LockStatus.CHANGED;
+        }
+        state.delay = new CellDelay(number, 0);
+        for (LockNode node : List.copyOf(state.nodes())) {
+            if (!node.lock().waiters().isEmpty()) {
+                change(node, node.lock());
+            }
+        }
+        return LockStatus.OK;
+    }
+
+    private NodeLock granted(NodeLock lock) {
+        return state.delay.isRunning() ? lock : lock.granted(timeMillis);
     }
 
     private LockStatus addKey(LockCommand.AddKey add) {
@@ -343,7 +376,7 @@ public final class LockTable implements StateMachine {
                 acquire.wantsFence(),
                 timeMillis);
         NodeLock queued = node.lock().withWaiter(request);
-        NodeLock next = queued.granted(timeMillis);
+        NodeLock next = granted(queued);
         boolean isGranted = next.holder(acquire.session(), acquire.handle()) != null;
         if (!isGranted && !acquire.mayWait()) {
             return LockStatus.LOCKED;
@@ -386,7 +419,7 @@ public final class LockTable implements StateMachine {
 
     /** Stores a lock after some of its holders or waiters have left, and gives it to the next ones. */
     private LockNode change(LockNode node, NodeLock reduced) {
-        NodeLock next = reduced.granted(timeMillis);
+        NodeLock next = granted(reduced);
         LockNode stored = store(node, next);
         List<LockHold> holds = next.holds();
         for (LockHold hold : holds.subList(reduced.holds().size(), holds.size())) {
@@ -436,6 +469,11 @@ public final class LockTable implements StateMachine {
     /** Returns true if a node can have this path. */
     public static boolean isName(Bytes path) {
         return path.length() <= MAX_PATH_BYTES && Paths.isValid(path);
+    }
+
+    /** Returns the part of this state that concerns predecessors and successors. */
+    public LockHandover handover() {
+        return handover;
     }
 
     /** Returns the keys and the stretch of the leases. */

@@ -1,5 +1,6 @@
 package synod.lock;
 
+import java.util.function.Consumer;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -9,13 +10,20 @@ import synod.kernel.SectionLoader;
 public final class LockTableLoader implements SectionLoader<LockTable> {
     private final LockState state = new LockState();
     private final LockFences fences;
+    private final Consumer<LockTable> onLoaded;
     private boolean hasHeader;
     private boolean isComplete;
     private int sessionsLeft;
     private int nodesLeft;
 
     public LockTableLoader(LockFences fences) {
+        this(fences, table -> {});
+    }
+
+    /** Creates a loader that passes the finished table to {@code onLoaded}. */
+    public LockTableLoader(LockFences fences, Consumer<LockTable> onLoaded) {
         this.fences = fences;
+        this.onLoaded = onLoaded;
     }
 
     @Override
@@ -51,6 +59,10 @@ public final class LockTableLoader implements SectionLoader<LockTable> {
         if (in.remaining() > 0) {
             state.put(CellState.read(in));
         }
+        if (in.remaining() > 0) {
+            state.ensemble = in.readLong();
+            state.delay = new CellDelay(in.readLong(), in.readInt());
+        }
         if (sessionsLeft < 0 || nodesLeft < 1) {
             throw new MalformedBytesException(sessionsLeft + " sessions and " + nodesLeft + " nodes for locks");
         }
@@ -78,12 +90,11 @@ public final class LockTableLoader implements SectionLoader<LockTable> {
 
     @Override
     public LockTable finish() throws MalformedBytesException {
-        if (!hasHeader) {
-            return new LockTable(fences);
-        }
-        if (!isComplete) {
+        if (hasHeader && !isComplete) {
             throw new MalformedBytesException("the end of the locks is missing");
         }
-        return new LockTable(state, fences);
+        LockTable table = hasHeader ? new LockTable(state, fences) : new LockTable(fences);
+        onLoaded.accept(table);
+        return table;
     }
 }

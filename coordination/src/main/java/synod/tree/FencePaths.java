@@ -100,6 +100,15 @@ public final class FencePaths {
         return tree.execute(new Request.Multi(parts), WRITER, zxid, timeMillis, changes);
     }
 
+    /** Raises a fence to an even version or the one after it, unless it is higher already. Its meaning stays. */
+    public static void raise(Tree tree, Bytes path, int first, Changes changes) {
+        ZnodeRow fence = first == 0 ? null : tree.rows().find(path);
+        if (fence != null && Integer.compareUnsigned(fence.version(), first) < 0) {
+            tree.rows()
+                    .put(fence.withCounters(first + (fence.version() & 1), fence.creates(), fence.lifetime()), changes);
+        }
+    }
+
     /** Marks all locks as free, with versions that are at least {@code distance} higher. The distance must be even. */
     public static void leap(Tree tree, int distance, Changes changes) {
         for (Bytes path : tree.rows().paths(ROOT)) {

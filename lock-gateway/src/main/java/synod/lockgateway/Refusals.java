@@ -81,7 +81,8 @@ final class Refusals {
         return switch (status) {
             case OK -> "";
             case NOT_MASTER -> "this server is not the master: try the next one";
-            case TAKING_OVER -> "a new master waits until all clients know it: send a KeepAlive, then try again";
+            case TAKING_OVER ->
+                "a new master waits until all clients know it, or until the leases of a former site have ended: send a KeepAlive, then try again";
             case WAITING -> "another call of the same handle or session waits instead";
             case OTHER_LEADERSHIP -> "another master has taken over: use the new epoch and repeat the call";
             case CHANGED -> "the node has another generation than expected: read it again";
@@ -89,7 +90,7 @@ final class Refusals {
             case NO_NODE -> "the node does not exist, or it was deleted";
             case NO_DIRECTORY -> "the parent does not exist, or it is a file: create the directory first";
             case EXISTS -> "a node with this path exists";
-            case LOCKED -> "a client holds the lock, or its lock delay is not over";
+            case LOCKED -> "a client holds the lock, or a lock delay is not over";
             case NOT_HELD -> "the lock was released or lost";
             case NOT_EMPTY -> "the directory contains nodes: delete them first";
             case NO_PERMISSION ->

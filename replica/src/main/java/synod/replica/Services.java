@@ -3,7 +3,9 @@ package synod.replica;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import synod.kernel.FeatureLevel;
 import synod.kernel.StateMachine;
 import synod.lock.LockTable;
 import synod.registry.OutcomeRegistry;
@@ -49,7 +51,8 @@ public final class Services {
     /** Returns all services of a server, with empty states. */
     public static Services all(ZooKeeperSettings settings) {
         Services services = new Services(settings).withFlowControl();
-        HostedService<LockTable> locks = services.add(services.lockService(settings));
+        HostedService<LockTable> locks = services.add(
+                services.lockService(settings, table -> services.commands().handOver(table.handover())));
         HostedService<OutcomeRegistry> registry = services.add(new RegistryService(
                 session -> services.zookeeper().sessions().contains(session),
                 () -> services.zookeeper().memory()));
@@ -77,14 +80,15 @@ public final class Services {
     /** Returns the services that the lab uses. Its script for browsers then needs no code of the others. */
     public static Services treeAndLocks(ZooKeeperSettings settings) {
         Services services = new Services(settings);
-        return services.with(services.lockService(settings));
+        return services.with(services.lockService(settings, table -> {}));
     }
 
-    private LockService lockService(ZooKeeperSettings settings) {
+    private LockService lockService(ZooKeeperSettings settings, Consumer<LockTable> onLoaded) {
         return new LockService(
                 new ZnodeFences(zookeeper::state),
                 settings.limits().lockBytes(),
-                settings.rules().requiredSchemes());
+                settings.rules().requiredSchemes(),
+                onLoaded);
     }
 
     /** Creates the ZooKeeper service with an empty state. */
@@ -158,6 +162,10 @@ public final class Services {
             sides.add(other.id(), side);
             if (other.id() == LockService.ID && sides.of(Service.ZOOKEEPER) instanceof RequestGate gate) {
                 gate.cover(LockService.limited(side));
+            }
+            if (other.id() == LockService.ID && commands().locks() != null) {
+                CommandLog own = logs.apply(other.id());
+                LockService.follow(side, () -> own.turn().featureLevel() >= FeatureLevel.SECOND ? log.ensembleId() : 0);
             }
             if (side instanceof ServiceCalls.Served served) {
                 served.serve(clients.serviceCalls(), zookeeper().tree(), log::ensembleId);

@@ -31,6 +31,16 @@ final class ZnodeFences implements LockFences {
     }
 
     @Override
+    public boolean isReplaced() {
+        return zookeeper.get().state().shipping().isFrozen();
+    }
+
+    @Override
+    public long leap(long timeMillis) {
+        return zookeeper.get().leapFences(timeMillis);
+    }
+
+    @Override
     public DataRoom room() {
         return zookeeper.get().state().memory();
     }

@@ -57,6 +57,7 @@ final class MirrorFields {
                 "subscribers",
                 status.subscribers().stream().map(MirrorFields::subscriber).toList());
         fields.put("fences", status.fences().stream().map(MirrorFields::fence).toList());
+        fields.put("lockDelayMillis", status.lockDelayMillis());
         fields.put(
                 "mirrors", status.mirrors().stream().map(MirrorFields::mirror).toList());
         return fields;

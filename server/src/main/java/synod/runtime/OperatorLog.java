@@ -14,6 +14,7 @@ import synod.replica.ReplicaNote;
 import synod.replica.Status;
 import synod.replica.admission.AdmissionNote;
 import synod.replica.lock.BusyNode;
+import synod.replica.lock.CellDelayNote;
 import synod.replica.log.LogNote;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MembersNote;
@@ -71,6 +72,13 @@ final class OperatorLog {
             zab.onNote(zabNote, now);
         } else if (note instanceof MirrorNote mirror) {
             (mirror.isWarning() ? log.atWarn() : log.atInfo()).log("{}", mirror.text());
+        } else if (note instanceof CellDelayNote delay && delay.millis() > 0) {
+            log.warn(
+                    "the lock service grants no locks for {} s: after a fence, a promotion or a restore, former holders may rely on"
+                            + " their locks for this long",
+                    (delay.millis() + 999) / 1_000);
+        } else if (note instanceof CellDelayNote) {
+            log.info("the leases of the former holders of locks have ended");
         } else if (note instanceof BusyNode busy) {
             log.warn(
                     "changes of {} in the lock service caused {} events for clients in {} s. Locks are no message queue: change the"

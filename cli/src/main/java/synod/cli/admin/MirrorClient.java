@@ -99,7 +99,8 @@ final class MirrorClient {
     /** Prints each step of a promotion until its end. */
     void awaitPromotion(String name) throws InterruptedException {
         for (String shown = ""; ; Thread.sleep(POLL_MILLIS)) {
-            AnswerFields mirror = find(status(), name);
+            AnswerFields server = status();
+            AnswerFields mirror = find(server, name);
             if (mirror.is("phase", "following")) {
                 throw failure("the promotion was cancelled: " + mirror.text("cancellation")
                         + ". The mirror follows its source again");
@@ -109,6 +110,7 @@ final class MirrorClient {
                 out.println("The mirror " + name + " " + MirrorText.phase(mirror) + ".");
             }
             if (MirrorText.isPromoted(mirror)) {
+                MirrorText.lockDelay(server).forEach(out::println);
                 if (mirror.flag("whole") && !mirror.flag("zookeeper")) {
                     out.println("For a way back, let the old source follow this ensemble: run synod mirror add there.");
                 }

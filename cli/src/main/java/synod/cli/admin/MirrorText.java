@@ -41,9 +41,19 @@ final class MirrorText {
                 || !server.objects("fences").isEmpty()) {
             text.source(server);
         }
+        text.lines.addAll(lockDelay(server));
         return text.lines.isEmpty()
                 ? List.of("This ensemble is no mirror and has none. See synod mirror --help.")
                 : text.lines;
+    }
+
+    /** Returns a line if the lock service waits for the clients of a predecessor. */
+    static List<String> lockDelay(AnswerFields server) {
+        long millis = server.number("lockDelayMillis");
+        return millis == 0
+                ? List.of()
+                : List.of("The lock service grants no locks for up to " + age(millis)
+                        + ", until the leases of former holders have ended.");
     }
 
     private void mirror(AnswerFields mirror) {
@@ -227,6 +237,10 @@ final class MirrorText {
                     HumanText.count(server.number("sessions")) + ", with "
                             + HumanText.count(server.number("ephemerals"), "ephemeral", "ephemerals")
                             + ". Each has its timeout to connect here");
+            if (!mirror.flag("zookeeper")) {
+                text.row(
+                        "locks", "none is granted for two minutes. If the old source still runs, its holders continue");
+            }
         } else {
             text.row("ephemerals", "those of the source are deleted");
         }

@@ -9,6 +9,7 @@ import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Note;
 import synod.lock.LockCommand;
 import synod.lock.LockCommandCodec;
 import synod.lock.LockHold;
@@ -47,6 +48,8 @@ final class LockClients implements ClientSide, LockObserver {
     private final LockReads reads;
     final LimitedCalls limited;
     private final LongMap<ProvedIdentities> clients = new LongMap<>();
+    final Succession succession;
+    private final Duties duties = new Duties();
     private final LongMap<LockCall> calls = new LongMap<>();
     private final List<EarlyRequest> early = new ArrayList<>();
     private @Nullable LockMaster master;
@@ -67,6 +70,7 @@ final class LockClients implements ClientSide, LockObserver {
         this.answers = new LockAnswers(port);
         this.reads = new LockReads(table, answers);
         this.limited = new LimitedCalls(table, answers, () -> master);
+        this.succession = new Succession(table.handover());
         table.observe(this);
     }
 
@@ -145,7 +149,7 @@ final class LockClients implements ClientSide, LockObserver {
         long id = in.readLong();
         long key = in.readLong();
         long epoch = in.readLong();
-        if (operation != LockOperation.KEEP_ALIVE && !current.isOpen()) {
+        if (succession.isForeign() || (operation != LockOperation.KEEP_ALIVE && !current.isOpen())) {
             answers.send(connection, call, LockStatus.TAKING_OVER, 0);
             return;
         }
@@ -175,6 +179,9 @@ final class LockClients implements ClientSide, LockObserver {
             answers.send(connection, call, LockStatus.NO_SESSION, 0);
         } else if (epoch != current.epoch()) {
             answers.send(connection, call, LockStatus.OTHER_LEADERSHIP, 0);
+        } else if ((operation == LockOperation.READ || operation == LockOperation.LIST)
+                && table.handover().isReplaced()) {
+            answers.send(connection, call, LockStatus.READ_ONLY, 0);
         } else if (limited.admits(operation, session, lease, in, connection, call)) {
             serve(operation, new LockCaller(current, lease, connection, call, now), in);
         }
@@ -335,22 +342,7 @@ final class LockClients implements ClientSide, LockObserver {
         takeover = 0;
         answers.setEpoch(0);
         if (former != null) {
-            for (SessionLease lease : former.leases()) {
-                if (lease.connection != 0) {
-                    answers.send(lease.connection, lease.call, LockStatus.NOT_MASTER, 0);
-                }
-                for (SessionLease.WaitingRequest request : lease.waiting) {
-                    answers.send(request.connection(), request.call(), LockStatus.NOT_MASTER, 0);
-                }
-            }
-            former.releases
-                    .reads()
-                    .forEach(read -> answers.send(read.connection, read.number, LockStatus.NOT_MASTER, 0));
-            for (LockCall call : former.held()) {
-                if (!call.isSubmitted) {
-                    answers.send(call.connection, call.number, LockStatus.NOT_MASTER, 0);
-                }
-            }
+            former.resign(answers);
         }
         if (isLeading && !(table.sessions().isEmpty() && early.isEmpty())) {
             takeOver();
@@ -373,7 +365,8 @@ final class LockClients implements ClientSide, LockObserver {
             long epoch = log.turn().leadership();
             EarlyReleases releases =
                     new EarlyReleases(table, (call, command) -> append(epoch, call, command), this::await);
-            master = new LockMaster(table, epoch, now, releases, maxBytes, new Duties());
+            master = new LockMaster(table, epoch, now, releases, maxBytes, duties);
+            succession.onMaster();
             answers.setEpoch(epoch);
             List<EarlyRequest> waiting = List.copyOf(early);
             early.clear();
@@ -454,8 +447,17 @@ final class LockClients implements ClientSide, LockObserver {
                     current.onUnused();
                 }
             }
-            case END_DELAY -> current.onUnused();
-            case END_SESSION, DELETE, DELETE_UNUSED, SET_CONTENT, SET_ACL, ACQUIRE, ADD_KEY, SET_STRETCH, FENCED -> {}
+            case END_DELAY, ADOPT -> current.onUnused();
+            case END_SESSION,
+                    DELETE,
+                    DELETE_UNUSED,
+                    SET_CONTENT,
+                    SET_ACL,
+                    ACQUIRE,
+                    ADD_KEY,
+                    SET_STRETCH,
+                    FENCED,
+                    END_CELL_DELAY -> {}
         }
     }
 
@@ -522,12 +524,7 @@ final class LockClients implements ClientSide, LockObserver {
         SessionLease lease = current == null ? null : current.lease(session.id());
         if (current != null && lease != null) {
             current.onEnded(lease);
-            if (lease.connection != 0) {
-                answers.send(lease.connection, lease.call, LockStatus.NO_SESSION, 0);
-            }
-            for (SessionLease.WaitingRequest request : lease.waiting) {
-                answers.send(request.connection(), request.call(), LockStatus.NO_SESSION, 0);
-            }
+            lease.refuseWaiting(answers, LockStatus.NO_SESSION);
         }
     }
 
@@ -537,8 +534,15 @@ final class LockClients implements ClientSide, LockObserver {
     @Override
     public void onTick(boolean isLeaseValid) {
         if (master != null) {
+            succession.onTick(now, duties);
             master.onTick(now, isLeaseValid);
+        } else if (lacksMaster()) {
+            takeOver();
         }
+    }
+
+    private boolean lacksMaster() {
+        return isLeading && takeover == 0 && succession.hasDuties();
     }
 
     @Override
@@ -546,7 +550,7 @@ final class LockClients implements ClientSide, LockObserver {
 
     @Override
     public long deadline() {
-        return master == null ? Long.MAX_VALUE : master.deadline();
+        return master != null ? master.deadline() : lacksMaster() ? 0 : Long.MAX_VALUE;
     }
 
     /** Carries out the decisions of the present master. */
@@ -574,7 +578,7 @@ final class LockClients implements ClientSide, LockObserver {
         }
 
         @Override
-        public void warn(BusyNode note) {
+        public void note(Note note) {
             port.note(note);
         }
 

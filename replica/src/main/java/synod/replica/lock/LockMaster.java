@@ -9,11 +9,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.Note;
 import synod.lock.LockCommand;
 import synod.lock.LockHold;
 import synod.lock.LockNode;
 import synod.lock.LockRule;
 import synod.lock.LockSession;
+import synod.lock.LockStatus;
 import synod.lock.LockTable;
 
 /**
@@ -43,8 +45,8 @@ final class LockMaster {
         /** The client does not want to wait for a lock any longer. */
         void giveUp(SessionLease lease, SessionLease.WaitingRequest request);
 
-        /** Reports a node that changes too often for its readers. */
-        void warn(BusyNode note);
+        /** Reports an event to the operator. */
+        void note(Note note);
     }
 
     private final LockTable table;
@@ -148,6 +150,17 @@ final class LockMaster {
         return leases.values();
     }
 
+    /** Sends all waiting calls that the log does not have to the next master. */
+    void resign(LockAnswers answers) {
+        leases.values().forEach(lease -> lease.refuseWaiting(answers, LockStatus.NOT_MASTER));
+        releases.reads().forEach(read -> answers.send(read.connection, read.number, LockStatus.NOT_MASTER, 0));
+        for (LockCall call : held) {
+            if (!call.isSubmitted) {
+                answers.send(call.connection, call.number, LockStatus.NOT_MASTER, 0);
+            }
+        }
+    }
+
     /** A session was opened. */
     void onOpened(LockSession session, long now) {
         SessionLease lease = new SessionLease(session, now, memory);
@@ -173,8 +186,13 @@ final class LockMaster {
 
     /** A lock delay begins. */
     void onDelay(LockNode node, LockHold hold, long now) {
-        long nanos = hold.delayMillis() * MILLISECOND;
-        delays.add(new Delay(node.instance(), hold, now + nanos + nanos / DRIFT_PART));
+        delays.add(new Delay(node.instance(), hold, now + withDrift(hold.delayMillis())));
+    }
+
+    /** Returns the nanoseconds after which a duration has passed on all clocks. */
+    static long withDrift(int millis) {
+        long nanos = millis * MILLISECOND;
+        return nanos + nanos / DRIFT_PART;
     }
 
     /** An ephemeral node may have lost its last user. */
@@ -243,7 +261,7 @@ final class LockMaster {
             return;
         }
         stretch.onTick(now, actions::submit);
-        changes.onTick(now, actions::warn);
+        changes.onTick(now, actions::note);
         if (isStalled) {
             isStalled = false;
             for (SessionLease lease : leases.values()) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.lock.LockCommand;
 import synod.lock.LockSession;
+import synod.lock.LockStatus;
 import synod.lock.LockTable;
 import synod.tree.BytesComparator;
 
@@ -213,6 +214,12 @@ final class SessionLease {
             }
         }
         return false;
+    }
+
+    /** Answers the waiting KeepAlive and the waiting requests for locks. */
+    void refuseWaiting(LockAnswers answers, LockStatus status) {
+        answers.send(connection, call, status, 0);
+        waiting.forEach(request -> answers.send(request.connection(), request.call(), status, 0));
     }
 
     /** Removes and returns the request of a handle that waits for a lock, or null. */

@@ -11,6 +11,7 @@ import synod.changes.ChangeBatch;
 import synod.changes.PathFilter;
 import synod.changes.Position;
 import synod.changes.TreeChunk;
+import synod.lock.LockHandover;
 import synod.replica.mirror.MirrorMessage.Reason;
 import synod.replica.shipping.MirrorState;
 import synod.replica.shipping.ShippingCommand;
@@ -389,9 +390,17 @@ final class DumpTask implements MirrorLink {
         isFencing = false;
         SourceFence fence = context.state.fences().get(idOf(request.mirror()));
         String text = Objects.requireNonNullElse(refusal, "the source has ended its pause, and takes writes again");
-        mirror.send(
-                refusal != null || fence == null || fence.attempt() != request.attempt()
-                        ? new MirrorMessage.Fenced(request.attempt(), SourceFence.State.OPEN, 0, text)
-                        : new MirrorMessage.Fenced(request.attempt(), fence.state(), fence.zxid(), text));
+        LockHandover locks = context.locks;
+        if (refusal != null || fence == null || fence.attempt() != request.attempt()) {
+            mirror.send(new MirrorMessage.Fenced(request.attempt(), SourceFence.State.OPEN, 0, text));
+        } else if (fence.state() == SourceFence.State.FENCED
+                && fence.filter().isWhole()
+                && locks != null
+                && locks.hasHappened()) {
+            mirror.send(MirrorMessage.Fenced.withLockDelay(
+                    request.attempt(), fence.zxid(), locks.delay().millis()));
+        } else {
+            mirror.send(new MirrorMessage.Fenced(request.attempt(), fence.state(), fence.zxid(), text));
+        }
     }
 }

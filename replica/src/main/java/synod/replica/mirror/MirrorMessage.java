@@ -12,6 +12,7 @@ import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.lock.CellDelay;
 import synod.replica.shipping.MirrorConfig;
 import synod.replica.shipping.SourceFence;
 
@@ -225,9 +226,30 @@ public sealed interface MirrorMessage {
      * Answers {@link Fence}.
      *
      * @param zxid the last change before the pause or the fence
-     * @param text the reason for the state {@code OPEN}
+     * @param text the reason for the state {@code OPEN}. With {@code FENCED} it can have the {@link #lockDelayMillis}: mirrors of the
+     *     first release ignore the text then, but would refuse a further field
      */
     record Fenced(long attempt, SourceFence.State state, long zxid, String text) implements MirrorMessage {
+        private static final String LOCK_DELAY = "lock delay ";
+
+        /** Returns the answer of a fenced source whose lock service has stopped. */
+        static Fenced withLockDelay(long attempt, long zxid, int millis) {
+            return new Fenced(attempt, SourceFence.State.FENCED, zxid, LOCK_DELAY + millis);
+        }
+
+        /** Returns the time for which clients of the source may still rely on their locks; -1 if the source has not reported it. */
+        int lockDelayMillis() {
+            if (state != SourceFence.State.FENCED || !text.startsWith(LOCK_DELAY)) {
+                return -1;
+            }
+            try {
+                int millis = Integer.parseInt(text.substring(LOCK_DELAY.length()));
+                return millis >= 0 && millis <= CellDelay.MAX_MILLIS ? millis : CellDelay.MAX_MILLIS;
+            } catch (NumberFormatException e) {
+                return CellDelay.MAX_MILLIS;
+            }
+        }
+
         @Override
         public Kind kind() {
             return Kind.FENCED;

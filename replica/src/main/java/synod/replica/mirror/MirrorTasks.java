@@ -71,7 +71,7 @@ public final class MirrorTasks implements ServerTask {
             MirrorPort port,
             Consumer<Note> notes,
             ServerStart start) {
-        this.context = new TaskContext(commands.state(), log, logs, port, notes, start);
+        this.context = new TaskContext(commands, log, logs, port, notes, start);
         this.semiSync = new SemiSync(context, clients.heldReplies());
         Results results = new Results();
         results.onLogRestarted();
@@ -226,6 +226,9 @@ public final class MirrorTasks implements ServerTask {
                 semiSync.state(),
                 List.copyOf(context.state.subscribers().values()),
                 context.state.activeFences(),
+                context.locks == null || context.state.isFrozen()
+                        ? 0
+                        : context.locks.delay().millis(),
                 context.state.mirrors().values().stream()
                         .map(mirror -> Objects.requireNonNullElseGet(
                                         mirrors.get(mirror.config().name()), () -> new RunningMirror(context, mirror))

@@ -2,6 +2,7 @@ package synod.replica.mirror;
 
 import org.jspecify.annotations.Nullable;
 import synod.changes.Position;
+import synod.kernel.FeatureLevel;
 import synod.replica.shipping.MirrorPhase;
 import synod.replica.shipping.MirrorState;
 import synod.replica.shipping.ShippingCommand;
@@ -96,7 +97,7 @@ final class PromotionTask {
             case PROMOTED -> {
                 MirrorMessage.Fenced answer = ask(SourceFence.Step.FORCE);
                 if (answer != null && answer.state() == SourceFence.State.FENCED) {
-                    advance(MirrorPhase.FINISHED, 0);
+                    advance(MirrorPhase.FINISHED, 0, answer.lockDelayMillis());
                 }
             }
         }
@@ -111,7 +112,7 @@ final class PromotionTask {
             cancel(answer.text());
         } else if (mirror.applied().zxid() >= answer.zxid()
                 && (answer.state() == SourceFence.State.FENCED || !next.isWritable())) {
-            advance(next, answer.zxid());
+            advance(next, answer.zxid(), next.isWritable() ? answer.lockDelayMillis() : -1);
         }
     }
 
@@ -125,16 +126,26 @@ final class PromotionTask {
     }
 
     private void advance(MirrorPhase next, long zxid) {
-        submit(new ShippingCommand.Advance(mirror.config().name(), attempt, phase, next, zxid, ""));
+        advance(next, zxid, -1);
+    }
+
+    /** @param lockDelayMillis the report of the fenced source; -1 if there is none */
+    private void advance(MirrorPhase next, long zxid, int lockDelayMillis) {
+        ShippingCommand.Advance step =
+                new ShippingCommand.Advance(mirror.config().name(), attempt, phase, next, zxid, "");
+        boolean isReported = lockDelayMillis >= 0 && context.featureLevel() >= FeatureLevel.SECOND;
+        submit(step, isReported ? new ShippingCommand.Finish(step, lockDelayMillis) : step);
     }
 
     private void cancel(String reason) {
-        submit(new ShippingCommand.Advance(mirror.config().name(), attempt, phase, MirrorPhase.FOLLOWING, 0, reason));
+        ShippingCommand.Advance step =
+                new ShippingCommand.Advance(mirror.config().name(), attempt, phase, MirrorPhase.FOLLOWING, 0, reason);
+        submit(step, step);
     }
 
-    private void submit(ShippingCommand.Advance step) {
+    private void submit(ShippingCommand.Advance step, ShippingCommand command) {
         isSubmitting = true;
-        context.submit(step, refusal -> {
+        context.submit(command, refusal -> {
             isSubmitting = false;
             if (refusal != null
                     && step.to() != MirrorPhase.FOLLOWING

@@ -12,6 +12,7 @@ import synod.replica.shipping.Subscriber;
  * @param oldest the position before the first entry of the change log; none without a change log
  * @param links the number of mirror servers and readers that are connected to this server
  * @param fences the pauses and fences that are in force
+ * @param lockDelayMillis the whole duration for which the lock service waits for the clients of a predecessor; 0 if it does not wait
  */
 public record ShippingStatus(
         Position position,
@@ -21,6 +22,7 @@ public record ShippingStatus(
         Acknowledgement acknowledgement,
         List<Subscriber> subscribers,
         List<SourceFence> fences,
+        int lockDelayMillis,
         List<MirrorStatus> mirrors) {
     /** The time at which this server answers a write. */
     public enum Acknowledgement {

@@ -11,6 +11,7 @@ import synod.changes.Position;
 import synod.journal.Disk;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.lock.LockHandover;
 import synod.replica.log.CommandLog;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.ServerStart;
@@ -35,6 +36,7 @@ final class TaskContext {
     final NodeId self;
     final ZooKeeperState zookeeper;
     final ShippingState state;
+    final @Nullable LockHandover locks;
     final OrderedLog log;
     final MirrorPort port;
     final MirrorSettings settings;
@@ -59,14 +61,15 @@ final class TaskContext {
     private long coin;
 
     TaskContext(
-            ZooKeeperState zookeeper,
+            ZooKeeperCommands machine,
             OrderedLog log,
             IntFunction<CommandLog> logs,
             MirrorPort port,
             Consumer<Note> notes,
             ServerStart start) {
         this.self = start.self();
-        this.zookeeper = zookeeper;
+        this.zookeeper = machine.state();
+        this.locks = machine.locks();
         this.state = zookeeper.shipping();
         this.log = log;
         this.port = port;
@@ -82,6 +85,11 @@ final class TaskContext {
     /** Returns the position of this server's state. */
     Position position() {
         return state.position(zookeeper.zxid());
+    }
+
+    /** Returns the feature level of the applied state. */
+    int featureLevel() {
+        return commands.turn().featureLevel();
     }
 
     /** Asks for a step within this time. */

@@ -156,6 +156,15 @@ public final class ChangeRecorder {
         return state.leapZxid;
     }
 
+    /**
+     * Raises the zxid and the fences of restored data. The zxid takes half a leap, so that a mirror which was promoted meanwhile still
+     * has the newer history, and can fence this ensemble.
+     */
+    public void leapAfterRestore(long timeMillis) {
+        long zxid = ((host.zxid() >>> 32) + LEAP / 2) << 32;
+        write(zxid, timeMillis, 0, events -> FencePaths.leap(host.tree(), LEAP, events));
+    }
+
     /** Begins a new formation, in which this ensemble takes writes again. */
     void takeOver(long coin, long timeMillis) {
         state.earlier = state.earlier.with(state.position(host.zxid()));

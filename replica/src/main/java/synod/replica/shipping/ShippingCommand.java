@@ -31,7 +31,8 @@ public sealed interface ShippingCommand {
         CHUNK,
         FAIL,
         ADVANCE,
-        DRAINED
+        DRAINED,
+        FINISH
     }
 
     /** Returns the kind. */
@@ -238,6 +239,24 @@ public sealed interface ShippingCommand {
         }
     }
 
+    /**
+     * The last step of a promotion, if the fenced source has reported on its lock service. Needs feature level 2.
+     *
+     * @param lockDelayMillis the time for which clients of the source may still rely on their locks
+     */
+    record Finish(Advance step, int lockDelayMillis) implements ShippingCommand {
+        @Override
+        public Kind kind() {
+            return Kind.FINISH;
+        }
+
+        @Override
+        public void writeFields(ByteWriter out) {
+            step.writeFields(out);
+            out.writeInt(lockDelayMillis);
+        }
+    }
+
     /** Reports that a server's relay log has no further entries. */
     record Drained(String name, long attempt, int server) implements ShippingCommand {
         @Override
@@ -273,15 +292,19 @@ public sealed interface ShippingCommand {
             case MIRRORED -> new Mirrored(in.readLong(), ChangeBatch.read(in));
             case CHUNK -> new Chunk(in.readLong(), TreeChunk.read(in));
             case FAIL -> new Fail(in.readLong(), in.readText());
-            case ADVANCE ->
-                new Advance(
-                        in.readText(),
-                        in.readLong(),
-                        in.readConstant(MirrorPhase.ALL),
-                        in.readConstant(MirrorPhase.ALL),
-                        in.readLong(),
-                        in.readText());
+            case ADVANCE -> readAdvance(in);
             case DRAINED -> new Drained(in.readText(), in.readLong(), in.readInt());
+            case FINISH -> new Finish(readAdvance(in), in.readInt());
         };
+    }
+
+    private static Advance readAdvance(ByteReader in) throws MalformedBytesException {
+        return new Advance(
+                in.readText(),
+                in.readLong(),
+                in.readConstant(MirrorPhase.ALL),
+                in.readConstant(MirrorPhase.ALL),
+                in.readLong(),
+                in.readText());
     }
 }

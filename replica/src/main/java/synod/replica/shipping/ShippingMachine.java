@@ -1,7 +1,10 @@
 package synod.replica.shipping;
 
 import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
 import synod.kernel.Turn;
+import synod.lock.CellDelay;
+import synod.lock.LockHandover;
 
 /** Applies {@link ShippingCommand}s. This class has the part of the source, and passes on that of the mirror. */
 public final class ShippingMachine {
@@ -14,6 +17,7 @@ public final class ShippingMachine {
     private final ShippingState state;
     private final ShippingHost host;
     private final ChangeRecorder recorder;
+    private @Nullable LockHandover locks;
 
     /** Connects a state to the rest of the service. */
     public ShippingMachine(ShippingState state, ShippingHost host) {
@@ -33,6 +37,16 @@ public final class ShippingMachine {
         recorder.observer = observer;
     }
 
+    /** Registers the lock service, which grants locks only while this ensemble takes writes. */
+    public void handOver(LockHandover service) {
+        locks = service;
+    }
+
+    /** Returns the lock service; null if there is none. */
+    public @Nullable LockHandover locks() {
+        return locks;
+    }
+
     /** Reports that a snapshot begins. */
     public void onSnapshot() {
         recorder.observer.onSnapshot();
@@ -45,15 +59,33 @@ public final class ShippingMachine {
      */
     public void apply(Turn turn, long coin, ShippingCommand command) {
         boolean wasReadOnly = state.isReadOnly();
+        boolean wasFrozen = state.isFrozen();
+        MirrorState followed = state.whole();
         MirrorConfig.Serve served = state.serve();
         String refusal = host.isMigrating()
                 ? "the ensemble can still return to ZAB, which has no mirrors: run synod migrate finish first"
                 : run(turn, coin | 1, command);
         state.refresh();
+        if (locks != null && refusal == null && turn.featureLevel() >= FeatureLevel.SECOND) {
+            int reported = command instanceof ShippingCommand.Finish finish ? finish.lockDelayMillis() : -1;
+            if (!wasFrozen && state.isFrozen()) {
+                locks.stop();
+            } else if (wasFrozen && !state.isFrozen()) {
+                locks.start(host.zxid(), turn.timeMillis(), reported >= 0 ? reported : longestDelay(followed));
+            } else if (reported > 0) {
+                // The source has granted locks after the promotion, until this fence.
+                locks.delay(reported);
+            }
+        }
         if (wasReadOnly != state.isReadOnly() || served != state.serve()) {
             host.onAccessChanged();
         }
         recorder.observer.onResult(refusal);
+    }
+
+    /** Returns the time for which clients of an unknown predecessor may rely on their locks. Apache ZooKeeper has no lock service. */
+    private static int longestDelay(@Nullable MirrorState followed) {
+        return followed != null && followed.config.isApache() ? 0 : CellDelay.MAX_MILLIS;
     }
 
     private @Nullable String run(Turn turn, long coin, ShippingCommand command) {
@@ -69,6 +101,7 @@ public final class ShippingMachine {
             case REPAIR -> mirrors.repair((ShippingCommand.Repair) command);
             case REMOVE -> mirrors.remove((ShippingCommand.Remove) command);
             case ADVANCE -> mirrors.advance((ShippingCommand.Advance) command);
+            case FINISH -> mirrors.advance(((ShippingCommand.Finish) command).step());
             case DRAINED -> mirrors.drained((ShippingCommand.Drained) command);
             case JUMP -> applier.jump((ShippingCommand.Jump) command);
             case MIRRORED -> applier.entries((ShippingCommand.Mirrored) command);

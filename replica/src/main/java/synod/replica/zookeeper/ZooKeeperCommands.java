@@ -10,6 +10,7 @@ import synod.kernel.Membership;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
+import synod.lock.LockHandover;
 import synod.members.ServerList;
 import synod.replica.log.CommandLog;
 import synod.replica.shipping.ChangeRecorder;
@@ -205,10 +206,32 @@ public final class ZooKeeperCommands implements StateMachine {
             long before = state.zxid();
             changes.clear();
             FencePaths.write(tree, fence, lock, isHeld, state.nextZxid(), timeMillis, changes);
+            LockHandover locks = locks();
+            FencePaths.raise(tree, fence, locks == null ? 0 : locks.firstFenceVersion(), changes);
             recorder.end(timeMillis, 0, false);
             results.onFence(changes);
             state.history().onApplied(before, state);
         }
+    }
+
+    /** Frees all fences after a restore, unless another ensemble writes them. Returns the zxid after that. */
+    public long leapFences(long timeMillis) {
+        if (!state.shipping().isFrozen()) {
+            long before = state.zxid();
+            recorder.leapAfterRestore(timeMillis);
+            state.history().onApplied(before, state);
+        }
+        return state.zxid();
+    }
+
+    /** Stops and starts the lock service together with the writes of this ensemble, from now on. */
+    public void handOver(LockHandover locks) {
+        shipping.handOver(locks);
+    }
+
+    /** Returns the argument of {@link #handOver}, or null. */
+    public @Nullable LockHandover locks() {
+        return shipping.locks();
     }
 
     /** Returns the version of the fence of a lock; -1 if there is none. */

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Note;
 import synod.lock.LockCommand;
 import synod.lock.LockHold.Mode;
 import synod.lock.LockSession;
@@ -25,7 +26,7 @@ class LockMasterTest {
     private static final LockSession LAST = new LockSession(1, 7, false, List.of(), Bytes.EMPTY, 1_000);
     private static final LockMaster.Actions NOTHING = new LockMaster.Actions() {
         @Override
-        public void warn(BusyNode note) {}
+        public void note(Note note) {}
 
         @Override
         public void submit(LockCommand command) {}

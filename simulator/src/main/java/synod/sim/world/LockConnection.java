@@ -270,8 +270,8 @@ final class LockConnection implements SimConnection {
     private static long epochOf(SimNode server) {
         Status status = World.status(server);
         long epoch = status == null ? 0 : status.zxid() >>> Integer.SIZE;
-        // After the promotion of a mirror, the zxid does not tell this number.
-        return epoch < 1 << 16 ? epoch : 0;
+        // The zxid of a mirror does not tell this number, also after its promotion.
+        return server.mirrors() == null ? epoch : 0;
     }
 
     /** Checks a reply at the moment at which the server sends it. */

@@ -25,7 +25,18 @@ final class LockHolder implements LockConnection.Owner {
     private static final int SHORT_WRITES = 4;
     private static final int LONG_WRITES = 40;
 
-    private final LockWorld locks;
+    /** Checks the acquisitions and the writes of all holders. */
+    interface Checker {
+        /** A client has acquired the lock. Returns the number of this acquisition. */
+        long onHeld(LockHolder holder, Sequencer sequencer);
+
+        void onReleased(long acquisition);
+
+        /** A write of an acquisition arrives at the resources. */
+        void write(long acquisition, Sequencer sequencer, int fence);
+    }
+
+    private final Checker locks;
     private final World world;
     private final SplittableRandom random;
     private final LockConnection connection;
@@ -46,7 +57,7 @@ final class LockHolder implements LockConnection.Owner {
     /** The number of the last acquisition, also after its end. */
     private long lastAcquisition;
 
-    LockHolder(LockWorld locks, World world, SplittableRandom random) {
+    LockHolder(Checker locks, World world, SplittableRandom random) {
         this.locks = locks;
         this.world = world;
         this.random = random;
@@ -105,6 +116,8 @@ final class LockHolder implements LockConnection.Owner {
         if (reply.status() == LockStatus.OK) {
             instance = reply.value();
             connection.proceed();
+        } else if (reply.status() == LockStatus.READ_ONLY) {
+            connection.later(random.nextLong(600 * MILLISECOND), connection::proceed);
         } else {
             connection.request(LockOperation.READ, LockRequest.read(LOCK, 0), 0, found -> {
                 instance = found.value();

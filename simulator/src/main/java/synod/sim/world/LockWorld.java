@@ -17,7 +17,7 @@ import synod.replica.zookeeper.ClientRules;
  * effect. After the faults, every client must get the lock
  * again.
  */
-public final class LockWorld implements WorldVariant {
+public final class LockWorld implements WorldVariant, LockHolder.Checker {
     private static final long SECOND = 1_000_000_000L;
     private static final long RECOVERY_NANOS = 120 * SECOND;
     private static final int CLIENTS = 4;
@@ -56,12 +56,13 @@ public final class LockWorld implements WorldVariant {
         return usual.withZooKeeper(usual.zookeeper().withRules(rules.with(rules.sasl(), null, true)));
     }
 
-    void onReleased(long acquisition) {
+    @Override
+    public void onReleased(long acquisition) {
         ended = Math.max(ended, acquisition);
     }
 
-    /** A client has acquired the lock. Returns the number of this acquisition. */
-    long onHeld(LockHolder holder, Sequencer sequencer) {
+    @Override
+    public long onHeld(LockHolder holder, Sequencer sequencer) {
         count("lock acquired");
         if (newest != null && !newest.isOlderThan(sequencer)) {
             throw new ViolationException("a new holder has " + sequencer + " after " + newest);
@@ -76,7 +77,8 @@ public final class LockWorld implements WorldVariant {
         return ++acquisitions;
     }
 
-    void write(long holder, Sequencer sequencer, int fence) {
+    @Override
+    public void write(long holder, Sequencer sequencer, int fence) {
         if (znode != null) {
             znode.write(holder, fence, holder <= ended);
         }

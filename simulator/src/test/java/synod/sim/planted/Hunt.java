@@ -22,6 +22,7 @@ import synod.sim.world.MirrorScripts;
 import synod.sim.world.MirrorWorld;
 import synod.sim.world.MixedLevelWorld;
 import synod.sim.world.RegistryWorld;
+import synod.sim.world.SiteLockWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
@@ -70,6 +71,11 @@ public final class Hunt {
     /** Simulates a source and its mirror, mostly with one server each, which is faster. Returns the first error, or null. */
     public static @Nullable String mirrors(long seed) {
         return MirrorWorld.run(seed, seed % 4 == 0 ? 3 : 1, null).failure();
+    }
+
+    /** Simulates clients of one lock at two sites that switch. Returns the first error, or null. */
+    public static @Nullable String siteLocks(long seed) {
+        return SiteLockWorld.run(seed, null).failure();
     }
 
     /** Runs the scripted simulation of mirrors whose number is the seed. Returns the first error, or null. */

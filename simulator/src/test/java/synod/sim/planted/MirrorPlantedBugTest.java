@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MirrorPlantedBugTest {
     private static final String STATE = "replica/src/main/java/synod/replica/shipping/";
     private static final String TASKS = "replica/src/main/java/synod/replica/mirror/";
+    private static final String HANDOVER = "coordination/src/main/java/synod/lock/LockHandover.java";
 
     static Stream<PlantedBug> bugs() {
         return Stream.of(
@@ -91,12 +92,47 @@ final class MirrorPlantedBugTest {
                                 TASKS + "PromotionTask.java",
                                 "mirror.applied().zxid() >= answer.zxid()",
                                 "true")
-                        .and(TASKS + "PromotionTask.java", "advance(next, answer.zxid());", "advance(next, 0);"),
+                        .and(TASKS + "PromotionTask.java", "advance(next, answer.zxid(),", "advance(next, 0,"),
                 PlantedBug.of(
                         "a source accepts a mirror with a branch",
                         TASKS + "DumpTask.java",
                         "} else if (common.isBefore(wanted)) {",
-                        "} else if (false) {"));
+                        "} else if (false) {"),
+                PlantedBug.of(
+                        "a fence that the successor has never seen begins with the version of the old holder",
+                        HANDOVER,
+                        "oldest.instance() >>> TERM_SHIFT <<",
+                        "oldest.instance() >>> 63 <<"));
+    }
+
+    static Stream<PlantedBug> bugsOfLocks() {
+        return Stream.of(
+                PlantedBug.of(
+                        "a fenced site keeps the holders of its locks",
+                        STATE + "ShippingMachine.java",
+                        "locks.stop();",
+                        "locks.delay(0);"),
+                PlantedBug.of(
+                        "a successor grants locks at once",
+                        STATE + "ShippingMachine.java",
+                        "reported >= 0 ? reported :",
+                        "reported >= 0 ? 0 :"),
+                PlantedBug.of(
+                        "a promoted mirror grants locks at once",
+                        STATE + "ShippingMachine.java",
+                        "? 0 : CellDelay.MAX_MILLIS",
+                        "? 0 : 1"),
+                PlantedBug.of(
+                        "a successor keeps the tokens of its old nodes",
+                        HANDOVER,
+                        "node.withInstance(state.nextInstance(floor))",
+                        "node"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugsOfLocks")
+    void isFoundWithLocks(PlantedBug bug) throws Exception {
+        BugSearch.assertFound("siteLocks", bug);
     }
 
     @ParameterizedTest

@@ -39,6 +39,7 @@ final class PlantedBugTest {
                 new BugList("mirrors", MirrorPlantedBugTest.bugs().toList()),
                 new BugList(
                         "mirrorScripts", MirrorPlantedBugTest.bugsOfScripts().toList()),
+                new BugList("siteLocks", MirrorPlantedBugTest.bugsOfLocks().toList()),
                 new BugList("twoPhases", CommitPlantedBugTest.bugsOfTwoPhases().toList()),
                 new BugList(
                         "threePhases", CommitPlantedBugTest.bugsOfThreePhases().toList()),

@@ -14,7 +14,6 @@ import static synod.sim.world.Sites.SECOND;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -22,13 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.changes.PathFilter;
-import synod.kernel.Bytes;
-import synod.lock.LockCommand;
-import synod.lock.LockHold.Mode;
 import synod.lock.LockStatus;
-import synod.replica.lock.LockOperation;
-import synod.replica.lock.LockReply;
-import synod.replica.lock.LockRequest;
 import synod.replica.mirror.MirrorPort.Folder;
 import synod.replica.mirror.MirrorSettings;
 import synod.replica.mirror.MirrorStatus;
@@ -249,50 +242,28 @@ final class MirrorPromotionTest {
     @Test
     void m45_onlyTheWritableSideGrantsNamedLocks() {
         SitePair pair = new SitePair(1, 1).follow(WHOLE);
-        long old = createAndAcquire(pair.source, "/lock").get(0).value();
-        assertThat(createAndAcquire(pair.mirror, "/lock"))
-                .extracting(LockReply::status)
-                .containsOnly(LockStatus.READ_ONLY);
+        long old = new ScriptedLockClient(pair.source)
+                .acquire("/lock", 0)
+                .sequencer()
+                .instance();
+        assertRefusesLocks(pair.mirror);
         pair.promote();
 
-        List<LockReply> successor = createAndAcquire(pair.mirror, "/lock");
-        assertThat(successor).extracting(LockReply::status).containsOnly(LockStatus.OK);
-        assertThat(successor.get(0).value()).isGreaterThan(old + Integer.MAX_VALUE);
-        assertThat(createAndAcquire(pair.source, "/other"))
-                .extracting(LockReply::status)
-                .containsOnly(LockStatus.READ_ONLY);
+        assertThat(new ScriptedLockClient(pair.mirror)
+                        .acquire("/lock", 0)
+                        .sequencer()
+                        .instance())
+                .isGreaterThan(old + Integer.MAX_VALUE);
+        assertRefusesLocks(pair.source);
     }
 
-    /** Returns the replies to the creation of a node, and to a request for the lock of the root. */
-    private static List<LockReply> createAndAcquire(Site site, String path) {
-        LockConnection connection =
-                new LockConnection(site.world, new SplittableRandom(site.sites.now()), new LockConnection.Owner() {
-                    @Override
-                    public void proceed() {}
-
-                    @Override
-                    public List<LockRequest.Handle> handles() {
-                        return List.of();
-                    }
-
-                    @Override
-                    public void onEvent(LockReply.Event event) {}
-
-                    @Override
-                    public void onSessionLost() {}
-                });
-        connection.avoidLongDelays();
-        connection.connect();
-        site.sites.await("a session of the lock service", connection::isSafe);
-        List<LockReply> replies = new ArrayList<>();
-        LockCommand create =
-                new LockCommand.Create(connection.session(), Paths.of(path), false, false, Bytes.EMPTY, null);
-        connection.request(LockOperation.COMMAND, LockRequest.command(create), 0, replies::add);
-        site.sites.await("the first reply", () -> replies.size() == 1);
-        LockCommand.Acquire acquire = new LockCommand.Acquire(connection.session(), 1, 1, Mode.SHARED, false, 0, false);
-        connection.request(LockOperation.ACQUIRE, LockRequest.acquire(acquire, 0), 0, replies::add);
-        site.sites.await("the second reply", () -> replies.size() == 2);
-        return replies;
+    /** Tries to create a node, and to acquire the lock of the root. */
+    private static void assertRefusesLocks(Site site) {
+        ScriptedLockClient client = new ScriptedLockClient(site);
+        client.create("/other", "");
+        assertThat(client.awaitReply().status()).isEqualTo(LockStatus.READ_ONLY);
+        client.ask(1, 0);
+        assertThat(client.awaitReply().status()).isEqualTo(LockStatus.READ_ONLY);
     }
 
     @Test

@@ -14,7 +14,8 @@ public final class MirrorScripts {
             () -> new MirrorPromotionTest().m47_fenceCoversAllMirroredZnodesOfPart(),
             () -> new MirrorPromotionTest().m48_oldSourceIsFencedAndCanReturn(),
             () -> new MirrorPromotionTest().m47_sourceServesAgainIfTheLineFails(2),
-            () -> new MirrorPromotionTest().m45_newSequencersAreAboveAllOfTheOldSource(true));
+            () -> new MirrorPromotionTest().m45_newSequencersAreAboveAllOfTheOldSource(true),
+            () -> new MirrorLocksTest().promotionWaitsForLongestLeaseAndRaisesTokenAndFence());
 
     private MirrorScripts() {}
 
