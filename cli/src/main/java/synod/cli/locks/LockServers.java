@@ -5,7 +5,6 @@ import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.logging.Level;
@@ -13,11 +12,11 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import synod.cli.shell.ConnectionOptions;
 import synod.cli.shell.TlsOptions;
 import synod.client.Auth;
 import synod.client.Servers;
 import synod.client.lock.LockClientSettings;
-import synod.client.text.TypedText;
 
 /** Options for the connection to the lock service. */
 final class LockServers {
@@ -58,7 +57,7 @@ final class LockServers {
             names = "--auth-file",
             paramLabel = "FILE",
             description = "File with your login. Safer than --auth, because other users can see command lines.")
-    private @Nullable Path authFile;
+    private @Nullable String authFile;
 
     @Mixin
     private TlsOptions tls = new TlsOptions();
@@ -79,27 +78,18 @@ final class LockServers {
                         + command.substring(0, Math.min(LABEL_CHARS, command.length())))
                 .withConnectTimeout(Duration.ofNanos((long) (connectSeconds * 1e9)))
                 .withTls(tls.forLocks());
-        String credentials = credentials();
-        return credentials == null ? settings : settings.withAuth(Auth.parse(credentials));
+        List<Auth> logins = logins();
+        if (logins.size() > 1 || (logins.isEmpty() && authFile != null)) {
+            throw new IllegalArgumentException(
+                    "the lock service takes one login, but --auth and --auth-file have " + logins.size());
+        }
+        return logins.isEmpty() ? settings : settings.withAuth(logins.get(0));
     }
 
-    private @Nullable String credentials() {
-        if (authFile == null) {
-            return auth == null ? System.getenv("SYNOD_LOCKS_AUTH") : auth;
-        }
-        if (auth != null) {
-            throw new IllegalArgumentException("use either --auth or --auth-file");
-        }
+    private List<Auth> logins() {
+        String typed = auth == null && authFile == null ? System.getenv("SYNOD_LOCKS_AUTH") : auth;
         try {
-            List<String> logins = TypedText.read(authFile)
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .toList();
-            if (logins.size() != 1) {
-                throw new IllegalArgumentException(
-                        authFile + " has " + logins.size() + " logins, but the lock service takes exactly one");
-            }
-            return logins.get(0);
+            return ConnectionOptions.credentials(typed == null ? List.of() : List.of(typed), authFile);
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read --auth-file: " + e, e);
         }

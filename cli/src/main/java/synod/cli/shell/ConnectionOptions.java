@@ -76,7 +76,8 @@ public final class ConnectionOptions {
         }
     }
 
-    private List<Auth> credentials() throws IOException {
+    /** Returns the logins of the options {@code --auth} and {@code --auth-file}. */
+    public static List<Auth> credentials(List<String> auths, @Nullable String authFile) throws IOException {
         List<String> all = new ArrayList<>(auths);
         if (authFile != null) {
             TypedText.decode(authFile, WriteArguments.readFile(authFile))
@@ -130,7 +131,7 @@ public final class ConnectionOptions {
 
     /** Opens a session with other servers than those of the option. */
     public Client connect(Servers others, Client.Listener listener) throws IOException, InterruptedException {
-        return Client.connect(others, transport(), millis(SESSION_MILLIS), credentials(), listener);
+        return Client.connect(others, transport(), millis(SESSION_MILLIS), credentials(auths, authFile), listener);
     }
 
     /** Opens a session that stays with one server. */
