@@ -149,7 +149,6 @@ final class PaxosProtocol implements NodeProtocol {
         List<NodeId> linked = new ArrayList<>();
         if (peers != null) {
             peers.forEachLinked((peer, supported) -> linked.add(peer));
-            linked.addAll(peers.applicants());
         }
         return linked;
     }

@@ -48,6 +48,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     private final byte[] hello = new byte[PeerHello.LENGTH];
     private int helloFilled;
     private boolean isOpen;
+
+    /**
+     * True if the certificate or principal of the peer names the host of no server line. The node sees the connection, because
+     * it adds only connected servers, but no message passes in either direction.
+     */
+    private boolean isMuted;
+
     private boolean isFlushPending;
     private boolean hasReceivedMessages;
     private PeerHello.Start start = PeerHello.Start.NONE;
@@ -77,6 +84,10 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
 
     boolean isDialled() {
         return isDialled;
+    }
+
+    boolean isMuted() {
+        return isMuted;
     }
 
     boolean isOpen() {
@@ -117,7 +128,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
 
     private void sayHello(NodeId to) {
         ByteWriter out = new ByteWriter(PeerHello.LENGTH);
-        links.hello(to).encode(out);
+        links.hello(to, isMuted).encode(out);
         channel.writeAndFlush(Unpooled.wrappedBuffer(out.array(), 0, out.length()));
     }
 
@@ -142,7 +153,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
                 }
                 onHello(PeerHello.decode(new ByteReader(Bytes.wrap(hello.clone()))));
             }
-            if (isOpen) {
+            if (isOpen && !staysSilent()) {
                 heardAtNanos = System.nanoTime();
                 partialBytes += in.readableBytes();
                 cutter.accept(in, this);
@@ -154,6 +165,16 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
         } finally {
             in.release();
         }
+    }
+
+    /** Returns true if this connection is muted. If its server is added, it ends, and the next one is judged again. */
+    private boolean staysSilent() {
+        NodeId other = peer;
+        if (isMuted && other != null && links.isExpected(other)) {
+            // Not during this call: the node may be sending, and must not hear of the end meanwhile.
+            channel.eventLoop().execute(channel::close);
+        }
+        return isMuted;
     }
 
     private void checkMagic() throws MalformedBytesException {
@@ -176,7 +197,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     }
 
     private void onHello(PeerHello said) {
-        if (links.refusesHost(said, this)) {
+        isMuted = links.isStranger(said, this);
+        if (isMuted && links.isExpected(said.from())) {
             // No answer: the greeting describes the ensemble.
             channel.close();
             return;
@@ -237,7 +259,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
 
     /** Adds an encoded message to the next flush. Drops it if there is no room. */
     void send(byte[] body, int length, int crc) {
-        if (!isOpen || !links.buffers().admits(this, length)) {
+        if (!isOpen || staysSilent() || !links.buffers().admits(this, length)) {
             return;
         }
         if (length > MAX_PENDING_BYTES) {

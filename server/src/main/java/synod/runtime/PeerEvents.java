@@ -16,7 +16,7 @@ public interface PeerEvents {
      */
     void onLinkUp(NodeId peer, LevelRange supported);
 
-    /** Returns true if a server learns the log and has no server line, as during {@code member add}. */
+    /** Returns true if a change of the members is open, and this server learns the log without having a server line. */
     default boolean isJoining(NodeId server) {
         return false;
     }

@@ -92,7 +92,6 @@ public final class PeerLinks implements ServerLinks {
     private final StartHistory starts;
     private final PeerBuffers buffers;
     private final PeerGuard guard;
-    private final Applicants applicants = new Applicants();
     private final SortedMap<NodeId, Link> links = new TreeMap<>();
     private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final long incarnation = ThreadLocalRandom.current().nextLong() | 1;
@@ -274,13 +273,6 @@ public final class PeerLinks implements ServerLinks {
         });
     }
 
-    /** Returns the {@link Applicants}, except those that claim the number of a member or of a connected server. */
-    List<NodeId> applicants() {
-        List<NodeId> all = new ArrayList<>(applicants.current(System.nanoTime()));
-        all.removeIf(peer -> links.containsKey(peer) || peer.equals(settings.self()));
-        return all;
-    }
-
     /** Returns the members without a connection, in order of their numbers. */
     public List<NodeId> missing() {
         List<NodeId> missing = new ArrayList<>();
@@ -366,15 +358,20 @@ public final class PeerLinks implements ServerLinks {
         }
     }
 
-    /** Refuses the identity of another host, such as that of a client. Only a joining server has no line yet. */
-    boolean refusesHost(PeerHello said, PeerConnection connection) {
+    /** Returns true if a certificate or principal is of another host, such as a client's. A joining server has no line yet. */
+    boolean isStranger(PeerHello said, PeerConnection connection) {
         String objection = connection.isDialled() ? null : guard.objectionToHost(connection.channel());
         if (objection == null || events.isJoining(said.from())) {
             return false;
         }
-        applicants.onRefused(said.from(), System.nanoTime());
-        warn("host " + objection, "refused a connection from the server at {}: {}", connection, objection);
+        warn("host " + objection, "exchanging no messages with the server at {}: {}", connection, objection);
         return true;
+    }
+
+    /** Returns true if a server with this number takes part in the ensemble, or is being added. */
+    boolean isExpected(NodeId peer) {
+        Link link = links.get(peer);
+        return (link != null && link.address != null) || events.isJoining(peer);
     }
 
     /** Returns the reason to refuse a peer, as the end of a log line, or null. */
@@ -419,7 +416,7 @@ public final class PeerLinks implements ServerLinks {
             return "belongs to another ensemble (" + Long.toHexString(said.ensembleId()) + ", not "
                     + Long.toHexString(own) + "): correct the dataDir of one of the two";
         }
-        if (!starts.check(said.from(), said.known())) {
+        if (!connection.isMuted() && !starts.check(said.from(), said.known())) {
             return "knows a start that is missing in the data folder of this server";
         }
         if (!links.containsKey(said.from()) && guests() >= MAX_GUESTS) {
@@ -450,7 +447,7 @@ public final class PeerLinks implements ServerLinks {
     }
 
     /** Returns the greeting of this server to a peer. */
-    PeerHello hello(NodeId to) {
+    PeerHello hello(NodeId to, boolean isMuted) {
         return new PeerHello(
                 FeatureLevel.SUPPORTED,
                 featureLevel.getAsInt(),
@@ -461,7 +458,7 @@ public final class PeerLinks implements ServerLinks {
                 quorums,
                 incarnation,
                 linkedIncarnation(to),
-                starts.own(),
+                isMuted ? PeerHello.Start.NONE : starts.own(),
                 starts.of(to));
     }
 

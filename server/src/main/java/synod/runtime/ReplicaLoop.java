@@ -72,7 +72,10 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
     @Override
     public boolean isJoining(NodeId server) {
         Replica node = current();
-        return node != null && node.membership().contains(server) && node.lineOf(server) == null;
+        return node != null
+                && node.membership().contains(server)
+                && node.lineOf(server) == null
+                && node.members().openChange(System.nanoTime()) != null;
     }
 
     @Override

@@ -76,6 +76,10 @@ class PeerCertificatesIT {
             restartAs("db2.test", two, authority);
             cluster.awaitServing();
             restartAs("db3.test", three, authority);
+            awaitLine(two, "exchanging no messages");
+            awaitLine(three, "not serving clients yet");
+            assertThat(three.countInLog("this server belongs to ensemble")).isZero();
+
             String line = "3=db3.test:" + cluster.peerPort(three) + ":" + Ports.free();
             Path login = Files.writeString(folder.resolve("auth"), "digest:super:test");
             Commands.Outcome added = new Commands(folder, one.address())
