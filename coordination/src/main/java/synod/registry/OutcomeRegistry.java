@@ -1,12 +1,16 @@
 package synod.registry;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.DataRoom;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
@@ -34,6 +38,7 @@ public final class OutcomeRegistry implements StateMachine {
     private final RegistryLimits limits;
     private final LongPredicate isSessionOpen;
     private final Supplier<DataRoom> room;
+    private BooleanSupplier isReadOnly = () -> false;
     private Results results = (xid, reply) -> {};
 
     /** False if a log feeds this registry, and no command of it is being applied. */
@@ -74,6 +79,10 @@ public final class OutcomeRegistry implements StateMachine {
         long session = command.readLong();
         long ensemble = command.readLong();
         RegistryRequest request = RegistryRequest.decode(command.readSized());
+        if (turn.featureLevel() >= FeatureLevel.SECOND && isReadOnly.getAsBoolean()) {
+            // A successor may have the copy already. The connection of the sender was closed when the writes stopped.
+            return;
+        }
         mayExecute = true;
         RegistryReply reply = execute(request, session, ensemble, turn.timeMillis());
         mayExecute = false;
@@ -124,6 +133,27 @@ public final class OutcomeRegistry implements StateMachine {
         realms.put(realm.name, realm);
         digest += realm.digest();
         items += realm.items();
+    }
+
+    Collection<RealmState> realms() {
+        return realms.values();
+    }
+
+    void replace(List<RealmState> others) {
+        realms.clear();
+        digest = 0;
+        items = 0;
+        others.forEach(this::add);
+    }
+
+    /**
+     * Returns the part of this registry in a switch of the sites.
+     *
+     * @param readOnly reads the replicated state; while it returns true, commands have no effect
+     */
+    public RegistryHandover handover(BooleanSupplier readOnly) {
+        isReadOnly = readOnly;
+        return new RegistryCopies(this, limits);
     }
 
     /** Returns the number of entries and of running managers. The ensemble must keep its registry while there are any. */

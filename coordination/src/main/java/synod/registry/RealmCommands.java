@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
-import synod.tree.Hash64;
 
 /** Executes one command on a realm. */
 final class RealmCommands {
@@ -12,6 +11,7 @@ final class RealmCommands {
     private final RegistryLimits limits;
     private final int allowedItems;
     private final long origin;
+    private final List<Long> inherited;
     private final long timeMillis;
     private final List<Ruling> rulings = new ArrayList<>();
     private final List<OutcomeEntry> entries = new ArrayList<>();
@@ -22,7 +22,8 @@ final class RealmCommands {
         this.realm = realm;
         this.limits = limits;
         this.allowedItems = allowedItems;
-        this.origin = Hash64.fold(realm.nonce, ensemble);
+        this.origin = realm.origin(ensemble);
+        this.inherited = realm.inherited(ensemble);
         this.timeMillis = timeMillis;
     }
 
@@ -92,12 +93,16 @@ final class RealmCommands {
     /** Returns the ruling that no command can change any more, or {@code IN_PROGRESS}. */
     private Ruling known(GlobalId id) {
         OutcomeEntry entry = realm.entry(id);
+        boolean isInherited = inherited.contains(id.epoch().origin());
         if (entry != null && entry.isDelegated()) {
             // A restored backup can be older than the deletion of the marker.
-            return id.epoch().origin() == origin ? Ruling.DELEGATED : Ruling.UNKNOWN;
+            return id.epoch().origin() == origin || isInherited ? Ruling.DELEGATED : Ruling.UNKNOWN;
         }
         if (entry != null) {
             return entry.isCommitted() ? Ruling.COMMITTED : Ruling.ABORTED;
+        }
+        if (isInherited) {
+            return Ruling.FENCED;
         }
         EpochId epoch = id.epoch();
         if (epoch.origin() != origin || epoch.number() < 1 || epoch.number() > realm.lastEpoch) {

@@ -13,19 +13,55 @@ import synod.tree.Hash64;
 /** The epochs and entries of one realm. All changes pass through this class, which keeps the digest and asserts the rules. */
 final class RealmState {
     final String name;
-    final long nonce;
+    private long nonce;
     long lastEpoch;
     long lastOrder;
     private final TreeMap<EpochId, OpenEpoch> epochs = new TreeMap<>();
     private final TreeMap<GlobalId, OutcomeEntry> entries = new TreeMap<>();
     private final TreeMap<EpochId, Integer> entryCounts = new TreeMap<>();
     private final ByteWriter scratch = new ByteWriter(256);
+
+    /** The origins of predecessors whose decisions are all here. This is true only for the ensemble {@link #heir}, not for its backups. */
+    private List<Long> inherited = List.of();
+
+    private long heir;
     private long sum;
     private int items;
 
     RealmState(String name, long nonce) {
         this.name = name;
         this.nonce = nonce;
+    }
+
+    /** Returns the origin of the epochs that an ensemble opens. */
+    long origin(long ensemble) {
+        return Hash64.fold(nonce, ensemble);
+    }
+
+    /** Returns the origins that an ensemble has taken over, oldest first. All their epochs are closed. */
+    List<Long> inherited(long ensemble) {
+        return ensemble == heir ? inherited : List.of();
+    }
+
+    boolean hasInherited() {
+        return !inherited.isEmpty();
+    }
+
+    /** Changes the origin, also for an ensemble that has had this realm before, and replaces the inherited ones. */
+    void beginOrigin(long coin, long ensemble, List<Long> origins) {
+        nonce = Hash64.fold(nonce, coin);
+        heir = ensemble;
+        inherited = List.copyOf(origins);
+    }
+
+    void writeInherited(ByteWriter out) {
+        out.writeLong(heir);
+        out.writeList(inherited, (origin, to) -> to.writeLong(origin));
+    }
+
+    void readInherited(ByteReader in) throws MalformedBytesException {
+        heir = in.readLong();
+        inherited = in.readList(ByteReader::readLong);
     }
 
     List<OpenEpoch> epochs() {
@@ -109,7 +145,7 @@ final class RealmState {
     }
 
     long digest() {
-        return Hash64.fold(hash(this::writeHead), sum);
+        return Hash64.fold(hash(this::writeHead), hasInherited() ? sum + hash(this::writeInherited) : sum);
     }
 
     void writeHead(ByteWriter out) {

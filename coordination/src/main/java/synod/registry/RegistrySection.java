@@ -16,7 +16,7 @@ import synod.kernel.SnapshotSection;
  * The outcome registry in a snapshot. Blocks contain complete items, and each item starts with its kind.
  *
  * <pre>
- * section = (realm epoch* entry*)* digest
+ * section = (realm inherited? epoch* entry*)* digest
  * </pre>
  */
 final class RegistrySection implements SnapshotSection {
@@ -25,6 +25,7 @@ final class RegistrySection implements SnapshotSection {
     private static final int EPOCH = 2;
     private static final int ENTRY = 3;
     private static final int DIGEST = 4;
+    private static final int INHERITED = 5;
 
     private record Item(int kind, Consumer<ByteWriter> fields) {}
 
@@ -36,6 +37,11 @@ final class RegistrySection implements SnapshotSection {
             ByteWriter head = new ByteWriter(128);
             realm.writeHead(head);
             left.add(new Item(REALM, out -> out.write(head.toBytes())));
+            if (realm.hasInherited()) {
+                ByteWriter origins = new ByteWriter(128);
+                realm.writeInherited(origins);
+                left.add(new Item(INHERITED, out -> out.write(origins.toBytes())));
+            }
             realm.epochs().forEach(epoch -> left.add(new Item(EPOCH, epoch::write)));
             realm.entries().forEach(entry -> left.add(new Item(ENTRY, entry::write)));
         }
@@ -73,6 +79,7 @@ final class RegistrySection implements SnapshotSection {
                 int kind = in.readByte();
                 switch (kind) {
                     case REALM -> realms.add(RealmState.readHead(in));
+                    case INHERITED -> current().readInherited(in);
                     case EPOCH -> current().add(OpenEpoch.read(in));
                     case ENTRY -> current().put(OutcomeEntry.read(in));
                     case DIGEST -> digest = in.readLong();

@@ -55,7 +55,9 @@ public final class Services {
                 services.lockService(settings, table -> services.commands().handOver(table.handover())));
         HostedService<OutcomeRegistry> registry = services.add(new RegistryService(
                 session -> services.zookeeper().sessions().contains(session),
-                () -> services.zookeeper().memory()));
+                () -> services.zookeeper().memory(),
+                loaded -> services.commands()
+                        .handOverRegistry(loaded.handover(services.zookeeper().shipping()::isReadOnly))));
         HostedService<VoterCapacities> capacities =
                 services.add(new CapacityService(settings.limits().stateBytes()));
         services.others = new StateMemory.Others() {

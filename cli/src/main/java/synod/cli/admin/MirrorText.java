@@ -240,6 +240,9 @@ final class MirrorText {
             if (!mirror.flag("zookeeper")) {
                 text.row(
                         "locks", "none is granted for two minutes. If the old source still runs, its holders continue");
+                text.row(
+                        "XA",
+                        "the decisions of transaction managers are LOST. Finish their prepared branches at the databases");
             }
         } else {
             text.row("ephemerals", "those of the source are deleted");

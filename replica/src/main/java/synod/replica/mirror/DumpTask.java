@@ -11,7 +11,10 @@ import synod.changes.ChangeBatch;
 import synod.changes.PathFilter;
 import synod.changes.Position;
 import synod.changes.TreeChunk;
+import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.lock.LockHandover;
+import synod.registry.RegistryHandover;
 import synod.replica.mirror.MirrorMessage.Reason;
 import synod.replica.shipping.MirrorState;
 import synod.replica.shipping.ShippingCommand;
@@ -380,10 +383,34 @@ final class DumpTask implements MirrorLink {
                 && context.zookeeper.zxid() >= request.leapZxid()) {
             answerFence(request, "the source has a newer history than this promotion");
         } else {
+            String obstacle = registryObstacle(request);
+            SourceFence.Step step = obstacle == null ? request.step() : SourceFence.Step.RESUME;
             context.submit(
-                    new ShippingCommand.Fence(idOf(from), request.attempt(), from.filter(), request.step()),
-                    refusal -> answerFence(request, refusal));
+                    new ShippingCommand.Fence(idOf(from), request.attempt(), from.filter(), step),
+                    // Decisions can arrive until the pause is applied.
+                    refusal -> answerFence(
+                            request,
+                            obstacle != null ? obstacle : refusal != null ? refusal : registryObstacle(request)));
         }
+    }
+
+    /** Returns the outcome registry if the request is part of a planned switch of the whole ensemble, or null. */
+    private @Nullable RegistryHandover registryFor(MirrorMessage.Fence request) {
+        boolean isPlanned = request.step() == SourceFence.Step.PAUSE || request.step() == SourceFence.Step.CONFIRM;
+        return isPlanned && request.mirror().filter().isWhole() ? context.registry : null;
+    }
+
+    private @Nullable String registryObstacle(MirrorMessage.Fence request) {
+        RegistryHandover registry = registryFor(request);
+        return registry == null ? null : registry.obstacle(context.featureLevel());
+    }
+
+    /** Returns the copy for the mirror. Only from feature level 2 on does a pause stop the decisions. */
+    private Bytes registryCopy(MirrorMessage.Fence request) {
+        RegistryHandover registry = registryFor(request);
+        return registry != null && context.state.isReadOnly() && context.featureLevel() >= FeatureLevel.SECOND
+                ? registry.copy(context.log.ensembleId())
+                : Bytes.EMPTY;
     }
 
     private void answerFence(MirrorMessage.Fence request, @Nullable String refusal) {
@@ -398,9 +425,11 @@ final class DumpTask implements MirrorLink {
                 && locks != null
                 && locks.hasHappened()) {
             mirror.send(MirrorMessage.Fenced.withLockDelay(
-                    request.attempt(), fence.zxid(), locks.delay().millis()));
+                            request.attempt(), fence.zxid(), locks.delay().millis())
+                    .with(registryCopy(request)));
         } else {
-            mirror.send(new MirrorMessage.Fenced(request.attempt(), fence.state(), fence.zxid(), text));
+            mirror.send(new MirrorMessage.Fenced(
+                    request.attempt(), fence.state(), fence.zxid(), text, registryCopy(request)));
         }
     }
 }

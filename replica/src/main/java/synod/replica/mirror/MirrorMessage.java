@@ -228,9 +228,21 @@ public sealed interface MirrorMessage {
      * @param zxid the last change before the pause or the fence
      * @param text the reason for the state {@code OPEN}. With {@code FENCED} it can have the {@link #lockDelayMillis}: mirrors of the
      *     first release ignore the text then, but would refuse a further field
+     * @param registry the copy of the outcome registry; empty for none. Mirrors of the first release refuse a message with one, so
+     *     their switch ends before the source is fenced
      */
-    record Fenced(long attempt, SourceFence.State state, long zxid, String text) implements MirrorMessage {
+    record Fenced(long attempt, SourceFence.State state, long zxid, String text, Bytes registry)
+            implements MirrorMessage {
         private static final String LOCK_DELAY = "lock delay ";
+
+        /** Creates an answer without an outcome registry. */
+        public Fenced(long attempt, SourceFence.State state, long zxid, String text) {
+            this(attempt, state, zxid, text, Bytes.EMPTY);
+        }
+
+        Fenced with(Bytes copy) {
+            return new Fenced(attempt, state, zxid, text, copy);
+        }
 
         /** Returns the answer of a fenced source whose lock service has stopped. */
         static Fenced withLockDelay(long attempt, long zxid, int millis) {
@@ -261,6 +273,7 @@ public sealed interface MirrorMessage {
             out.writeConstant(state);
             out.writeLong(zxid);
             out.writeText(text);
+            out.write(registry);
         }
     }
 
@@ -297,7 +310,8 @@ public sealed interface MirrorMessage {
                         in.readLong(),
                         in.readConstant(List.of(SourceFence.State.values())),
                         in.readLong(),
-                        in.readText());
+                        in.readText(),
+                        in.readBytes(in.remaining()));
         };
     }
 

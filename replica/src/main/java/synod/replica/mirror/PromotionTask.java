@@ -2,6 +2,7 @@ package synod.replica.mirror;
 
 import org.jspecify.annotations.Nullable;
 import synod.changes.Position;
+import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.replica.shipping.MirrorPhase;
 import synod.replica.shipping.MirrorState;
@@ -97,7 +98,7 @@ final class PromotionTask {
             case PROMOTED -> {
                 MirrorMessage.Fenced answer = ask(SourceFence.Step.FORCE);
                 if (answer != null && answer.state() == SourceFence.State.FENCED) {
-                    advance(MirrorPhase.FINISHED, 0, answer.lockDelayMillis());
+                    advance(MirrorPhase.FINISHED, 0, answer.lockDelayMillis(), Bytes.EMPTY);
                 }
             }
         }
@@ -112,7 +113,16 @@ final class PromotionTask {
             cancel(answer.text());
         } else if (mirror.applied().zxid() >= answer.zxid()
                 && (answer.state() == SourceFence.State.FENCED || !next.isWritable())) {
-            advance(next, answer.zxid(), next.isWritable() ? answer.lockDelayMillis() : -1);
+            String refusal = answer.registry().length() == 0 || context.registry == null
+                    ? null
+                    : context.registry.check(answer.registry(), context.featureLevel());
+            if (refusal != null) {
+                cancel(refusal);
+            } else if (next.isWritable()) {
+                advance(next, answer.zxid(), answer.lockDelayMillis(), answer.registry());
+            } else {
+                advance(next, answer.zxid());
+            }
         }
     }
 
@@ -126,15 +136,20 @@ final class PromotionTask {
     }
 
     private void advance(MirrorPhase next, long zxid) {
-        advance(next, zxid, -1);
+        advance(next, zxid, -1, Bytes.EMPTY);
     }
 
     /** @param lockDelayMillis the report of the fenced source; -1 if there is none */
-    private void advance(MirrorPhase next, long zxid, int lockDelayMillis) {
+    private void advance(MirrorPhase next, long zxid, int lockDelayMillis, Bytes registry) {
         ShippingCommand.Advance step =
                 new ShippingCommand.Advance(mirror.config().name(), attempt, phase, next, zxid, "");
-        boolean isReported = lockDelayMillis >= 0 && context.featureLevel() >= FeatureLevel.SECOND;
-        submit(step, isReported ? new ShippingCommand.Finish(step, lockDelayMillis) : step);
+        boolean isReported =
+                (lockDelayMillis >= 0 || registry.length() > 0) && context.featureLevel() >= FeatureLevel.SECOND;
+        submit(
+                step,
+                isReported
+                        ? new ShippingCommand.Finish(step, lockDelayMillis, registry, context.log.ensembleId())
+                        : step);
     }
 
     private void cancel(String reason) {

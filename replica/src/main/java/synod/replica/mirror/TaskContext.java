@@ -12,6 +12,7 @@ import synod.journal.Disk;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.lock.LockHandover;
+import synod.registry.RegistryHandover;
 import synod.replica.log.CommandLog;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.ServerStart;
@@ -37,6 +38,7 @@ final class TaskContext {
     final ZooKeeperState zookeeper;
     final ShippingState state;
     final @Nullable LockHandover locks;
+    final @Nullable RegistryHandover registry;
     final OrderedLog log;
     final MirrorPort port;
     final MirrorSettings settings;
@@ -70,6 +72,7 @@ final class TaskContext {
         this.self = start.self();
         this.zookeeper = machine.state();
         this.locks = machine.locks();
+        this.registry = machine.registry();
         this.state = zookeeper.shipping();
         this.log = log;
         this.port = port;

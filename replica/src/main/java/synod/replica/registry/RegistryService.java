@@ -1,8 +1,11 @@
 package synod.replica.registry;
 
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import synod.kernel.Bytes;
 import synod.kernel.DataRoom;
+import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
 import synod.registry.OutcomeRegistry;
 import synod.registry.RegistryLimits;
@@ -17,12 +20,15 @@ import synod.replica.log.Service;
 public final class RegistryService implements Service<OutcomeRegistry> {
     private final LongPredicate isSessionOpen;
     private final Supplier<DataRoom> room;
+    private final Consumer<OutcomeRegistry> onLoaded;
 
     /**
      * @param isSessionOpen reads the replicated table of sessions
      * @param room the memory that all services share
+     * @param onLoaded gets each state before its first command
      */
-    public RegistryService(LongPredicate isSessionOpen, Supplier<DataRoom> room) {
+    public RegistryService(LongPredicate isSessionOpen, Supplier<DataRoom> room, Consumer<OutcomeRegistry> onLoaded) {
+        this.onLoaded = onLoaded;
         this.room = room;
         this.isSessionOpen = isSessionOpen;
     }
@@ -34,7 +40,21 @@ public final class RegistryService implements Service<OutcomeRegistry> {
 
     @Override
     public SectionLoader<OutcomeRegistry> loader() {
-        return new OutcomeRegistry(RegistryLimits.USUAL, isSessionOpen, room).loader();
+        SectionLoader<OutcomeRegistry> section =
+                new OutcomeRegistry(RegistryLimits.USUAL, isSessionOpen, room).loader();
+        return new SectionLoader<>() {
+            @Override
+            public void accept(Bytes block) throws MalformedBytesException {
+                section.accept(block);
+            }
+
+            @Override
+            public OutcomeRegistry finish() throws MalformedBytesException {
+                OutcomeRegistry registry = section.finish();
+                onLoaded.accept(registry);
+                return registry;
+            }
+        };
     }
 
     @Override

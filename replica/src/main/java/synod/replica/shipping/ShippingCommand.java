@@ -240,11 +240,13 @@ public sealed interface ShippingCommand {
     }
 
     /**
-     * The last step of a promotion, if the fenced source has reported on its lock service. Needs feature level 2.
+     * The last step of a promotion, if the fenced source has reported on its lock service or its outcome registry. Needs feature level 2.
      *
-     * @param lockDelayMillis the time for which clients of the source may still rely on their locks
+     * @param lockDelayMillis the time for which clients of the source may still rely on their locks; -1 if it is unknown
+     * @param registry the copy of the source's outcome registry; empty for none
+     * @param ensemble the id of this ensemble
      */
-    record Finish(Advance step, int lockDelayMillis) implements ShippingCommand {
+    record Finish(Advance step, int lockDelayMillis, Bytes registry, long ensemble) implements ShippingCommand {
         @Override
         public Kind kind() {
             return Kind.FINISH;
@@ -254,6 +256,8 @@ public sealed interface ShippingCommand {
         public void writeFields(ByteWriter out) {
             step.writeFields(out);
             out.writeInt(lockDelayMillis);
+            out.writeSized(registry);
+            out.writeLong(ensemble);
         }
     }
 
@@ -294,7 +298,7 @@ public sealed interface ShippingCommand {
             case FAIL -> new Fail(in.readLong(), in.readText());
             case ADVANCE -> readAdvance(in);
             case DRAINED -> new Drained(in.readText(), in.readLong(), in.readInt());
-            case FINISH -> new Finish(readAdvance(in), in.readInt());
+            case FINISH -> new Finish(readAdvance(in), in.readInt(), in.readSized(), in.readLong());
         };
     }
 

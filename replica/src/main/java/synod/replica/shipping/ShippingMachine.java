@@ -5,6 +5,7 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.Turn;
 import synod.lock.CellDelay;
 import synod.lock.LockHandover;
+import synod.registry.RegistryHandover;
 
 /** Applies {@link ShippingCommand}s. This class has the part of the source, and passes on that of the mirror. */
 public final class ShippingMachine {
@@ -18,6 +19,7 @@ public final class ShippingMachine {
     private final ShippingHost host;
     private final ChangeRecorder recorder;
     private @Nullable LockHandover locks;
+    private @Nullable RegistryHandover registry;
 
     /** Connects a state to the rest of the service. */
     public ShippingMachine(ShippingState state, ShippingHost host) {
@@ -47,6 +49,16 @@ public final class ShippingMachine {
         return locks;
     }
 
+    /** Registers the outcome registry, which moves with a planned switch. */
+    public void handOverRegistry(RegistryHandover service) {
+        registry = service;
+    }
+
+    /** Returns the outcome registry; null if there is none. */
+    public @Nullable RegistryHandover registry() {
+        return registry;
+    }
+
     /** Reports that a snapshot begins. */
     public void onSnapshot() {
         recorder.observer.onSnapshot();
@@ -61,6 +73,7 @@ public final class ShippingMachine {
         boolean wasReadOnly = state.isReadOnly();
         boolean wasFrozen = state.isFrozen();
         MirrorState followed = state.whole();
+        boolean hadSuccessor = wasFrozen && hasSuccessor();
         MirrorConfig.Serve served = state.serve();
         String refusal = host.isMigrating()
                 ? "the ensemble can still return to ZAB, which has no mirrors: run synod migrate finish first"
@@ -77,10 +90,28 @@ public final class ShippingMachine {
                 locks.delay(reported);
             }
         }
+        if (registry != null && wasFrozen && !state.isFrozen() && turn.featureLevel() >= FeatureLevel.SECOND) {
+            if (command instanceof ShippingCommand.Finish finish
+                    && finish.registry().length() > 0) {
+                registry.adopt(finish.registry(), finish.ensemble(), coin);
+            } else if (followed != null || hadSuccessor) {
+                registry.disown(coin);
+            }
+        }
         if (wasReadOnly != state.isReadOnly() || served != state.serve()) {
             host.onAccessChanged();
         }
         recorder.observer.onResult(refusal);
+    }
+
+    /** Returns true if a whole mirror has fenced this ensemble. */
+    private boolean hasSuccessor() {
+        for (SourceFence fence : state.activeFences()) {
+            if (fence.filter().isWhole() && !fence.successor().equals(SourceFence.OPERATOR)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the time for which clients of an unknown predecessor may rely on their locks. Apache ZooKeeper has no lock service. */

@@ -12,6 +12,7 @@ import synod.kernel.StateMachine;
 import synod.kernel.Turn;
 import synod.lock.LockHandover;
 import synod.members.ServerList;
+import synod.registry.RegistryHandover;
 import synod.replica.log.CommandLog;
 import synod.replica.shipping.ChangeRecorder;
 import synod.replica.shipping.ShippingCommand;
@@ -232,6 +233,16 @@ public final class ZooKeeperCommands implements StateMachine {
     /** Returns the argument of {@link #handOver}, or null. */
     public @Nullable LockHandover locks() {
         return shipping.locks();
+    }
+
+    /** Moves the outcome registry with each planned switch, from now on. */
+    public void handOverRegistry(RegistryHandover registry) {
+        shipping.handOverRegistry(registry);
+    }
+
+    /** Returns the argument of {@link #handOverRegistry}, or null. */
+    public @Nullable RegistryHandover registry() {
+        return shipping.registry();
     }
 
     /** Returns the version of the fence of a lock; -1 if there is none. */
