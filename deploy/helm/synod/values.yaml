@@ -58,7 +58,7 @@ podSecurityContext:
 tls:
   # TLS between the servers.
   servers: false
-  # TLS for clients on ports.secureClient. They need a certificate of the same issuer.
+  # TLS for clients on ports.secureClient. They need a certificate of the same issuer, without the name of the servers.
   clients: false
   # Clients without TLS on ports.client.
   plainClients: true

@@ -109,11 +109,16 @@ client.certReload=true
 {{- if $tls.servers }}
 sslQuorum=true
 sslQuorumReloadCertFiles=true
+{{- /* Every server has the name of the server lines in its certificate. The name of a client's pod must not count. */}}
+ssl.quorum.allowReverseDnsLookup=false
 {{ include "synod.stores" (dict "prefix" "ssl.quorum" "tls" $tls) }}
 {{- end }}
 {{- range $key, $value := .Values.config }}
 {{- if regexMatch "^(server\\..*|data(Log)?Dir|(secureC|c)lientPort(Address)?|standaloneEnabled|dynamicConfigFile|synod\\.(membership|protocol|admin\\.tokens)|admin\\.(enableServer|serverPort|serverAddress|commandURL|forceHttps))$" $key }}
 {{- fail (printf "config must not have %s: the chart depends on its own value. See replicas, ports and storage" $key) }}
+{{- end }}
+{{- if and $tls.servers $tls.clients (regexMatch "^ssl\\.quorum\\.(hostnameVerification|clientHostnameVerification|clientAuth)$" $key) (not (regexMatch "^(true|need)$" (lower (toString $value)))) }}
+{{- fail (printf "config must not weaken %s: the certificate of a client would pass as a server's" $key) }}
 {{- end }}
 {{- /* YAML numbers are floats, and would print as 1e+06. */}}
 {{ $key }}={{ ternary (toJson $value) $value (kindIs "float64" $value) }}

@@ -2,6 +2,10 @@ package synod.it.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import javax.net.ssl.SSLContext;
+import java.net.Socket;
+import java.io.DataInputStream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -132,10 +136,24 @@ final class ChartIT {
                     .contains("secret-zone", "\"chain\"")
                     .doesNotContain("\"severity\" : \"error\"", "certificate-not-trusted");
 
+            // The DNS of the pods has this name for the address from which the test connects.
+            SSLContext client = authority.client(authority.issueFor("localhost", "CN=client"));
+            assertThatThrownBy(() -> readFromPeerPort(pods, client)).isInstanceOf(IOException.class);
+            Awaitility.await("the refusal")
+                    .atMost(Cluster.MAX_WAIT)
+                    .until(() -> pods.logs().contains("CN=client names neither the host of a server line"));
+
             pods.secrets.put("synod-admin", Map.of("token", "x".repeat(43)));
             assertThat(pods.await(pods.startHook(pods.render("replicas: 1")))).isOne();
             assertThat(pods.log("hook")).contains("no pod was changed");
             assertThat(voters(pods)).containsExactly(1, 2, 3);
+        }
+    }
+
+    private static int readFromPeerPort(LocalPods pods, SSLContext client) throws IOException {
+        try (Socket socket = client.getSocketFactory().createSocket(pods.address(0), pods.peerPort)) {
+            socket.setSoTimeout((int) Cluster.MAX_WAIT.toMillis());
+            return new DataInputStream(socket.getInputStream()).readInt();
         }
     }
 

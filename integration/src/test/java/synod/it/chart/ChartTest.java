@@ -151,6 +151,14 @@ final class ChartTest {
                         assertThatThrownBy(() -> RenderedChart.of(values)).hasMessageContaining(sentence));
     }
 
+    @Test
+    void theCheckOfServersCannotBeWeakenedWhileClientsHaveCertificates() {
+        for (String line : List.of("hostnameVerification: false", "clientHostnameVerification: false", "clientAuth: want")) {
+            String values = "tls: {servers: true, clients: true, secret: keys}\nconfig: {ssl.quorum." + line + "}";
+            assertThatThrownBy(() -> RenderedChart.of(values)).hasMessageContaining("would pass as a server's");
+        }
+    }
+
     /** Renders the chart with the values of each Helm command and example. {@link ChartIT} runs the commands in pods. */
     @Test
     void valuesOfThePageAreValid() throws IOException {

@@ -47,7 +47,7 @@ final class LocalPods implements AutoCloseable {
     /** Secrets that the operator has created, by name. */
     final Map<String, Map<String, String>> secrets = new HashMap<>();
 
-    private final int peerPort = Ports.free();
+    final int peerPort = Ports.free();
     private final Path folder;
     private final String common;
     private final SortedMap<Integer, Pod> pods = new TreeMap<>();
