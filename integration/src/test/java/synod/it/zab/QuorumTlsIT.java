@@ -30,7 +30,8 @@ class QuorumTlsIT {
             Path own = authority.issue("CN=server").write(folder.resolve("server.p12"));
             List<String> settings = List.of(
                     "sslQuorum=true",
-                    "ssl.quorum.hostnameVerification=false",
+                    // Apache ZooKeeper checks the hosts of servers only outside its FIPS mode.
+                    "fips-mode=false",
                     "ssl.quorum.keyStore.location=" + own,
                     "ssl.quorum.keyStore.password=" + CertificateAuthority.SECRET,
                     "ssl.quorum.trustStore.location=" + authority.writeTrust(folder.resolve("trust.p12")),
