@@ -153,7 +153,8 @@ final class ChartTest {
 
     @Test
     void theCheckOfServersCannotBeWeakenedWhileClientsHaveCertificates() {
-        for (String line : List.of("hostnameVerification: false", "clientHostnameVerification: false", "clientAuth: want")) {
+        for (String line :
+                List.of("hostnameVerification: false", "clientHostnameVerification: false", "clientAuth: want")) {
             String values = "tls: {servers: true, clients: true, secret: keys}\nconfig: {ssl.quorum." + line + "}";
             assertThatThrownBy(() -> RenderedChart.of(values)).hasMessageContaining("would pass as a server's");
         }
