@@ -56,7 +56,14 @@ final class TerminalLines implements LineSource {
     @Override
     public @Nullable String next(String prompt) {
         try {
-            return reader.readLine(prompt);
+            String line = reader.readLine(prompt);
+            // The terminal has replaced the bytes that it cannot decode.
+            if (line.indexOf('\ufffd') >= 0) {
+                print("not run: the line is not text in the encoding of the locale, " + terminal.encoding()
+                        + ". For UTF-8, set LC_ALL=C.UTF-8");
+                return "";
+            }
+            return line;
         } catch (UserInterruptException e) {
             // Ctrl-C discards the line. An empty line does nothing.
             return "";

@@ -56,6 +56,12 @@ final class TerminalLinesTest {
     }
 
     @Test
+    void dropsALineThatTheLocaleCannotDecode() throws IOException {
+        assertThat(read(lines("set /a gr\ufffdn\n", folder.resolve("h")))).containsExactly("");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("not run", "LC_ALL");
+    }
+
+    @Test
     void storesLinesWithoutCredentials() throws IOException {
         Path history = folder.resolve("deep").resolve("history");
         read(lines(

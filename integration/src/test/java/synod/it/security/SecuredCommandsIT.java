@@ -8,6 +8,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,6 +22,7 @@ import synod.it.Commands;
 import synod.it.Commands.Outcome;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.Cluster;
+import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Ports;
 import synod.it.cluster.Product;
 import synod.it.cluster.Shape;
@@ -147,6 +149,16 @@ class SecuredCommandsIT {
     void scriptsAreStoredAsTypedOrNotAtAll() throws Exception {
         done("multi --file " + typed("multi", "create /multi grün"));
         refused("multi --file " + typed("latin", "set /multi blöd", StandardCharsets.ISO_8859_1), 2, "not UTF-8");
+
+        String typesLatin1 = "exec \"$@\" \"$(printf 'bl\\366d')\"";
+        List<String> set = new ArrayList<>(List.of("sh", "-c", typesLatin1, "sh"));
+        set.addAll(JavaCommand.ofSynod());
+        set.addAll(List.of("set", "--server", cluster.connectString(), "/multi"));
+        ProcessBuilder builder = new ProcessBuilder(set).redirectErrorStream(true);
+        builder.environment().put("LC_ALL", "C.UTF-8");
+        assertThat(builder.start().getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("encoding of the locale");
 
         Process shell = commands.start("shell");
         try (OutputStream in = shell.getOutputStream()) {
