@@ -145,13 +145,18 @@ public final class LockVerb implements Callable<Integer> {
         try (LockClient client = LockClient.connect(settings)) {
             Optional<HeldLock> lock = client.acquire(name, options, limit);
             return lock.isEmpty()
-                    ? fail(
-                            NOT_FREE,
-                            "the lock " + name + " is not free" + LockText.holders(client.locks(), client.path(name)))
+                    ? fail(NOT_FREE, "the lock " + name + " is not free" + reason(client))
                     : run(client, lock.get());
         } catch (LockServiceException e) {
             return fail(exitCode(e.reason()), String.valueOf(e.getMessage()));
         }
+    }
+
+    private String reason(LockClient client) throws InterruptedException {
+        String holders = LockText.holders(client.locks(), client.path(name));
+        return holders.isEmpty()
+                ? ", but has no holder now. After a switch, a promotion or a restore, former leases must end first"
+                : holders;
     }
 
     /** Separates the failures that a script can repeat from those that need a person. */
