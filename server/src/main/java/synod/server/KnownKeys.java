@@ -251,7 +251,7 @@ final class KnownKeys {
         supported(Scope.PREFIXED, "serializeLastProcessedZxid.enabled");
         noEffect(Scope.PREFIXED, "snapshot.trust.empty", "false", "Synod never trusts an empty snapshot");
         noEffect(Scope.PREFIXED, "snapshot.compression.method", null, "Synod has its own snapshot format");
-        noEffect(Scope.PREFIXED, "datadir.autocreate", "true", "Synod always creates a missing folder");
+        supported(Scope.PREFIXED, "datadir.autocreate");
         noEffect(Scope.PREFIXED, "db.autocreate", "true", "a server without data always copies it from the others");
     }
 

@@ -2,6 +2,7 @@ package synod.server;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.admin.AdminSettings;
 import synod.audit.AuditSettings;
@@ -145,6 +147,14 @@ final class ZooConfig {
         }
         Path dataDirectory = path(values.text("dataDir", "."));
         Path journalDirectory = path(values.text("dataLogDir", dataDirectory.toString()));
+        if (!values.flag("datadir.autocreate", true)) {
+            // A missing folder can be a volume that is not mounted.
+            Stream.of(dataDirectory, journalDirectory)
+                    .distinct()
+                    .filter(folder -> !Files.isDirectory(folder))
+                    .forEach(folder -> values.problem("the folder " + folder
+                            + " is missing, and datadir.autocreate is false: mount or create it"));
+        }
         int electionAlgorithm = values.number("electionAlg", 3, 0, 3);
         if (electionAlgorithm != 3) {
             values.problem("electionAlg=" + electionAlgorithm + " is refused, as in ZooKeeper; remove the line");

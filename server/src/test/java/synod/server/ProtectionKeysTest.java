@@ -3,9 +3,11 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.security.PeerCertificates.Rule;
@@ -57,6 +59,15 @@ final class ProtectionKeysTest {
         assertThatThrownBy(() -> parse(line))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void missingFolderStopsTheStartWithoutAutocreate(@TempDir Path folder) {
+        String lines = "datadir.autocreate=false;dataDir=" + folder;
+
+        assertThat(parse(lines).dataDirectory()).isEqualTo(folder);
+        assertThatThrownBy(() -> parse(lines + ";dataLogDir=" + folder.resolve("log")))
+                .hasMessageContaining(folder.resolve("log") + " is missing, and datadir.autocreate is false");
     }
 
     @Test
