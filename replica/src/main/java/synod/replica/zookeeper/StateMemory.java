@@ -8,7 +8,7 @@ import synod.kernel.DataRoom;
  */
 public final class StateMemory implements DataRoom {
     /** A session in the table, in a snapshot and in the leader's timers. Another value needs a new feature level. */
-    static final int SESSION_BYTES = 160;
+    static final int SESSION_BYTES = 200;
 
     /** The part of the state that other services hold. */
     public interface Others {
