@@ -174,11 +174,11 @@ final class MemoryLimitsTest {
     void refusesSessionsUntilOneEnds() {
         Ensemble ensemble = ensemble(20_000);
         List<TestClient> clients = new ArrayList<>();
-        for (int i = 0; i < 14; i++) {
+        for (int i = 0; i < 11; i++) {
             clients.add(connect(ensemble, 1));
         }
-        assertThat(clients.subList(0, 13)).allMatch(TestClient::isConnected);
-        assertThat(clients.get(13).reason).isEqualTo(CloseReason.TOO_MANY_SESSIONS);
+        assertThat(clients.subList(0, 10)).allMatch(TestClient::isConnected);
+        assertThat(clients.get(10).reason).isEqualTo(CloseReason.TOO_MANY_SESSIONS);
         TestClient first = clients.get(0);
         TestClient moved = TestClient.resume(ensemble, ensemble.node(1), TIMEOUT, first.session, first.password);
         assertThat(moved.call(OpCode.CLOSE_SESSION, new ByteWriter(1)).error()).isZero();
