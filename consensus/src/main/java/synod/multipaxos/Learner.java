@@ -41,6 +41,11 @@ final class Learner {
     private long bytesSinceWatermarkRecord;
     private long nextAskAt = Long.MIN_VALUE;
 
+    /** The first slot of the last request, and the part of {@link #nextAskAt} that is for the transfer of a large answer. */
+    private long askedSlot;
+
+    private long transferNanos;
+
     /** The membership that applies after {@link #chosenUpTo}; null for the first one. */
     private @Nullable ChosenMembership membership;
 
@@ -240,6 +245,8 @@ final class Learner {
 
     private void ask(long now, NodeId peer, Effects<Message, Record, Value> out) {
         nextAskAt = now + settings.retransmitNanos();
+        askedSlot = chosenUpTo + 1;
+        transferNanos = 0;
         // Safe before the disk: the request depends on no durable state.
         out.sendAhead(peer, new Message.LearnRequest(chosenUpTo + 1, knownChosenUpTo));
     }
@@ -257,6 +264,11 @@ final class Learner {
     }
 
     void onLearned(long now, NodeId from, Message.Learned message, Effects<Message, Record, Value> out) {
+        if (message.firstSlot() == askedSlot) {
+            // Nothing is on its way any more, also if this answer is of no use or finds no room.
+            nextAskAt -= transferNanos;
+            transferNanos = 0;
+        }
         long before = chosenUpTo;
         long weight = 0;
         for (Entry entry : message.entries()) {
@@ -271,7 +283,8 @@ final class Learner {
         if (chosenUpTo > before) {
             // This peer may have more, and its next answer may be as large as this one.
             ask(now, from, out);
-            nextAskAt += settings.transferNanos(weight);
+            transferNanos = settings.transferNanos(weight);
+            nextAskAt += transferNanos;
         } else if (message.firstSlot() == chosenUpTo + 1 && message.firstKeptSlot() > chosenUpTo + 1) {
             out.note(new ConsensusNote.NeedsSnapshot(from, message.firstKeptSlot() - 1));
             nextAskAt = now + settings.electionTimeoutNanos();

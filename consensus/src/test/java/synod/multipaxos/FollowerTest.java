@@ -43,6 +43,28 @@ final class FollowerTest {
         assertThat(messages(Message.Accepted.class, effects)).hasSize(1);
     }
 
+    /** A large page gets much time to arrive. That time must end with its arrival, also if a proposal has brought its slot first. */
+    @Test
+    void asksAgainSoonAfterALargeAnswerWithoutUse() {
+        TestReplica replica = TestReplica.voter();
+        Value large = command("x".repeat(1_000_000));
+        long start = replica.now;
+        long retransmitNanos = PaxosSettings.defaults().retransmitNanos();
+        replica.receive(2, new Message.Heartbeat(ballot(1, 2), 1, 3, List.of()));
+        replica.receive(2, new Message.Learned(1, List.of(entry(1, ballot(1, 2), large)), 1, 3));
+        replica.receive(2, new Message.Accept(ballot(1, 2), 2, List.of(large), 3));
+        assertThat(messages(
+                        Message.LearnRequest.class,
+                        replica.at(start + retransmitNanos).tick()))
+                .as("while the answer is on its way")
+                .isEmpty();
+
+        replica.receive(2, new Message.Learned(2, List.of(entry(2, ballot(1, 2), large)), 1, 3));
+
+        assertThat(messages(Message.LearnRequest.class, replica.tick()))
+                .containsExactly(new Message.LearnRequest(3, 3));
+    }
+
     private static Message.Learned answer(List<Object> effects) {
         return messages(Message.Learned.class, effects).get(0);
     }
