@@ -587,6 +587,9 @@ public final class Replica extends ZooKeeperNode {
         @Override
         public void onSnapshotNeeded(NodeId from) {
             fetch.begin(from, now);
+            if (serving.onFarBehind()) {
+                onLeaderReachable();
+            }
         }
 
         @Override

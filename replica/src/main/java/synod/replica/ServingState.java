@@ -165,6 +165,18 @@ final class ServingState {
         }
     }
 
+    /**
+     * This server has to load a snapshot, which closes all connections. Until then it could answer no write, so its clients should find
+     * another server now. Returns true if it has served them, and must ask the leader again how far the log is.
+     */
+    boolean onFarBehind() {
+        boolean wasServing = serving;
+        if (serving) {
+            stop();
+        }
+        return wasServing;
+    }
+
     private void stop() {
         serving = false;
         isDraining = false;

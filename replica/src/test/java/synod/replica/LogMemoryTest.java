@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import synod.replica.log.CloseReason;
 import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
 import synod.replica.snapshot.SnapshotNote;
+import synod.wire.peer.PeerMessage;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests that the log stays within its memory if a disk is slow or full, and that only writes wait for it. */
@@ -132,6 +134,29 @@ final class LogMemoryTest {
 
         slow.diskStalledUntil = 0;
         requireCatchUp(slow);
+    }
+
+    @Test
+    void aFollowerThatNeedsASnapshotSendsItsClientsAwayAtOnce() {
+        TestClient writer = writer();
+        Ensemble.Node slow = ensemble.follower();
+        TestClient client = TestClient.connect(ensemble, slow, 8_000);
+        ensemble.lost = PeerMessage.SnapshotChunk.class::isInstance;
+        slow.diskStalledUntil = Long.MAX_VALUE;
+        for (int i = 0; i < 100; i++) {
+            assertThat(writer.set("/n", VALUE, -1).error()).isZero();
+        }
+        slow.diskStalledUntil = 0;
+        ensemble.runUntil(
+                "it fetches a snapshot",
+                () -> slow.notes.stream().anyMatch(SnapshotNote.SnapshotFetchBegun.class::isInstance));
+        assertThat(client.reason).isEqualTo(CloseReason.NOT_SERVING);
+
+        ensemble.lost = message -> false;
+        ensemble.runUntilServing();
+        assertThat(TestClient.resume(ensemble, slow, 8_000, client.session, client.password)
+                        .isConnected())
+                .isTrue();
     }
 
     /** A real server retains as much for its peers as may be unsaved. */

@@ -110,10 +110,14 @@ final class OperatorLog {
                 log.info(
                         "this server belongs to ensemble {}",
                         Long.toHexString(((ConsensusNote.EnsembleFormed) note).ensembleId()));
-            case NEEDS_SNAPSHOT ->
-                log.info(
-                        "too far behind to replay the log: fetching a snapshot from server {}",
-                        ((ConsensusNote.NeedsSnapshot) note).from().value());
+            case NEEDS_SNAPSHOT -> {
+                if (lineLimit.allows("snapshot", now) >= 0) {
+                    log.info(
+                            "too far behind to replay the log: fetching a snapshot from server {}. Clients must use"
+                                    + " other servers meanwhile",
+                            ((ConsensusNote.NeedsSnapshot) note).from().value());
+                }
+            }
             case TRANSFER_FAILED -> log.info("cannot hand over leadership: no other voter was ready in time");
             case SEED_REJECTED ->
                 log.warn("ignored the seed: the ensemble exists already. This server copies its data from the other"
