@@ -30,6 +30,7 @@ public final class LogMemory {
     private long keptForPeerUntil = Long.MIN_VALUE;
     private long savedBytes;
     private long unsavedBytes;
+    private long deliveredBytes;
 
     LogMemory(PaxosSettings settings, SlotLog log, long snapshotSlot) {
         this.settings = settings;
@@ -52,6 +53,16 @@ public final class LogMemory {
     /** Returns true if a snapshot must begin now. The remaining room is for the commands that arrive while it is written. */
     public boolean needsSnapshot() {
         return unsavedBytes >= settings.unsavedBytes() / 3 * 2;
+    }
+
+    /** Returns the room for the commands that arrive while a needed snapshot is written. */
+    public long snapshotRoomBytes() {
+        return settings.unsavedBytes() / 3;
+    }
+
+    /** Returns the sum of the heap of all values that were delivered since the start. */
+    public long deliveredBytes() {
+        return deliveredBytes;
     }
 
     /** Returns true if further commands wait for a snapshot. */
@@ -94,7 +105,9 @@ public final class LogMemory {
     }
 
     void onDelivered(Value value) {
-        unsavedBytes += SlotLog.heapBytes(value);
+        long bytes = SlotLog.heapBytes(value);
+        unsavedBytes += bytes;
+        deliveredBytes += bytes;
         shrink();
     }
 

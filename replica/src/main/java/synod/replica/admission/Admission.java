@@ -39,6 +39,8 @@ public final class Admission implements ClientSide, RequestGate {
     private final ConnectQueue connects;
     private final TurnWork work;
     private final EventPace events;
+    private final OrderedLog log;
+    private final WritePace pace;
     private final WriteWindow writes;
     private final OverloadControl overload;
     private final Throttling refusals;
@@ -94,7 +96,9 @@ public final class Admission implements ClientSide, RequestGate {
         this.flows = new FlowTable(limits::weight);
         this.work = new TurnWork(settings);
         this.events = new EventPace(settings, work);
-        this.writes = new WriteWindow(settings, outgoing, now);
+        this.log = log;
+        this.pace = new WritePace(log.snapshotRoomBytes());
+        this.writes = new WriteWindow(settings, outgoing, pace, now);
         this.overload = new OverloadControl(log, port, new ServerLoad(log, applier, work, writes, now), now);
         this.steps = new StepQueues(settings, overload, work, queues, now);
         this.connects =
@@ -138,6 +142,7 @@ public final class Admission implements ClientSide, RequestGate {
         if (!isTurnOpen) {
             isTurnOpen = true;
             work.begin(newNow);
+            pace.update(newNow, log.deliveredBytes(), settings.isOn() && log.needsSnapshot());
         }
     }
 
@@ -513,6 +518,7 @@ public final class Admission implements ClientSide, RequestGate {
         long due = wasBusy ? now : clients.deadline();
         due = clients.hasEvents() ? Math.min(due, events.deadline(now)) : due;
         due = Math.min(due, Math.min(limited.deadline(now), steps.deadline()));
+        due = waitingClients > 0 ? Math.min(due, pace.deadline()) : due;
         boolean isQuiet = isDirect && overload.step() == OverloadStep.NORMAL;
         return isQuiet ? due : Math.min(due, scannedNanos + settings.scanNanos());
     }

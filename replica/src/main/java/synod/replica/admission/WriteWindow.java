@@ -24,6 +24,7 @@ final class WriteWindow {
     private static final EnumSet<Lane> NO_WRITES = EnumSet.of(Lane.VITAL, Lane.READ, Lane.BULK);
 
     private final OutgoingBatches outgoing;
+    private final WritePace pace;
     private final int min;
     private final int minBytes;
     private final double[] rates = new double[RATES];
@@ -47,7 +48,8 @@ final class WriteWindow {
     private int limit;
     private long limitBytes;
 
-    WriteWindow(FlowSettings settings, OutgoingBatches outgoing, long now) {
+    WriteWindow(FlowSettings settings, OutgoingBatches outgoing, WritePace pace, long now) {
+        this.pace = pace;
         this.outgoing = outgoing;
         this.min = settings.writes();
         this.limit = settings.isOn() ? min * FIRST : Integer.MAX_VALUE;
@@ -58,15 +60,19 @@ final class WriteWindow {
     }
 
     boolean hasRoom() {
-        return outgoing.pendingRequests() < limit && outgoing.pendingBytes() < limitBytes;
+        return pace.isOpen() && outgoing.pendingRequests() < limit && hasRoomForBytes();
     }
 
     /** Returns the lanes whose requests may run now. The caller must not change the set. */
     EnumSet<Lane> openLanes() {
-        if (outgoing.pendingRequests() >= limit) {
+        if (!pace.isOpen() || outgoing.pendingRequests() >= limit) {
             return NO_WRITES;
         }
-        return outgoing.pendingBytes() < limitBytes ? ALL_LANES : NO_LONG_WRITES;
+        return hasRoomForBytes() ? ALL_LANES : NO_LONG_WRITES;
+    }
+
+    private boolean hasRoomForBytes() {
+        return outgoing.pendingBytes() < Math.min(limitBytes, pace.windowBytes());
     }
 
     /** Returns true if the log has at least half of the writes or of the bytes that it may have. */

@@ -97,6 +97,12 @@ public interface OrderedLog {
     /** Returns true if the log needs a snapshot to free its memory. Without one it soon takes no more commands. */
     boolean needsSnapshot();
 
+    /** Returns the heap that the log can fill from {@link #needsSnapshot} on. */
+    long snapshotRoomBytes();
+
+    /** Returns the sum of the heap of all values that the log has delivered. */
+    long deliveredBytes();
+
     /**
      * Makes the log take no commands, from this server or from peers, or ends that. Elections and reads continue. To be called
      * for each batch of inputs: it also reports when commands begin to wait for any other lack of memory.

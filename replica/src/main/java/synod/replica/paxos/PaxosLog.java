@@ -174,6 +174,16 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
+    public long snapshotRoomBytes() {
+        return core.memory().snapshotRoomBytes();
+    }
+
+    @Override
+    public long deliveredBytes() {
+        return core.memory().deliveredBytes();
+    }
+
+    @Override
     public void holdCommands(boolean isNowHeld) {
         isHeld = isNowHeld;
         boolean isFull = waitsForDisk() || core.memory().isFull();
