@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.zookeeper.ClientNote;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.Identity;
+import synod.tree.LimitPaths;
 import synod.tree.Reply;
 import synod.tree.Request;
 
@@ -23,6 +25,9 @@ import synod.tree.Request;
 final class AuditLine {
     private static final String PERMISSIONS = "cdrwa";
     private static final int[] BITS = {Acl.CREATE, Acl.DELETE, Acl.READ, Acl.WRITE, Acl.ADMIN};
+
+    private static final Pattern LIMIT_WITH_HASH =
+            Pattern.compile("^(" + text(LimitPaths.PRINCIPALS) + "/digest:[^:]*):.*");
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss,SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
@@ -73,7 +78,7 @@ final class AuditLine {
                 Bytes path = reply instanceof Reply.Created created ? created.path() : create.path();
                 lines.add(begin(write)
                         .with("operation", "create")
-                        .with("znode", text(path))
+                        .with("znode", path(path))
                         .with("znode_type", type(create.mode()))
                         .with("result", result));
             }
@@ -92,7 +97,7 @@ final class AuditLine {
             ClientNote.Audited write, String operation, Bytes path, @Nullable String acl, String result) {
         return begin(write)
                 .with("operation", operation)
-                .with("znode", text(path))
+                .with("znode", path(path))
                 .with("acl", acl)
                 .with("result", result);
     }
@@ -132,6 +137,11 @@ final class AuditLine {
             }
         }
         return out.toString();
+    }
+
+    /** Returns a path. The name of a limit loses the hash of a password. */
+    private static String path(Bytes path) {
+        return LIMIT_WITH_HASH.matcher(text(path)).replaceFirst("$1");
     }
 
     static String text(Bytes bytes) {

@@ -81,6 +81,15 @@ final class AuditLogTest {
     }
 
     @Test
+    void nameOfALimitHasNoHash() {
+        String limit = "/synod/limits/principal/digest:ann";
+        assertThat(lines(create(limit + ":c2Vj%2FcmV0", CreateMode.PERSISTENT), created(limit + ":c2Vj%2FcmV0")))
+                .containsExactly(WHO + "operation=create\tznode=" + limit + "\tznode_type=persistent\tresult=success");
+        assertThat(lines(new Request.Delete(bytes(limit + ":c2VjcmV0"), -1), Reply.Failed.of(ErrorCode.NO_NODE)))
+                .containsExactly(WHO + "operation=delete\tznode=" + limit + "\tresult=failure");
+    }
+
+    @Test
     void pathCannotForgeAnotherLine() {
         assertThat(lines(new Request.Delete(bytes("/a\nsession=0xb\t"), -1), Reply.Failed.of(ErrorCode.NO_NODE)))
                 .containsExactly(WHO + "operation=delete\tznode=/asession=0xb\tresult=failure");
