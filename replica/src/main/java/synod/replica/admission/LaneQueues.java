@@ -75,8 +75,10 @@ final class LaneQueues {
         }
         int best = -1;
         for (int i = 1; i < LANES.length; i++) {
-            boolean isOpen = queues[i].size() > 0 && open.contains(LANES[i]);
-            if (isOpen && (best < 0 || starts[i] < starts[best])) {
+            if (!open.contains(LANES[i])) {
+                // A closed lane saves no turns. Otherwise long writes would take every short opening from the others.
+                starts[i] = Math.max(starts[i], virtualTime);
+            } else if (queues[i].size() > 0 && (best < 0 || starts[i] < starts[best])) {
                 best = i;
             }
         }

@@ -53,6 +53,21 @@ class QueuesTest {
     }
 
     @Test
+    void longWritesSaveNoTurnsWhileTheirLaneIsClosed() {
+        LaneQueues queues = new LaneQueues();
+        Flow greedy = flow("greedy", 1);
+        queues.add(client(greedy, Lane.LONG_WRITE, 4_000), 0);
+        queues.add(client(greedy, Lane.READ, 100), 0);
+        for (int i = 0; i < 1_000; i++) {
+            queues.add(next(queues, EnumSet.of(Lane.READ)), 0);
+        }
+        Flow polite = flow("polite", 2);
+        queues.add(client(polite, Lane.WRITE, 4), 0);
+
+        assertThat(serve(queues, 2, polite)).containsExactly(4);
+    }
+
+    @Test
     void r57_eachLaneGetsItsShareAndAnIdleLaneLeavesItToTheOthers() {
         LaneQueues queues = new LaneQueues();
         Flow flow = flow("one", 1);
