@@ -1,10 +1,13 @@
 package synod.runtime;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Thread for work that may block and is not urgent, such as name lookups and folder sizes. Its queue has room for
@@ -12,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Background implements Executor, AutoCloseable {
     private static final int QUEUE = 1024;
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+    private static final Logger log = LoggerFactory.getLogger("synod");
 
     private final ThreadPoolExecutor threads;
 
@@ -60,6 +65,24 @@ public final class Background implements Executor, AutoCloseable {
             execute(task);
         }
         return hasRoom;
+    }
+
+    /** Takes no more tasks, and waits briefly for the present ones. They may write into a folder that another server opens next. */
+    public void closeAndWait() {
+        close();
+        if (!awaitEnd(CLOSE_LIMIT)) {
+            log.info("stopping without waiting for a slow name lookup or file");
+        }
+    }
+
+    /** Returns true if all tasks of this closed thread end in this time. */
+    boolean awaitEnd(Duration limit) {
+        try {
+            return threads.awaitTermination(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     @Override

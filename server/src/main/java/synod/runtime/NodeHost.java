@@ -591,6 +591,6 @@ public final class NodeHost {
             closeFiles(false);
         }
         protocol.stopLinks();
-        names.close();
+        names.closeAndWait();
     }
 }

@@ -477,7 +477,7 @@ public final class Server implements AutoCloseable {
         if (logins != null) {
             logins.background().close();
         }
-        background.close();
+        background.closeAndWait();
         sockets.close();
         tls.close();
         if (audit != null) {

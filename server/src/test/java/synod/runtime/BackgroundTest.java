@@ -2,11 +2,14 @@ package synod.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +36,22 @@ final class BackgroundTest {
         thread.join();
         background.close();
         assertThat(uncaught.get() == null).isEqualTo(isClosed);
+    }
+
+    @Test
+    void waitsForItsTasksButNotForEver() {
+        Background background = new Background();
+        CountDownLatch disk = new CountDownLatch(1);
+        AtomicBoolean isWritten = new AtomicBoolean();
+        background.execute(() -> awaitUninterruptibly(disk));
+        background.execute(() -> isWritten.set(true));
+        background.close();
+        assertThat(background.awaitEnd(Duration.ZERO)).isFalse();
+
+        disk.countDown();
+
+        assertThat(background.awaitEnd(Duration.ofMinutes(1))).isTrue();
+        assertThat(isWritten).isTrue();
     }
 
     private static void awaitUninterruptibly(CountDownLatch latch) {
