@@ -417,13 +417,15 @@ public final class Client implements AutoCloseable {
             opened.connect(seen, timeoutMillis, session, secret);
             return opened;
         } catch (EOFException e) {
-            attempts.add(server.toString(), "closes connections at once, for example because it has no quorum", false);
+            String reason = "closes connections at once, for example because it has no quorum or expects TLS";
+            attempts.add(server.toString(), reason, false);
         } catch (ConnectException e) {
             attempts.add(server.toString(), "no server listens there (" + e.getMessage() + ")", true);
         } catch (SocketTimeoutException e) {
             attempts.add(server.toString(), isConnected ? "does not reply" : "cannot be reached", false);
         } catch (SSLException e) {
             attempts.add(server.toString(), "TLS handshake failed: " + Connection.reason(e), true);
+            attempts.hasTlsFailed = true;
         } catch (IOException e) {
             attempts.add(server.toString(), Connection.reason(e), !isConnected);
         }
@@ -439,6 +441,7 @@ public final class Client implements AutoCloseable {
     private static final class Attempts {
         private final List<String> lines = new ArrayList<>();
         private boolean areAllPermanent = true;
+        private boolean hasTlsFailed;
 
         void add(String server, String reason, boolean isPermanent) {
             lines.add("  " + server + ": " + reason);
@@ -454,7 +457,8 @@ public final class Client implements AutoCloseable {
             String rest = areAllPermanent
                     ? "Start a server with: synod server    or choose another one with: --server HOST:PORT"
                     : "Check the servers with: synod status " + servers;
-            return "no connection\n" + String.join("\n", lines) + "\n" + rest;
+            String tls = "Name the issuer of the server with --tls-trust, and your certificate with --tls-key";
+            return "no connection\n" + String.join("\n", lines) + "\n" + (hasTlsFailed ? tls : rest);
         }
     }
 

@@ -53,7 +53,8 @@ final class ApiException extends RuntimeException {
                     FORBIDDEN,
                     code,
                     "you lack a permission for " + path
-                            + ": log in with an identity from its access list, or with a token of the role admin. A mirror refuses all writes");
+                            + ": log in with an identity from its access list, or with a token of the role admin."
+                            + " With enforce.auth.enabled, the identity must have one of its schemes. A mirror refuses all writes");
         }
         if (error == ErrorCode.BAD_ARGUMENTS || error == ErrorCode.INVALID_ACL) {
             return new ApiException(

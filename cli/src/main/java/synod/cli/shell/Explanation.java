@@ -33,8 +33,8 @@ final class Explanation {
         return switch (code) {
             case AUTH_FAILED -> "the server refused these credentials: check the scheme and the password";
             case SESSION_CLOSED_REQUIRE_AUTH ->
-                "the server requires a login: use --auth sasl:USER:PASSWORD with the right password, or --auth sasl: for"
-                        + " Kerberos";
+                "the server requires a login with one of its enforce.auth.schemes: use --auth sasl:USER:PASSWORD with the"
+                        + " right password, --auth sasl: for Kerberos, or --auth digest:USER:PASSWORD";
             default -> null;
         };
     }

@@ -46,6 +46,9 @@ final class FailureHandler implements IExecutionExceptionHandler {
         if (failure instanceof NotConnectedException) {
             return report(NOT_CONNECTED, null, String.valueOf(failure.getMessage()), isJson);
         }
+        if (failure instanceof UncheckedIOException && failure.getCause() instanceof UnreadableTextException text) {
+            return report(CommandLine.ExitCode.USAGE, null, String.valueOf(text.getMessage()), isJson);
+        }
         if (failure instanceof UsageException || failure instanceof UnreadableTextException) {
             return report(CommandLine.ExitCode.USAGE, null, String.valueOf(failure.getMessage()), isJson);
         }

@@ -113,7 +113,8 @@ final class KeepAlives implements Runnable {
                     "no master of the lock service answers at " + settings.servers() + " ("
                             + Objects.requireNonNullElse(failure.getCause(), failure)
                                     .getMessage()
-                            + "). List all servers, and check synod.locks.port in their configuration");
+                            + "). List all servers, and check synod.locks.port in their configuration. If they have a secure"
+                            + " client port, the lock port needs TLS too");
         }
         if (reason == Reason.TAKING_OVER || channels.isRoundOver()) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
