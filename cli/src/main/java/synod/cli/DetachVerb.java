@@ -9,7 +9,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.runtime.FolderOwner;
+import synod.files.FolderOwner;
 import synod.server.DetachCommand;
 
 /** Implements {@code synod detach}, which turns a stopped voter into a single server. */

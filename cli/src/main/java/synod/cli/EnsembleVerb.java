@@ -29,8 +29,8 @@ import synod.admin.AdminRole;
 import synod.admin.LoginLinks;
 import synod.admin.TokenFile;
 import synod.cli.admin.LoginVerb;
+import synod.files.DurableFile;
 import synod.kernel.HostPort;
-import synod.runtime.DurableFile;
 
 /** Implements {@code synod ensemble}, which runs several servers on this machine, each in its own process. */
 @Command(

@@ -10,8 +10,8 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import synod.files.FolderOwner;
 import synod.replica.EnsembleSeed;
-import synod.runtime.FolderOwner;
 import synod.server.SeedCommand;
 
 /** Implements {@code synod seed}, which writes a snapshot into the data folder of a new server. */

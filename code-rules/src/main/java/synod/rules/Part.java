@@ -46,6 +46,7 @@ public enum Part {
     SERVER(
             List.of(
                     "synod.security",
+                    "synod.files",
                     "synod.audit",
                     "synod.transfer",
                     "synod.runtime",

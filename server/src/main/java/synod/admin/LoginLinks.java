@@ -10,7 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import synod.runtime.DurableFile;
+import synod.files.DurableFile;
 
 /**
  * Links that log a browser in once. A link contains one half of a new token. The other half is in a file next to the token

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.text.TypedText;
-import synod.runtime.DurableFile;
+import synod.files.DurableFile;
 
 /** File of {@link AdminTokens}. A running server reads it again after a change. */
 public final class TokenFile {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.runtime.DurableFile;
+import synod.files.DurableFile;
 
 /**
  * File of an audit log. At its maximum length it gets the extension {@code .1}, and older files move up to {@code .9}. If a line

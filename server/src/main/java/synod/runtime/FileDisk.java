@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import synod.files.DurableFile;
 import synod.journal.Disk;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;

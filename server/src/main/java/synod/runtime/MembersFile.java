@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.files.DurableFile;
 
 /**
  * The server lines that this server's configuration file had when the members last changed. If the file has others now, an

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.files.DurableFile;
 import synod.kernel.NodeId;
 import synod.replica.log.UnusableStateException;
 import synod.wire.peer.PeerHello.Start;

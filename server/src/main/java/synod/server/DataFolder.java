@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.client.text.TypedText;
+import synod.files.DurableFile;
 import synod.kernel.NodeId;
-import synod.runtime.DurableFile;
 import synod.transfer.TransferException;
 import synod.transfer.VoterFolder;
 

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.text.TypedText;
-import synod.runtime.DurableFile;
+import synod.files.DurableFile;
 import synod.wire.quorum.ServerProtocol;
 
 /**

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.files.DurableFile;
+import synod.files.FolderOwner;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
@@ -22,9 +24,7 @@ import synod.replica.log.LogApplier;
 import synod.replica.log.UnusableStateException;
 import synod.replica.transfer.NewState;
 import synod.replica.zookeeper.ZooKeeperState;
-import synod.runtime.DurableFile;
 import synod.runtime.FileDisk;
-import synod.runtime.FolderOwner;
 import synod.snapshot.DamagedSnapshotException;
 import synod.snapshot.SnapshotStore;
 

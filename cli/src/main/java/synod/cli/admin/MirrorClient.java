@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import synod.changes.Position;
 import synod.cli.shell.HumanText;
 import synod.cli.shell.JsonText;
-import synod.runtime.DurableFile;
+import synod.files.DurableFile;
 
 /** The steps of {@code synod mirror} that need several requests to a server. */
 final class MirrorClient {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.function.Consumer;
 import synod.client.text.TypedText;
-import synod.runtime.DurableFile;
+import synod.files.DurableFile;
 
 /**
  * File system of a container, with the checks that all set-ups share.

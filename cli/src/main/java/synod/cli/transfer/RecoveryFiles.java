@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.shell.JsonText;
 import synod.client.text.TypedText;
 import synod.client.text.UnreadableTextException;
+import synod.files.DurableFile;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -26,7 +27,6 @@ import synod.kernel.MalformedBytesException;
 import synod.multipaxos.Entry;
 import synod.paxos.Ballot;
 import synod.replica.transfer.RecoveryPlan;
-import synod.runtime.DurableFile;
 import synod.transfer.TransferException;
 import synod.wire.peer.ValueCodec;
 

@@ -1,4 +1,4 @@
-package synod.runtime;
+package synod.files;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

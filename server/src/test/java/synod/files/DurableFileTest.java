@@ -1,4 +1,4 @@
-package synod.runtime;
+package synod.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
