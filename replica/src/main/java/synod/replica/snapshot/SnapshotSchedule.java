@@ -34,6 +34,7 @@ public final class SnapshotSchedule {
     private @Nullable StateSnapshot snapshot;
     private boolean saving;
     private boolean wanted;
+    private boolean wasLeading;
     private final ArrayDeque<Bytes> pendingBlocks = new ArrayDeque<>();
 
     /** Number of the oldest pending blocks that belong to an earlier snapshot. */
@@ -128,7 +129,10 @@ public final class SnapshotSchedule {
      * @param isDelayed true if the number of requests alone is no reason for a snapshot now
      */
     public void advance(long now, boolean isDelayed) {
-        if (now >= retryAt) {
+        // The disk may have room again, and the full log of a leader stops all writes.
+        boolean isElected = log.isLeading() && !wasLeading;
+        wasLeading = log.isLeading();
+        if (now >= retryAt || isElected) {
             retryAt = Long.MAX_VALUE;
         }
         if (snapshot == null && !saving && isDue(isDelayed) && applier.end() == null) {
