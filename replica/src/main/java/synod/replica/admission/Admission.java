@@ -347,6 +347,7 @@ public final class Admission implements ClientSide, RequestGate {
 
     @Override
     public void release() {
+        pace.follow(now, log.leader());
         if (isDirect) {
             wasBusy = false;
             return;

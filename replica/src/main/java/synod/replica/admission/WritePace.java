@@ -1,6 +1,9 @@
 package synod.replica.admission;
 
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.NodeId;
 
 /**
  * Spreads the writes of this server so that a slow snapshot ends before the log is full. A full log stops the writes of all clients, and a
@@ -36,6 +39,8 @@ final class WritePace {
     private long carriedAt = Long.MIN_VALUE;
 
     private long closedAt = NEVER;
+    private @Nullable NodeId leader;
+    private long openUntil = Long.MIN_VALUE;
 
     /** @param roomBytes the memory that the log can fill after it has asked for a snapshot */
     WritePace(long roomBytes) {
@@ -57,6 +62,15 @@ final class WritePace {
         return isOpen() ? NEVER : Math.min(carriedAt - longestNanos / BURSTS, closedAt + MAX_WAIT_NANOS);
     }
 
+    /** Lets all writes in for a moment if the leader is new. They have waited for the election already. */
+    void follow(long now, @Nullable NodeId current) {
+        if (!Objects.equals(current, leader)) {
+            leader = current;
+            openUntil = now + MAX_WAIT_NANOS;
+            closedAt = NEVER;
+        }
+    }
+
     /**
      * Begins a turn of the event loop.
      *
@@ -75,7 +89,7 @@ final class WritePace {
         // A debt beyond one snapshot says nothing about the room that is left.
         carriedAt = Math.min(carriedAt, now + longestNanos);
         boolean isAhead = carriedAt - longestNanos / BURSTS > now;
-        if (!isAhead || (!isOpen() && now - closedAt >= MAX_WAIT_NANOS)) {
+        if (!isAhead || now < openUntil || (!isOpen() && now - closedAt >= MAX_WAIT_NANOS)) {
             closedAt = NEVER;
         } else if (isOpen()) {
             closedAt = now;

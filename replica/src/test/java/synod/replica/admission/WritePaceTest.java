@@ -3,6 +3,7 @@ package synod.replica.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import synod.kernel.NodeId;
 
 /** A log that asks for a snapshot at two thirds of its limit, and a client that writes whenever it may. */
 final class WritePaceTest {
@@ -73,6 +74,14 @@ final class WritePaceTest {
         run(10_000, 2_000, 1, 100_000);
         run(10_000, 2_000, 1, 100_000);
         assertThat(openMillis).isGreaterThan(30);
+    }
+
+    @Test
+    void writesPassAtOnceAfterAnElection() {
+        run(10_000, 2_000, 1, 100_000);
+        pace.follow(now, NodeId.of(2));
+        run(299, 2_000, 1, 100_000);
+        assertThat(openMillis).isEqualTo(299);
     }
 
     @Test
