@@ -1,5 +1,6 @@
 package synod.playground.teavm;
 
+import java.util.Set;
 import java.util.stream.Stream;
 import org.teavm.model.BasicBlock;
 import org.teavm.model.ClassHolder;
@@ -20,6 +21,22 @@ import org.teavm.model.instructions.NullConstantInstruction;
  * {@code VarHandle} only as a big-endian view of a byte array.
  */
 public final class CallRedirection implements ClassHolderTransformer {
+    /**
+     * The servers of the lab keep their members and their protocol. Their clients do not log in, and send none of these reads. In the
+     * script these methods only throw, so that the code behind them stays out of it.
+     */
+    private static final Set<String> UNUSED = Set.of(
+            "synod.replica.members.MemberChanges.judge",
+            "synod.replica.members.MemberChanges.open",
+            "synod.replica.migration.LogSwitcher.leave",
+            "synod.replica.migration.LogSwitcher.propose",
+            "synod.replica.zookeeper.ClientWatches.setAgain",
+            "synod.replica.zookeeper.Logins.prove",
+            "synod.replica.zookeeper.Logins.step",
+            "synod.replica.zookeeper.Reads.answerEphemerals",
+            "synod.replica.zookeeper.Reads.multiRead",
+            "synod.replica.zookeeper.Reconfigurations.take");
+
     @Override
     public void transformClass(ClassHolder type, ClassHolderTransformerContext context) {
         for (MethodHolder method : type.getMethods()) {
@@ -34,6 +51,11 @@ public final class CallRedirection implements ClassHolderTransformer {
                                 text,
                                 body.var(1, method.parameterType(0)))
                         .returnValue();
+            }
+            if (UNUSED.contains(type.getName() + "." + method.getName())) {
+                ProgramEmitter body = ProgramEmitter.create(method, context.getHierarchy());
+                body.construct(UnsupportedOperationException.class, body.constant(method.getName()))
+                        .raise();
             }
             if (type.getName().startsWith("synod.") && method.hasProgram()) {
                 for (BasicBlock block : method.getProgram().getBasicBlocks()) {
