@@ -8,7 +8,6 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +26,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Journal;
 import synod.kernel.NodeId;
+import synod.paxos.Ballot;
 import synod.replica.Replica;
 import synod.sim.world.WorldRun;
 import synod.transactions.Participant;
@@ -43,6 +43,7 @@ final class BrokenClasses extends ClassLoader {
     /** One class of each module that a simulation uses. Their locations are the class path of the compiler. */
     private static final List<Class<?>> WITNESSES = List.of(
             NodeId.class,
+            Ballot.class,
             Tree.class,
             Journal.class,
             PeerMessage.class,
@@ -67,18 +68,6 @@ final class BrokenClasses extends ClassLoader {
         List<JavaFileObject> sources = new ArrayList<>();
         bug.editedSources().forEach((file, text) -> sources.add(new Source(file, text)));
         return new BrokenClasses(compile(bug, sources));
-    }
-
-    /** Returns the root folder of the project. Tests run in a folder below it. */
-    static Path root() {
-        @Nullable Path here = Path.of("").toAbsolutePath();
-        while (here != null && !Files.exists(here.resolve("consensus/src"))) {
-            here = here.getParent();
-        }
-        if (here == null) {
-            throw new AssertionError("no sources found above " + Path.of("").toAbsolutePath());
-        }
-        return here;
     }
 
     private static Map<String, byte[]> compile(PlantedBug bug, List<JavaFileObject> sources) {

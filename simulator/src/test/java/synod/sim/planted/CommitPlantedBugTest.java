@@ -9,80 +9,77 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Removes one rule of the commit protocols at a time from the sources. A simulation must then find an error. */
 @Tag("full")
 final class CommitPlantedBugTest {
-    private static final String TWO = "transactions/src/main/java/synod/commit/twophase/";
-    private static final String THREE = "transactions/src/main/java/synod/commit/threephase/";
-    private static final String PAXOS = "transactions/src/main/java/synod/commit/paxos/";
-    private static final String PRUNING = "transactions/src/main/java/synod/commit/pruning/OutcomePruning.java";
+    private static final String PRUNING = "OutcomePruning";
 
     static Stream<PlantedBug> bugsOfTwoPhases() {
         return Stream.of(
                 PlantedBug.of(
                         "the decision is not durable",
-                        TWO + "Coordinator.java",
+                        "twophase.Coordinator",
                         "        if (isRecorded) {\n            out.persist(new Decision(transaction.id, outcome, tell));\n        }\n",
                         ""),
                 PlantedBug.of(
                         "a commit is sent before the decision is durable",
-                        TWO + "Coordinator.java",
+                        "twophase.Coordinator",
                         "                out.send(member, new Decided(transaction.id, outcome));\n",
                         "                out.sendAhead(member, new Decided(transaction.id, outcome));\n"),
                 PlantedBug.of(
                         "a yes vote is sent before it is durable",
-                        TWO + "Participant.java",
+                        "twophase.Participant",
                         "            out.send(part.id.origin(), new Voted(part.id, Vote.YES));",
                         "            out.sendAhead(part.id.origin(), new Voted(part.id, Vote.YES));"),
                 PlantedBug.of(
                         "a yes vote is not recorded",
-                        TWO + "Participant.java",
+                        "twophase.Participant",
                         "        out.persist(new Prepared(part.id, part.members));\n",
                         ""),
                 PlantedBug.of(
                         "presumed commit asks for votes before the members are durable",
-                        TWO + "Coordinator.java",
+                        "twophase.Coordinator",
                         "                out.send(member, prepare);\n",
                         "                out.sendAhead(member, prepare);\n"),
                 PlantedBug.of(
                         "a commit is forgotten after one acknowledgement",
-                        TWO + "Coordinator.java",
+                        "twophase.Coordinator",
                         "        } else if (transaction.unacknowledged.isEmpty()) {",
                         "        } else {"),
                 PlantedBug.of(
                         "a commit is acknowledged before it is durable",
-                        TWO + "Participant.java",
+                        "twophase.Participant",
                         "            out.send(id.origin(), new Acknowledged(id));",
                         "            out.sendAhead(id.origin(), new Acknowledged(id));"),
                 PlantedBug.of(
                         "a participant in doubt aborts after a timeout",
-                        TWO + "Participant.java",
+                        "twophase.Participant",
                         "                inquire(now, part, out);\n",
                         "                become(part, State.ABORTED, out);\n                abortHere(part, out);\n"),
                 PlantedBug.of(
                                 "a missing vote counts as yes",
-                                TWO + "Coordinator.java",
+                                "twophase.Coordinator",
                                 "        } else if (transaction.votes.size() == transaction.members.size()) {",
                                 "        } else if (transaction.votes.size() >= transaction.members.size() - 1) {")
                         .and(
-                                TWO + "Coordinator.java",
+                                "twophase.Coordinator",
                                 "            if (vote == null || vote == Vote.NO) {\n                throw CommitRule.T3.broken(transaction.id + \" without a yes of \" + member);\n            }\n            if (vote == Vote.YES) {",
                                 "            if (vote != Vote.READ_ONLY) {"),
                 PlantedBug.of(
                         "a transaction with a presumed outcome begins later",
-                        TWO + "Coordinator.java",
+                        "twophase.Coordinator",
                         "        } else if (closed.contains(id)) {\n            refusal = Reason.TOO_LATE;\n",
                         ""),
                 PlantedBug.of(
                         "a transaction of an earlier incarnation begins",
-                        TWO + "Coordinator.java",
+                        "twophase.Coordinator",
                         "        if (id.incarnation() != incarnation) {\n            refusal",
                         "        if (id.incarnation() > incarnation) {\n            refusal"),
                 PlantedBug.of(
                         "a restart does not restore the locks of prepared transactions",
-                        TWO + "Participant.java",
+                        "twophase.Participant",
                         "        part.members = prepared.members();\n        parts.put(part.id, part);\n",
                         "        part.members = prepared.members();\n"),
                 PlantedBug.of(
                         "presumed commit does not abort after a crash of the coordinator",
-                        TWO + "Coordinator.java",
+                        "twophase.Coordinator",
                         "        open.put(id, new Transaction(id, written.members(), State.INTERRUPTED, now));\n",
                         "        open.remove(id);\n"));
     }
@@ -91,53 +88,53 @@ final class CommitPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                                 "a leader proposes prepared without a report",
-                                PAXOS + "Leader.java",
+                                "commit.paxos.Leader",
                                 "            boolean isPrepared = highest != null && highest.isPrepared();",
                                 "            boolean isPrepared = highest == null || highest.isPrepared();")
-                        .and(PAXOS + "Leader.java", "        requireReported(transaction, proposals);\n", ""),
+                        .and("commit.paxos.Leader", "        requireReported(transaction, proposals);\n", ""),
                 PlantedBug.of(
                         "a leader uses the value of the lowest ballot",
-                        PAXOS + "Leader.java",
+                        "commit.paxos.Leader",
                         "held.ballot().isAbove(highest.ballot())",
                         "held.ballot().isBelow(highest.ballot())"),
                 PlantedBug.of(
                         "accepted values are not durable",
-                        PAXOS + "Acceptor.java",
+                        "commit.paxos.Acceptor",
                         "            out.persist(new Instances(transaction.id, transaction.members, transaction.states()));\n",
                         "            transaction.tries++;\n"),
                 PlantedBug.of(
                         "an acceptor answers before the accepted values are durable",
-                        PAXOS + "Acceptor.java",
+                        "commit.paxos.Acceptor",
                         "        out.send(leader, accepted);\n",
                         "        out.sendAhead(leader, accepted);\n"),
                 PlantedBug.of(
                         "a promise is sent before it is durable",
-                        PAXOS + "Acceptor.java",
+                        "commit.paxos.Acceptor",
                         "            out.send(leader, new Promise(",
                         "            out.sendAhead(leader, new Promise("),
                 PlantedBug.of(
                         "a yes vote is sent before it is durable",
-                        PAXOS + "Participant.java",
+                        "commit.paxos.Participant",
                         "            out.send(acceptor, new Accept(part.id, part.members, own));\n",
                         "            out.sendAhead(acceptor, new Accept(part.id, part.members, own));\n"),
                 PlantedBug.of(
                         "a minority of acceptors chooses",
-                        PAXOS + "PaxosCommitSettings.java",
+                        "PaxosCommitSettings",
                         "        return acceptors.size() / 2 + 1;",
                         "        return Math.max(1, acceptors.size() / 2);"),
                 PlantedBug.of(
                         "a restarted leader uses its ballots again",
-                        PAXOS + "Leader.java",
+                        "commit.paxos.Leader",
                         "(beyond + 1) << INCARNATION_BITS | incarnation",
                         "(beyond + 1) << INCARNATION_BITS"),
                 PlantedBug.of(
                         "acceptors forget after one acknowledgement",
-                        PAXOS + "Leader.java",
+                        "commit.paxos.Leader",
                         "        if (transaction.unacknowledged.isEmpty()) {\n            end(",
                         "        if (transaction.unacknowledged.size() < transaction.members.size()) {\n            end("),
                 PlantedBug.of(
                         "acceptors do not remember that they have forgotten a transaction",
-                        PAXOS + "Acceptor.java",
+                        "commit.paxos.Acceptor",
                         "            forgotten.add(id);\n            transactions.remove(id);\n",
                         "            transactions.remove(id);\n"));
     }
@@ -146,32 +143,32 @@ final class CommitPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a yes vote is sent before it is durable",
-                        THREE + "Participant.java",
+                        "threephase.Participant",
                         "            out.send(id.origin(), new Voted(id, Vote.YES));\n        }\n    }\n\n    void onAbandon",
                         "            out.sendAhead(id.origin(), new Voted(id, Vote.YES));\n        }\n    }\n\n    void onAbandon"),
                 PlantedBug.of(
                         "an election is not durable",
-                        THREE + "Participant.java",
+                        "threephase.Participant",
                         "            part.lastElected = inquire.election();\n            out.persist(written(part));\n",
                         ""),
                 PlantedBug.of(
                         "a participant joins an attempt of an earlier election",
-                        THREE + "Participant.java",
+                        "threephase.Participant",
                         "            if (election.isBelow(part.lastElected)) {\n                out.send(from, new Refused(id, election, part.lastElected));\n                return;\n            }\n            part.lastElected = election;\n",
                         "            part.lastElected = election;\n"),
                 PlantedBug.of(
                         "an attempt is acknowledged before it is durable",
-                        THREE + "Participant.java",
+                        "threephase.Participant",
                         "        out.send(from, new Acknowledged(id, election, part.phase));",
                         "        out.sendAhead(from, new Acknowledged(id, election, part.phase));"),
                 PlantedBug.of(
                         "a minority decides",
-                        THREE + "ThreePhaseSettings.java",
+                        "ThreePhaseSettings",
                         "        return members / 2 + 1;",
                         "        return Math.max(1, members / 2);"),
                 PlantedBug.of(
                         "a pre-committed participant commits after a timeout",
-                        THREE + "Participant.java",
+                        "threephase.Participant",
                         "                part.deadline += Long.remainderUnsigned(coin, phaseTimeoutNanos);\n",
                         "                if (part.phase == Phase.PRE_COMMITTED) {\n                    conclude(part, Outcome.COMMITTED, out);\n                    return;\n                }\n"));
     }
@@ -238,7 +235,7 @@ final class CommitPlantedBugTest {
     @Test
     void correctSourcesPass() throws Exception {
         PlantedBug nothing =
-                PlantedBug.of("nothing", TWO + "Coordinator.java", "    long deadline() {", "    long deadline( ) {");
+                PlantedBug.of("nothing", "twophase.Coordinator", "    long deadline() {", "    long deadline( ) {");
         BugSearch.assertNothingFound("twoPhases", nothing, 10);
         BugSearch.assertNothingFound("threePhases", nothing, 10);
         BugSearch.assertNothingFound("paxosCommit", nothing, 10);

@@ -12,88 +12,85 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 final class CorePlantedBugTest {
-    private static final String LOG = "consensus/src/main/java/synod/multipaxos/";
-    private static final String DECREE = "consensus/src/main/java/synod/paxos/";
-
     static Stream<PlantedBug> bugsOfTheLog() {
         return Stream.of(
                 PlantedBug.of(
                         "a read is answered on an expired lease",
-                        LOG + "Heartbeats.java",
+                        "Heartbeats",
                         "        return !isReleased && hasLease && now - confirmedSentAt < settings.usableLeaseNanos();",
                         "        return !isReleased && hasLease;"),
                 PlantedBug.of(
                         "a promise is not made durable",
-                        LOG + "Acceptor.java",
+                        "multipaxos.Acceptor",
                         "        promised = ballot;\n        out.persist(new Record.Promised(ballot));\n",
                         "        promised = ballot;\n"),
                 PlantedBug.of(
                         "what was accepted is not made durable",
-                        LOG + "Acceptor.java",
+                        "multipaxos.Acceptor",
                         "        out.persist(new Record.Accepted(ballot, slot, value));\n",
                         ""),
                 PlantedBug.of(
                         "a promise leaves before it is durable",
-                        LOG + "PrepareHandler.java",
+                        "PrepareHandler",
                         "        out.send(from, acceptor.page(message.firstSlot(), learner.chosenUpTo(), identityStore.generations()));",
                         "        out.sendAhead(from, acceptor.page(message.firstSlot(), learner.chosenUpTo(), identityStore.generations()));"),
                 PlantedBug.of(
                         "a vote leaves before it is durable",
-                        LOG + "Follower.java",
+                        "Follower",
                         "                out.send(from, new Message.Accepted(message.ballot(), message.firstSlot(), last, generations));",
                         "                out.sendAhead(from, new Message.Accepted(message.ballot(), message.firstSlot(), last, generations));"),
                 PlantedBug.of(
                         "a leader counts its own vote before its disk has it",
-                        LOG + "Leader.java",
+                        "multipaxos.Leader",
                         "        out.send(members.self(), new Message.Accepted(ballot, first, last, NodeNumbers.NONE));",
                         "        out.sendAhead(members.self(), new Message.Accepted(ballot, first, last, NodeNumbers.NONE));"),
                 PlantedBug.of(
                                 "an acceptor accepts below its promise",
-                                LOG + "Acceptor.java",
+                                "multipaxos.Acceptor",
                                 "        if (ballot.isBelow(promised)) {\n            throw LogRule.PROMISE_KEPT.broken(\"promised \" + promised + \", would accept",
                                 "        if (ballot.isBelow(Ballot.ZERO)) {\n            throw LogRule.PROMISE_KEPT.broken(\"promised \" + promised + \", would accept")
-                        .and(LOG + "PrepareHandler.java", "ballot.isBelow(known)", "ballot.isBelow(Ballot.ZERO)"),
+                        .and("PrepareHandler", "ballot.isBelow(known)", "ballot.isBelow(Ballot.ZERO)"),
                 PlantedBug.of(
                         "a candidate does not learn of what was accepted",
-                        LOG + "Acceptor.java",
+                        "multipaxos.Acceptor",
                         "            if (value != null) {\n                Entry entry",
                         "            if (value != null && slot < 0) {\n                Entry entry"),
                 PlantedBug.of(
                         "only the first page of a promise is read",
-                        LOG + "Acceptor.java",
+                        "multipaxos.Acceptor",
                         "                    next = slot;\n                    break;",
                         "                    break;"),
                 PlantedBug.of(
                                 "a gap gets no no-op",
-                                LOG + "Candidate.java",
+                                "Candidate",
                                 "                values.add(Value.NO_OP);\n                continue;",
                                 "                continue;")
-                        .and(LOG + "Candidate.java", "        requireNoGap(chosenUpTo, highest, values.size());\n", ""),
+                        .and("Candidate", "        requireNoGap(chosenUpTo, highest, values.size());\n", ""),
                 PlantedBug.of(
                         "a vote is counted for two voters",
-                        LOG + "Leader.java",
+                        "multipaxos.Leader",
                         "        window.vote(accepted.firstSlot(), accepted.lastSlot(), 1L << index);",
                         "        window.vote(accepted.firstSlot(), accepted.lastSlot(), 3L << index);"),
                 PlantedBug.of(
                                 "a minority chooses",
-                                LOG + "Leader.java",
+                                "multipaxos.Leader",
                                 "members.quorums().isAcceptQuorum(window.votes(slot));",
                                 "window.votes(slot) != 0;")
-                        .and(LOG + "Leader.java", "                requireQuorum(slot, votes);\n", ""),
+                        .and("multipaxos.Leader", "                requireQuorum(slot, votes);\n", ""),
                 PlantedBug.of(
                         "a minority of promises is enough to lead",
-                        LOG + "Candidate.java",
+                        "Candidate",
                         "        if (isBehind || !members.quorums().isPrepareQuorum(answered)) {",
                         "        if (isBehind || Long.bitCount(answered) < 1) {"),
                 PlantedBug.of(
                                 "a restarted proposer uses a ballot again",
-                                LOG + "ReplayedRecords.java",
+                                "ReplayedRecords",
                                 "case PROMISED -> promised = max(promised, ((Record.Promised) entry).ballot());",
                                 "case PROMISED -> promised = max(promised, new Ballot(0, ((Record.Promised) entry).ballot().node()));")
-                        .and(LOG + "ReplayedRecords.java", "promised = max(promised, accepted.ballot());", ""),
+                        .and("ReplayedRecords", "promised = max(promised, accepted.ballot());", ""),
                 PlantedBug.of(
                         "a slot is delivered twice",
-                        LOG + "Learner.java",
+                        "multipaxos.Learner",
                         "        chosenUpTo = slot;\n",
                         "        chosenUpTo = slot;\n        if (slot % 50 == 0) {\n            out.deliver(slot, value);\n        }\n"));
     }
@@ -102,40 +99,40 @@ final class CorePlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "the single decree: an acceptor accepts below its promise",
-                        DECREE + "Acceptor.java",
+                        "synod.paxos.Acceptor",
                         "        if (accept.ballot().compareTo(state.promised()) < 0) {",
                         "        if (accept.ballot().compareTo(Ballot.ZERO) < 0) {"),
                 PlantedBug.of(
                         "the single decree: a proposer insists on its own value",
-                        DECREE + "Proposer.java",
+                        "Proposer",
                         "        Bytes value = highest == null ? ownValue : highest.value();",
                         "        Bytes value = ownValue;"),
                 PlantedBug.of(
                                 "the single decree: a proposer insists on its own value, unasserted",
-                                DECREE + "Proposer.java",
+                                "Proposer",
                                 "        Bytes value = highest == null ? ownValue : highest.value();",
                                 "        Bytes value = ownValue;")
-                        .and(DECREE + "Proposer.java", "        checkP2c(value);\n", ""),
+                        .and("Proposer", "        checkP2c(value);\n", ""),
                 PlantedBug.of(
                                 "the single decree: the lowest report is inherited, unasserted",
-                                DECREE + "Proposer.java",
+                                "Proposer",
                                 "reported.ballot().compareTo(highest.ballot()) > 0",
                                 "reported.ballot().compareTo(highest.ballot()) < 0")
-                        .and(DECREE + "Proposer.java", "        checkP2c(value);\n", ""),
+                        .and("Proposer", "        checkP2c(value);\n", ""),
                 PlantedBug.of(
                                 "the single decree: one promise is enough, unasserted",
-                                DECREE + "Proposer.java",
+                                "Proposer",
                                 "        if (promises.size() >= PaxosRoles.majority(acceptors)) {",
                                 "        if (promises.size() >= 1) {")
-                        .and(DECREE + "Proposer.java", "        checkP2c(value);\n", ""),
+                        .and("Proposer", "        checkP2c(value);\n", ""),
                 PlantedBug.of(
                         "the single decree: a learner adds up votes of different ballots",
-                        DECREE + "Learner.java",
+                        "synod.paxos.Learner",
                         "            if (vote.equals(proposal)) {",
                         "            if (!vote.ballot().equals(Ballot.ZERO)) {"),
                 PlantedBug.of(
                         "the single decree: an acceptor's promise is not durable",
-                        DECREE + "Acceptor.java",
+                        "synod.paxos.Acceptor",
                         "            become(new AcceptorState(prepare.ballot(), state.accepted()), out);",
                         "            state = new AcceptorState(prepare.ballot(), state.accepted());"));
     }
@@ -155,8 +152,8 @@ final class CorePlantedBugTest {
     /** The simulations find no error in the correct sources. */
     @Test
     void theHealthySourcesPass() throws Exception {
-        PlantedBug nothing = PlantedBug.of(
-                "nothing", LOG + "ProposalWindow.java", "    boolean isEmpty() {", "    boolean isEmpty( ) {");
+        PlantedBug nothing =
+                PlantedBug.of("nothing", "ProposalWindow", "    boolean isEmpty() {", "    boolean isEmpty( ) {");
         BugSearch.assertNothingFound("log", nothing, 10);
         BugSearch.assertNothingFound("decree", nothing, 1);
     }

@@ -9,58 +9,51 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Removes rules of the lock service in turn. Simulated clients with a fenced resource must then fail. */
 @Tag("full")
 final class LockPlantedBugTest {
-    private static final String STATE = "coordination/src/main/java/synod/lock/";
-    private static final String TREE = "coordination/src/main/java/synod/tree/";
-    private static final String MASTER = "replica/src/main/java/synod/replica/lock/LockMaster.java";
+    private static final String MASTER = "LockMaster";
 
-    private static final String CACHES = "replica/src/main/java/synod/replica/lock/CacheInvalidation.java";
-    private static final String CLIENTS = "replica/src/main/java/synod/replica/lock/LockClients.java";
-    private static final String RELEASES = "replica/src/main/java/synod/replica/lock/EarlyReleases.java";
+    private static final String CACHES = "CacheInvalidation";
+    private static final String CLIENTS = "LockClients";
+    private static final String RELEASES = "EarlyReleases";
 
     static Stream<PlantedBug> bugs() {
         return Stream.of(ofState(), ofFences(), ofMaster(), ofEarlyReleases()).flatMap(bugs -> bugs);
     }
 
     /** Also removes the assertions, so that the checker of the simulation has to find the bug. */
-    private static PlantedBug unchecked(String name, String file, String right, String wrong) {
-        return PlantedBug.of(name, STATE + file, right, wrong)
-                .and(STATE + "LockTable.java", "LockChecks.check(node, stored, state);", "");
+    private static PlantedBug unchecked(String name, String type, String right, String wrong) {
+        return PlantedBug.of(name, type, right, wrong).and("LockTable", "LockChecks.check(node, stored, state);", "");
     }
 
     private static Stream<PlantedBug> ofState() {
         return Stream.of(
                 unchecked(
                         "LK1: a held lock is granted again",
-                        "NodeLock.java",
+                        "NodeLock",
                         "return holders.isEmpty()",
                         "return holders.size() < 2"),
                 unchecked(
                         "LK3: a new node has the instance of a deleted one",
-                        "LockState.java",
+                        "LockState",
                         "names.remove(node.path());",
                         "names.remove(node.path()); lastInstance -= lastInstance == node.instance() ? 1 : 0;"),
                 unchecked(
                         "LK4: requests of an ended session stay in the queue",
-                        "NodeLock.java",
+                        "NodeLock",
                         "filter(waiters, hold -> hold.session() != session)",
                         "waiters"),
                 unchecked(
                         "LK5: a failed holder leaves no lock delay",
-                        "NodeLock.java",
+                        "NodeLock",
                         "hold.delayMillis() > 0",
                         "hold.delayMillis() < 0"),
                 PlantedBug.of(
                         "LK6: a command is applied in a later leadership",
-                        STATE + "LockTable.java",
+                        "LockTable",
                         "leadership == turn.leadership()",
                         "leadership <= turn.leadership()"),
-                PlantedBug.of(
-                                "LK7: a content differs from its checksum",
-                                STATE + "LockNode.java",
-                                "checksum(next),",
-                                "checksum,")
+                PlantedBug.of("LK7: a content differs from its checksum", "LockNode", "checksum(next),", "checksum,")
                         .and(
-                                STATE + "LockTable.java",
+                                "LockTable",
                                 "LockNode.checksum(node.content()) != node.checksum()",
                                 "node.instance() < 0"));
     }
@@ -69,26 +62,26 @@ final class LockPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a fence does not grow when its lock ends",
-                        STATE + "LockTable.java",
+                        "LockTable",
                         "if (!isSame) {",
                         "if (!isSame && after != null) {"),
                 PlantedBug.of(
                                 "a fence is tested on arrival",
-                                TREE + "EarlyAclCheck.java",
+                                "EarlyAclCheck",
                                 "case CHECK, MULTI -> ErrorCode.OK;",
                                 "case CHECK -> ErrorCode.OK; case MULTI -> ((Request.Multi) request).parts().get(0)"
                                         + " instanceof Request.Check check && tree.find(check.path(), znode)"
                                         + " && znode.version() != check.version() ? ErrorCode.NO_AUTH : ErrorCode.OK;")
-                        .and(TREE + "TxnBuilder.java", "rules.check(check, caller, pending)", "ErrorCode.OK")
-                        .and(TREE + "Guards.java", "return ErrorCode.BAD_VERSION;", "return ErrorCode.OK;"),
+                        .and("TxnBuilder", "rules.check(check, caller, pending)", "ErrorCode.OK")
+                        .and("Guards", "return ErrorCode.BAD_VERSION;", "return ErrorCode.OK;"),
                 PlantedBug.of(
                         "a fence is deleted and created again",
-                        TREE + "FencePaths.java",
+                        "FencePaths",
                         "!caller.identities().contains(SERVERS)",
                         "caller.identities().isEmpty()"),
                 PlantedBug.of(
                         "a snapshot loses the guards",
-                        TREE + "Tree.java",
+                        "Tree",
                         "quotas.loaded(path);\n        guards.added(path, record);",
                         "quotas.loaded(path);"));
     }
@@ -97,7 +90,7 @@ final class LockPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a resource accepts sequencers of former holders",
-                        STATE + "Sequencer.java",
+                        "Sequencer",
                         "generation < other.generation",
                         "generation < 0"),
                 PlantedBug.of(
@@ -112,11 +105,11 @@ final class LockPlantedBugTest {
                         "lease.untilNanos + askedNanos - 2 * lease.arrivedNanos"),
                 PlantedBug.of(
                                 "a new holder has the generation of the former one",
-                                STATE + "NodeLock.java",
+                                "NodeLock",
                                 "isHeld() ? generation : generation + 1",
                                 "isHeld() ? generation : Math.max(1, generation)")
                         .and(
-                                STATE + "LockChecks.java",
+                                "LockChecks",
                                 "if (lock.generation() != before.lock().generation() + (wasFree ? 1 : 0)) {",
                                 "if (wasFree && lock.generation() < 0) {"),
                 PlantedBug.of(

@@ -12,11 +12,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 final class MembershipPlantedBugTest {
-    private static final String LOG = "consensus/src/main/java/synod/multipaxos/";
-
-    private static PlantedBug bug(String name, String file, String healthy, String broken) {
-        return PlantedBug.of(name, LOG + file, healthy, broken)
-                .and(LOG + "MembershipRule.java", "if (!condition) {", "if (slot < 0) {");
+    private static PlantedBug bug(String name, String type, String healthy, String broken) {
+        return PlantedBug.of(name, type, healthy, broken).and("MembershipRule", "if (!condition) {", "if (slot < 0) {");
     }
 
     static Stream<PlantedBug> bugs() {
@@ -27,107 +24,104 @@ final class MembershipPlantedBugTest {
         return Stream.of(
                 bug(
                         "MC2 a leader proposes values above an open membership",
-                        "Leader.java",
+                        "multipaxos.Leader",
                         "                && !isMembershipProposed\n",
                         ""),
                 bug(
                         "MC2 a leader proposes values above an inherited membership",
-                        "Leader.java",
+                        "multipaxos.Leader",
                         "                isMembershipProposed = true;\n                break;\n",
                         ""),
                 bug(
                         "MC3 a second change begins before the first is complete",
-                        "Leader.java",
+                        "multipaxos.Leader",
                         "!hasRoom() || !heartbeats.isMembershipStored()",
                         "!hasRoom()"),
                 bug(
                         "MC4 a leader needs no promises of the new voters",
-                        "Candidate.java",
+                        "Candidate",
                         "isBehind || !members.quorums().isPrepareQuorum(answered)",
                         "isBehind || (released.node() != ballot.node() && !members.quorums().isPrepareQuorum(answered))"),
                 bug(
                         "MC5 a candidate continues with the promises of earlier voters",
-                        "MultiPaxos.java",
+                        "MultiPaxos",
                         "candidate = null;\n        preVoting.end();",
                         "if (newest.membership().voters().size() != members.voters().size()) candidate = null;\n preVoting.end();"),
                 bug(
                         "MC6 a leader keeps the lease of the earlier voters",
-                        "MultiPaxos.java",
+                        "MultiPaxos",
                         "Leader former = leader;",
                         "if (isLeaseValid(now)) return;\n Leader former = leader;"),
                 bug(
                         "MC8 a voter is added before it has caught up",
-                        "Heartbeats.java",
+                        "Heartbeats",
                         "last.ack.chosenUpTo() < needed ? 0 :",
                         ""),
                 bug(
                         "MC13 a leaving leader hands over to an earlier voter",
-                        "Leader.java",
+                        "multipaxos.Leader",
                         "heartbeats.bestSuccessor(now, next.membership())",
                         "bestSuccessor(now)"),
                 bug(
                                 "MC14 a candidate uses a ballot below that of its membership",
-                                "MultiPaxos.java",
+                                "MultiPaxos",
                                 "highest = newest.ballot().isAbove(highest) ? newest.ballot() : highest;",
                                 "")
-                        .and(LOG + "ReplayedRecords.java", "max(promised, members.ballot())", "promised"));
+                        .and("ReplayedRecords", "max(promised, members.ballot())", "promised"));
     }
 
     private static Stream<PlantedBug> bugsOfVoters() {
         return Stream.of(
                 bug(
                         "MC1 a follower keeps the earlier voters",
-                        "MultiPaxos.java",
+                        "MultiPaxos",
                         "newest == null || newest.slot() <= members.slot()",
                         "newest == null || leader == null || newest.slot() <= members.slot()"),
                 bug(
                         "MC7 a change is complete before the new voters have stored it",
-                        "Heartbeats.java",
+                        "Heartbeats",
                         "membershipSlots[i] >= members.slot() ? 1L << i : 0",
                         "1L << i"),
                 bug(
                         "MC7 voters do not record that the membership is chosen",
-                        "VotingStatus.java",
+                        "VotingStatus",
                         "out.persist(learner.watermarkRecord());",
                         ""),
                 bug(
                         "MC10 a node ignores voters that it does not know",
-                        "PrepareHandler.java",
+                        "PrepareHandler",
                         "if (ballot.node() != from.value()) {",
                         "if (ballot.node() != from.value() || !members.isVoter(from)) {"),
-                bug("MC11 the membership of a snapshot is lost", "Learner.java", "this.membership = membership;", ""),
+                bug(
+                        "MC11 the membership of a snapshot is lost",
+                        "multipaxos.Learner",
+                        "this.membership = membership;",
+                        ""),
                 bug(
                         "MC12 a late membership undoes a later one",
-                        "Learner.java",
+                        "multipaxos.Learner",
                         "configure.replacedSlot() != (membership == null ? 0 : membership.slot())",
                         "slot < 0"),
                 bug(
                                 "MC14 the votes for a slot count for the slots before it",
-                                "Leader.java",
+                                "multipaxos.Leader",
                                 "isChosen(window.low())",
                                 "(isChosen(window.low()) || isChosen(window.next() - 1))")
-                        .and(LOG + "Leader.java", "requireQuorum(slot, votes);", ""));
+                        .and("multipaxos.Leader", "requireQuorum(slot, votes);", ""));
     }
 
     private static Stream<PlantedBug> bugsOfDisks() {
         return Stream.of(
                 bug(
                         "MC9 a disk votes although the membership names another one",
-                        "VotingStatus.java",
+                        "VotingStatus",
                         "membership.diskIds().of(self) == identity.diskId()",
                         "true"),
-                bug(
-                                "MC9 a replaced disk keeps its vote",
-                                "VotingStatus.java",
-                                "identity.isVoting() && !isNamed",
-                                "false")
-                        .and(
-                                LOG + "VotingStatus.java",
-                                "withVoting(isNamed)",
-                                "withVoting(isNamed || identity.isVoting())"),
+                bug("MC9 a replaced disk keeps its vote", "VotingStatus", "identity.isVoting() && !isNamed", "false")
+                        .and("VotingStatus", "withVoting(isNamed)", "withVoting(isNamed || identity.isVoting())"),
                 bug(
                         "MC9 a recovery does not ask the new voters",
-                        "VotingStatus.java",
+                        "VotingStatus",
                         "identityStore.save(next, out);",
                         "identityStore.save(next, out);\n if (recovery != null && members.isVoter()) return;"));
     }
@@ -141,8 +135,8 @@ final class MembershipPlantedBugTest {
     /** The unchanged sources pass. */
     @Test
     void findsNothingWithoutBug() throws Exception {
-        PlantedBug nothing = PlantedBug.of(
-                "nothing", LOG + "ProposalWindow.java", "    boolean isEmpty() {", "    boolean isEmpty( ) {");
+        PlantedBug nothing =
+                PlantedBug.of("nothing", "ProposalWindow", "    boolean isEmpty() {", "    boolean isEmpty( ) {");
         BugSearch.assertNothingFound("membership", nothing, 20);
     }
 }

@@ -8,48 +8,43 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Removes each limit of the clients' memory in turn. The simulation of greedy clients must then fail. */
 @Tag("full")
 final class MemoryPlantedBugTest {
-    private static final String CLIENTS = "replica/src/main/java/synod/replica/zookeeper/";
-
     static Stream<PlantedBug> bugs() {
         return Stream.of(
                 PlantedBug.of(
                         "the data has no limit",
-                        CLIENTS + "StateMemory.java",
+                        "StateMemory",
                         "return dataBytes() < forData(limitBytes());",
                         "return true;"),
                 PlantedBug.of(
                         "a snapshot is without the capacities of the voters",
-                        "replica/src/main/java/synod/replica/capacity/VoterCapacities.java",
+                        "VoterCapacities",
                         "if (out.length() > 0) {",
                         "if (out.length() < 0) {"),
                 PlantedBug.of(
                         "a loaded znode is not counted",
-                        "coordination/src/main/java/synod/tree/Tree.java",
+                        "Tree",
                         "        memory.add(path, record, 1);\n        index(ZnodeRecord.owner(record), path);\n",
                         "        index(ZnodeRecord.owner(record), path);\n"),
                 PlantedBug.of(
                         "watch events have no limit",
-                        CLIENTS + "ReplyBudget.java",
+                        "ReplyBudget",
                         "if (backlog.bytes() > limit) {",
                         "if (backlog.bytes() < 0) {"),
                 PlantedBug.of(
-                        "watches have no limit",
-                        CLIENTS + "WatchBudget.java",
-                        "if (total <= limit / FEW) {",
-                        "if (total >= 0) {"),
+                        "watches have no limit", "WatchBudget", "if (total <= limit / FEW) {", "if (total >= 0) {"),
                 PlantedBug.of(
                         "a read waits for room while a later write is applied",
-                        CLIENTS + "RequestRouter.java",
+                        "RequestRouter",
                         "if (!isNextWriteDue && !hasRoom(connection, next.request())) {",
                         "if (!hasRoom(connection, next.request())) {"),
                 PlantedBug.of(
                         "a read passes a blocked write",
-                        CLIENTS + "RequestRouter.java",
+                        "RequestRouter",
                         "if (blocked.follows(connection, frame, isLate)) {",
                         "if (header.type() != OpCode.GET_DATA && blocked.follows(connection, frame, isLate)) {"),
                 PlantedBug.of(
                         "a blocked write is never released",
-                        CLIENTS + "RequestRouter.java",
+                        "RequestRouter",
                         "        blocked.onReadsAnswered(connection);\n",
                         ""));
     }

@@ -8,25 +8,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Removes each safety rule of log shipping in turn. The simulation of mirrors must then fail. */
 @Tag("full")
 final class MirrorPlantedBugTest {
-    private static final String STATE = "replica/src/main/java/synod/replica/shipping/";
-    private static final String TASKS = "replica/src/main/java/synod/replica/mirror/";
-    private static final String HANDOVER = "coordination/src/main/java/synod/lock/LockHandover.java";
+    private static final String HANDOVER = "LockHandover";
 
     static Stream<PlantedBug> bugs() {
         return Stream.of(
                 PlantedBug.of(
                         "a copy misses the entries between its chunks",
-                        STATE + "MirrorApplier.java",
+                        "MirrorApplier",
                         "mirror.copy.add(entry, tree::find);",
                         "mirror.copy.position = entry.position();"),
                 PlantedBug.of(
                         "entries are applied at any position",
-                        STATE + "MirrorApplier.java",
+                        "MirrorApplier",
                         "mirror == null || mirror.position().zxid() != batch.from().zxid()",
                         "mirror == null"),
                 PlantedBug.of(
                         "a gap between batches is skipped",
-                        TASKS + "IoTask.java",
+                        "IoTask",
                         "onBatch(((MirrorMessage.Batch) message).batch());",
                         """
                         {
@@ -35,17 +33,17 @@ final class MirrorPlantedBugTest {
                         }"""),
                 PlantedBug.of(
                         "a gap within a batch is skipped",
-                        TASKS + "IoTask.java",
+                        "IoTask",
                         "batch.check(config.filter().isWhole());",
                         "batch.check(false);"),
                 PlantedBug.of(
                         "semi-sync answers before the mirror has the write",
-                        TASKS + "SemiSync.java",
+                        "SemiSync",
                         "? confirmed : Long.MAX_VALUE",
                         "? confirmed + 1 : Long.MAX_VALUE"),
                 PlantedBug.of(
                         "a sync at a mirror uses an old heartbeat",
-                        TASKS + "RunningMirror.java",
+                        "RunningMirror",
                         " && heartbeat.token() >= sync.token",
                         ""));
     }
@@ -54,48 +52,48 @@ final class MirrorPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a chunk is applied at any position",
-                        STATE + "MirrorApplier.java",
+                        "MirrorApplier",
                         "mirror == null || mirror.position().zxid() != chunk.position().zxid()",
                         "mirror == null"),
                 PlantedBug.of(
                         "a damaged record of a relay or change log is used",
-                        TASKS + "BatchFiles.java",
+                        "BatchFiles",
                         "checksum(Bytes.wrap(body)) == header.getInt(Integer.BYTES)",
                         "true"),
                 PlantedBug.of(
                         "a snapshot lacks the rows of a copy",
-                        STATE + "ShippingSection.java",
+                        "ShippingSection",
                         "new ArrayDeque<>(mirror.copy.rows())",
                         "new ArrayDeque<>()"),
                 PlantedBug.of(
                         "a promotion takes only the next epoch",
-                        STATE + "ChangeRecorder.java",
+                        "ChangeRecorder",
                         ">>> 32) + LEAP) << 32",
                         ">>> 32) + 1) << 32"),
                 PlantedBug.of(
                         "a fenced source takes writes to a part",
-                        STATE + "ShippingState.java",
+                        "ShippingState",
                         "filter.covers(path) && filter.selects(path)",
                         "false"),
                 PlantedBug.of(
                         "a fenced source takes writes",
-                        STATE + "ShippingState.java",
+                        "ShippingState",
                         "whole != null || hasWholeFence(SourceFence.State.FENCED)",
                         "whole != null"),
                 PlantedBug.of(
                         "a mirror takes writes before the source has confirmed its fence",
-                        TASKS + "PromotionTask.java",
+                        "PromotionTask",
                         "(answer.state() == SourceFence.State.FENCED || !next.isWritable())",
                         "true"),
                 PlantedBug.of(
                                 "a planned switch does not wait for the last entries",
-                                TASKS + "PromotionTask.java",
+                                "PromotionTask",
                                 "mirror.applied().zxid() >= answer.zxid()",
                                 "true")
-                        .and(TASKS + "PromotionTask.java", "advance(next, answer.zxid(),", "advance(next, 0,"),
+                        .and("PromotionTask", "advance(next, answer.zxid(),", "advance(next, 0,"),
                 PlantedBug.of(
                         "a source accepts a mirror with a branch",
-                        TASKS + "DumpTask.java",
+                        "DumpTask",
                         "} else if (common.isBefore(wanted)) {",
                         "} else if (false) {"),
                 PlantedBug.of(
@@ -109,17 +107,17 @@ final class MirrorPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a fenced site keeps the holders of its locks",
-                        STATE + "ShippingMachine.java",
+                        "ShippingMachine",
                         "locks.stop();",
                         "locks.delay(0);"),
                 PlantedBug.of(
                         "a successor grants locks at once",
-                        STATE + "ShippingMachine.java",
+                        "ShippingMachine",
                         "reported >= 0 ? reported :",
                         "reported >= 0 ? 0 :"),
                 PlantedBug.of(
                         "a promoted mirror grants locks at once",
-                        STATE + "ShippingMachine.java",
+                        "ShippingMachine",
                         "? 0 : CellDelay.MAX_MILLIS",
                         "? 0 : 1"),
                 PlantedBug.of(

@@ -16,46 +16,47 @@ import java.util.Map;
  */
 record PlantedBug(String name, List<Edit> edits) {
     /**
-     * A change of a source file.
+     * A change of a class.
      *
-     * @param file the path from the root folder of the project
-     * @param healthy a text that must occur exactly once in the file
+     * @param type the name of the class; with the end of its package if several classes have this name
+     * @param healthy a text that must occur exactly once in its source
      * @param broken the text that replaces it
      */
-    record Edit(Path file, String healthy, String broken) {}
+    record Edit(String type, String healthy, String broken) {}
 
-    static PlantedBug of(String name, String file, String healthy, String broken) {
-        return new PlantedBug(name, List.of(new Edit(Path.of(file), healthy, broken)));
+    static PlantedBug of(String name, String type, String healthy, String broken) {
+        return new PlantedBug(name, List.of(new Edit(type, healthy, broken)));
     }
 
-    PlantedBug and(String file, String healthy, String broken) {
+    PlantedBug and(String type, String healthy, String broken) {
         List<Edit> more = new java.util.ArrayList<>(edits);
-        more.add(new Edit(Path.of(file), healthy, broken));
+        more.add(new Edit(type, healthy, broken));
         return new PlantedBug(name, List.copyOf(more));
     }
 
     /**
-     * Returns the changed source files, by their path from the project's root.
+     * Returns the changed source files.
      *
      * @throws AssertionError if the bug does not fit the sources any more
      */
     Map<Path, String> editedSources() {
         Map<Path, String> texts = new LinkedHashMap<>();
         for (Edit edit : edits) {
-            String text = texts.computeIfAbsent(edit.file(), PlantedBug::read);
+            Path file = SimulatedSources.of(edit.type());
+            String text = texts.computeIfAbsent(file, PlantedBug::read);
             int at = text.indexOf(edit.healthy());
             if (at < 0 || text.indexOf(edit.healthy(), at + 1) >= 0) {
-                throw new AssertionError("'" + name + "' no longer fits " + edit.file()
+                throw new AssertionError("'" + name + "' no longer fits " + edit.type()
                         + ": this must occur exactly once: " + edit.healthy());
             }
-            texts.put(edit.file(), text.replace(edit.healthy(), edit.broken()));
+            texts.put(file, text.replace(edit.healthy(), edit.broken()));
         }
         return texts;
     }
 
     private static String read(Path file) {
         try {
-            return Files.readString(BrokenClasses.root().resolve(file));
+            return Files.readString(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

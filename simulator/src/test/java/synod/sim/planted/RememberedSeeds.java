@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * simulation, the name of the bug, and the seed.
  */
 final class RememberedSeeds {
-    private static final Path FILE = BrokenClasses.root().resolve("simulator/src/test/resources/planted-bug-seeds.txt");
+    private static final Path FILE = Path.of("src/test/resources/planted-bug-seeds.txt");
     private static final String SEPARATOR = " | ";
 
     private final TreeMap<String, Long> seeds = new TreeMap<>();

@@ -8,95 +8,89 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Takes the rules of a migration out of the sources. The simulation of switching servers must notice each. */
 @Tag("full")
 final class SwitchPlantedBugTest {
-    private static final String REPLICA = "replica/src/main/java/synod/replica/";
-
     static Stream<PlantedBug> bugs() {
         return Stream.of(
                 PlantedBug.of(
                         "SW1, SW17: a replaced voter keeps only its snapshot",
-                        REPLICA + "zab/ZabStart.java",
+                        "ZabStart",
                         "core.undelivered()",
                         "List.of()"),
                 PlantedBug.of(
                         "SW4: sessions lose their passwords at a switch",
-                        REPLICA + "zookeeper/ZooKeeperState.java",
+                        "ZooKeeperState",
                         "ZooKeeperSettings.DEFAULT_SESSION_SECRET",
                         "Sessions.ZOOKEEPER_SECRET"),
                 PlantedBug.of(
                         "SW5: the log ends while a member is missing",
-                        REPLICA + "migration/LogSwitcher.java",
+                        "LogSwitcher",
                         "obstacle(mayDropLocks) != null",
                         "false"),
                 PlantedBug.of(
                         "SW6: a transaction follows the switch",
-                        REPLICA + "zab/ZabSwitcher.java",
+                        "ZabSwitcher",
                         "return isRequested || isProposed || hasLeft;",
                         "return isRequested;"),
                 PlantedBug.of(
                         "SW7: a server leaves when it has logged the switch",
-                        REPLICA + "zab/ZabReplica.java",
+                        "ZabReplica",
                         "switcher.onTick(now);",
                         "switcher.onTick(now); if (!switcher.hasLeft() && ZabSwitcher.logged(core) != null) {"
                                 + " core.undelivered().forEach(open -> effects.deliver(open.zxid(), open)); }"),
                 PlantedBug.of(
                         "SW8: a crash leaves files of both protocols",
-                        REPLICA + "migration/ProtocolFiles.java",
+                        "ProtocolFiles",
                         "ProtocolSwitch last = recover();",
                         "ProtocolSwitch last = recover(); snapshots.list().stream().filter(name ->"
                                 + " name.startsWith(\"snapshot\")).forEach(snapshots::delete);"),
                 PlantedBug.of(
                         "SW8: a server that has left votes in ZAB after a restart",
-                        REPLICA + "migration/ProtocolFiles.java",
+                        "ProtocolFiles",
                         "journal.exists(CURRENT) ? read(CURRENT) : null;",
                         "journal.exists(CURRENT) ? read(CURRENT) : null; journal.delete(CURRENT);"),
                 PlantedBug.of(
                         "SW9: the log waits for every voter",
-                        REPLICA + "transfer/NextProtocol.java",
+                        "NextProtocol",
                         "log.append(JournalEntries.of(new Record.Identified(identity(self, change))));",
                         ""),
-                PlantedBug.of(
-                        "SW10: a late server ignores the switch",
-                        REPLICA + "zab/ZabSwitcher.java",
-                        "leave(change, null);",
-                        ""),
+                PlantedBug.of("SW10: a late server ignores the switch", "ZabSwitcher", "leave(change, null);", ""),
                 PlantedBug.of(
                         "SW10: an empty disk votes in the log at once",
-                        REPLICA + "transfer/NextProtocol.java",
+                        "NextProtocol",
                         "if (!end.isNamed()) {",
                         "if (!end.isNamed() && change.to() == ServerProtocol.ZAB) {"),
                 PlantedBug.of(
                         "SW11: an empty disk votes in ZAB",
-                        REPLICA + "zab/ZabStart.java",
+                        "ZabStart",
                         "isLost || isEmpty ? Zxid.UNKNOWN",
                         "isLost ? Zxid.UNKNOWN"),
                 PlantedBug.of(
                         "SW12: ZAB begins again with its first epoch",
-                        REPLICA + "transfer/NextProtocol.java",
+                        "NextProtocol",
                         "Zxid.epoch(change.zxid());",
                         "1;"),
                 PlantedBug.of(
                                 "SW14: an entry above the switch is applied",
-                                REPLICA + "log/LogApplier.java",
+                                "LogApplier",
                                 "if (end != null) {",
                                 "if (false) {")
-                        .and(REPLICA + "Replica.java", "&& !switcher.holdsProposals()", ""),
+                        .and("Replica", "&& !switcher.holdsProposals()", ""),
                 PlantedBug.of(
                         "SW14: a server leaves the log before a quorum has stored the switch",
-                        REPLICA + "migration/LogSwitcher.java",
+                        "LogSwitcher",
                         "hasStored(voter) && change.names(voter, diskOf(voter))",
                         "true"),
                 PlantedBug.of(
                                 "SW14: a folder from before two switches votes",
-                                REPLICA + "zab/ZabSwitcher.java",
+                                "ZabSwitcher",
                                 "tag.position() < since.zxid()",
                                 "false")
                         .and(
-                                REPLICA + "zab/ZabSwitcher.java",
+                                "ZabSwitcher",
                                 "zab.lastLogged() < change.zxid()",
                                 "change.to() == ServerProtocol.PAXOS && zab.lastLogged() < change.zxid()"),
                 PlantedBug.of(
                         "SW16: sessions of the log get passwords that ZAB refuses",
-                        REPLICA + "zookeeper/ZooKeeperCommands.java",
+                        "ZooKeeperCommands",
                         "if (state.isMigrating()) {\n            session",
                         "if (false) {\n            session"));
     }

@@ -9,11 +9,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Removes one rule of the store at a time from the sources. A simulation must then find a wrong total or another error. */
 @Tag("full")
 final class TransactionsPlantedBugTest {
-    private static final String HERE = "transactions/src/main/java/synod/transactions/";
-    private static final String STORE = HERE + "store/Store.java";
-    private static final String RECOVERY = HERE + "store/StoreRecovery.java";
-    private static final String PRUNING = "transactions/src/main/java/synod/commit/pruning/OutcomePruning.java";
-    private static final String PARTICIPANT = HERE + "Participant.java";
+    private static final String STORE = "Store";
+    private static final String RECOVERY = "StoreRecovery";
+    private static final String PRUNING = "OutcomePruning";
+    private static final String PARTICIPANT = "transactions.Participant";
 
     static Stream<PlantedBug> bugs() {
         return Stream.of(
@@ -82,11 +81,11 @@ final class TransactionsPlantedBugTest {
                                 "waiting.element().position <= durable"),
                 PlantedBug.of(
                                 "a page is written before its changes are durable",
-                                HERE + "store/StorePages.java",
+                                "StorePages",
                                 "        if (position > journal.forced()) {\n            journal.fsync();\n        }\n",
                                 "")
                         .and(
-                                HERE + "store/StorePages.java",
+                                "StorePages",
                                 "            throw StoreRule.W1.broken(",
                                 "            StoreRule.W1.broken("),
                 PlantedBug.of(

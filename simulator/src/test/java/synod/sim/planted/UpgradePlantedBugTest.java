@@ -9,33 +9,30 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Removes each rule of the feature level in turn. Simulated rolling upgrades must then fail. */
 @Tag("full")
 final class UpgradePlantedBugTest {
-    private static final String LOG = "replica/src/main/java/synod/replica/log/";
-    private static final String SNAPSHOT = "replica/src/main/java/synod/replica/snapshot/";
-
     static Stream<PlantedBug> bugs() {
         return Stream.of(
                 PlantedBug.of(
                         "a server behaves as its own release",
-                        LOG + "LogApplier.java",
+                        "LogApplier",
                         "        return featureLevel;\n",
                         "        return featureLevel == FeatureLevel.NONE ? featureLevel : levels.highest();\n"),
                 PlantedBug.of(
                         "the level rises although an observer does not support it",
-                        LOG + "LevelSchedule.java",
+                        "LevelSchedule",
                         "            common = Math.min(common, highestOf(observer));\n",
                         ""),
                 PlantedBug.of(
                         "the level rises although a voter does not support it",
-                        LOG + "LevelSchedule.java",
+                        "LevelSchedule",
                         "            common = Math.min(common, highestOf(voter.id()));\n",
                         ""),
                 PlantedBug.of(
                                 "a snapshot is without the feature level",
-                                SNAPSHOT + "StateSnapshot.java",
+                                "StateSnapshot",
                                 "        out.writeInt(applier.featureLevel());\n",
                                 "        out.writeInt(FeatureLevel.FIRST);\n")
                         .and(
-                                SNAPSHOT + "StateSnapshot.java",
+                                "StateSnapshot",
                                 "import synod.kernel.NodeId;\n",
                                 "import synod.kernel.FeatureLevel;\nimport synod.kernel.NodeId;\n"));
     }
@@ -50,10 +47,7 @@ final class UpgradePlantedBugTest {
     @Test
     void findsNothingWithoutBug() throws Exception {
         PlantedBug nothing = PlantedBug.of(
-                "nothing",
-                LOG + "LevelSchedule.java",
-                "    public void onProposed() {",
-                "    public void onProposed( ) {");
+                "nothing", "LevelSchedule", "    public void onProposed() {", "    public void onProposed( ) {");
         BugSearch.assertNothingFound("upgrade", nothing, 5);
     }
 }

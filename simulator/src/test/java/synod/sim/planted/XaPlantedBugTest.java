@@ -9,12 +9,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Removes rules of the outcome registry and of the transaction manager in turn, together with their assertions. */
 @Tag("full")
 final class XaPlantedBugTest {
-    private static final String REGISTRY = "coordination/src/main/java/synod/registry/";
-    private static final String REALM = REGISTRY + "RealmCommands.java";
-    private static final String XA = "transactions/src/main/java/synod/transactions/xa/";
-    private static final String COMMIT = XA + "XaCommit.java";
-    private static final String RECOVERY = XA + "XaRecovery.java";
-    private static final String PHASE_TWO = XA + "PhaseTwo.java";
+    private static final String REALM = "RealmCommands";
+    private static final String COMMIT = "XaCommit";
+    private static final String RECOVERY = "XaRecovery";
+    private static final String PHASE_TWO = "PhaseTwo";
 
     static Stream<PlantedBug> bugs() {
         return Stream.of(ofRegistry(), ofCoordinator(), ofRecovery(), ofMarkers())
@@ -22,9 +20,8 @@ final class XaPlantedBugTest {
     }
 
     /** Also removes the assertions, so that the checker of the simulation has to find the bug. */
-    private static PlantedBug bug(String name, String file, String right, String wrong) {
-        return PlantedBug.of(name, file, right, wrong)
-                .and(REGISTRY + "RegistryRule.java", "if (!isKept) {", "if (subject == this) {");
+    private static PlantedBug bug(String name, String type, String right, String wrong) {
+        return PlantedBug.of(name, type, right, wrong).and("RegistryRule", "if (!isKept) {", "if (subject == this) {");
     }
 
     private static Stream<PlantedBug> ofRegistry() {
@@ -53,7 +50,7 @@ final class XaPlantedBugTest {
                 bug("R6: a closed epoch keeps its aborts", REALM, "realm.entriesOf(epoch).forEach(this::store);", ""),
                 bug(
                         "R7: one finished branch removes the entry",
-                        REGISTRY + "OutcomeEntry.java",
+                        "OutcomeEntry",
                         "branches.stream().allMatch(",
                         "branches.isEmpty() || branches.stream().anyMatch("),
                 bug(
@@ -82,7 +79,7 @@ final class XaPlantedBugTest {
                         "boolean isOnlyCopy = decisionsSent == 1 || ruling == Ruling.FENCED;"),
                 bug(
                         "a failed prepare counts as a read-only vote",
-                        XA + "XaBranch.java",
+                        "XaBranch",
                         "vote.code() == XAResource.XA_RDONLY",
                         "!vote.isOk()"),
                 bug(
@@ -92,7 +89,7 @@ final class XaPlantedBugTest {
                         "new XaResult(XaResult.Kind.ROLLED_BACK, unclear"),
                 bug(
                         "J1: the error code 0 counts as success",
-                        XA + "XaAnswer.java",
+                        "XaAnswer",
                         "isSuccess ? FAILED : e.errorCode",
                         "e.errorCode"),
                 bug(
@@ -142,7 +139,7 @@ final class XaPlantedBugTest {
     }
 
     private static Stream<PlantedBug> ofMarkers() {
-        String settlement = XA + "Settlement.java";
+        String settlement = "Settlement";
         return Stream.of(
                 bug(
                         "R10: a marker commits without a pointer in the registry",
@@ -178,7 +175,7 @@ final class XaPlantedBugTest {
     }
 
     static Stream<PlantedBug> bugsOfServers() {
-        String clients = "replica/src/main/java/synod/replica/registry/RegistryClients.java";
+        String clients = "RegistryClients";
         String submit = "log.submit(caller.connection());";
         String answer = "calls.answer(log.waiter(), xid, reply.encode());";
         String field = "private final CommandLog log;";
