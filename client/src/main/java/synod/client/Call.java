@@ -11,10 +11,10 @@ import synod.kernel.MalformedBytesException;
 import synod.registry.RegistryReply;
 import synod.registry.RegistryRequest;
 import synod.tree.Acl;
+import synod.tree.RearmedWatches;
 import synod.tree.Request;
 import synod.tree.Stat;
 import synod.tree.WatchKind;
-import synod.tree.Watches;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ReplyDecoder;
 import synod.wire.zookeeper.RequestEncoder;
@@ -255,7 +255,7 @@ public final class Call<T> {
 
     /** Sets the watches again after a reconnect. */
     static Call<Object> restore(long lastZxid, RegisteredWatches watches) {
-        Watches.Rearm lists = new Watches.Rearm(
+        RearmedWatches lists = new RearmedWatches(
                 paths(watches, WatchList.DATA),
                 paths(watches, WatchList.EXISTS),
                 paths(watches, WatchList.CHILDREN),

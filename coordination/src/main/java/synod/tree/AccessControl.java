@@ -109,19 +109,6 @@ public final class AccessControl {
         return fixed.isEmpty() ? null : List.copyOf(fixed);
     }
 
-    /**
-     * Returns true if an entry of this scheme needs an id. The scheme {@code auth} ignores its id, and clients send
-     * null for an empty one. An entry with an unknown scheme is refused because of its scheme.
-     */
-    public static boolean needsId(@Nullable Bytes scheme) {
-        return scheme != null
-                && (scheme.equals(WORLD)
-                        || scheme.equals(DIGEST)
-                        || scheme.equals(IP)
-                        || scheme.equals(X509)
-                        || scheme.equals(SASL));
-    }
-
     private static int compare(@Nullable Bytes one, @Nullable Bytes other) {
         return one == null || other == null
                 ? Boolean.compare(one != null, other != null)

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 
 /**
- * An entry of a znode's access list. An entry in a request may contain anything, including nulls. {@link
- * AccessControl#fix} checks entries before a znode stores them, so a stored entry has no nulls.
+ * An entry of a znode's access list. An entry in a request may contain anything, including nulls. The
+ * server checks entries before a znode stores them, so a stored entry has no nulls.
  *
  * @param perms the sum of {@link #READ}, {@link #WRITE}, {@link #CREATE}, {@link #DELETE} and {@link #ADMIN}; other
  *     bits are stored and have no effect
@@ -36,11 +36,22 @@ public record Acl(
     /** The list that gives all permissions to every identity of the caller. Only for requests. */
     public static final List<Acl> CREATOR_ALL = List.of(of(ALL, "auth", ""));
 
+    private static final List<Bytes> SCHEMES_WITH_ID =
+            List.of(Paths.of("world"), Paths.of("digest"), Paths.of("ip"), Paths.of("x509"), Paths.of("sasl"));
+
     /** Creates an entry from text. */
     public static Acl of(int perms, String scheme, String id) {
         return new Acl(
                 perms,
                 Bytes.wrap(scheme.getBytes(StandardCharsets.UTF_8)),
                 Bytes.wrap(id.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /**
+     * Returns true if this entry has no id although its scheme needs one. The scheme {@code auth} ignores its id, and
+     * clients send null for an empty one. An entry with an unknown scheme is refused because of its scheme.
+     */
+    public boolean lacksId() {
+        return id == null && scheme != null && SCHEMES_WITH_ID.contains(scheme);
     }
 }

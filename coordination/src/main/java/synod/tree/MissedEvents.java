@@ -41,7 +41,7 @@ public final class MissedEvents {
             RecentChanges past,
             long connection,
             long since,
-            Watches.Rearm lists,
+            RearmedWatches lists,
             WatchFilter filter,
             WatchSink sink) {
         if (past.isKept()

@@ -348,9 +348,9 @@ public final class Watches {
      * Executes setWatches and setWatches2. Sends events for znodes that have changed since {@code relativeZxid}, and
      * adds the other watches. These events have the zxid -1 and are not filtered.
      */
-    public void rearm(Tree tree, long connection, long relativeZxid, Rearm lists, WatchSink sink) {
+    public void rearm(Tree tree, long connection, long relativeZxid, RearmedWatches lists, WatchSink sink) {
         Znode node = new Znode();
-        for (Bytes path : lists.data) {
+        for (Bytes path : lists.data()) {
             if (!tree.find(path, node)) {
                 sink.onEvent(connection, EventType.DELETED, path, -1);
             } else if (node.mzxid() > relativeZxid) {
@@ -359,14 +359,14 @@ public final class Watches {
                 add(WatchKind.DATA, path, connection);
             }
         }
-        for (Bytes path : lists.exists) {
+        for (Bytes path : lists.exists()) {
             if (tree.find(path, node)) {
                 sink.onEvent(connection, EventType.CREATED, path, -1);
             } else {
                 add(WatchKind.DATA, path, connection);
             }
         }
-        for (Bytes path : lists.children) {
+        for (Bytes path : lists.children()) {
             if (!tree.find(path, node)) {
                 sink.onEvent(connection, EventType.DELETED, path, -1);
             } else if (node.pzxid() > relativeZxid) {
@@ -375,10 +375,10 @@ public final class Watches {
                 add(WatchKind.CHILDREN, path, connection);
             }
         }
-        for (Bytes path : lists.persistent) {
+        for (Bytes path : lists.persistent()) {
             add(WatchKind.PERSISTENT, path, connection);
         }
-        for (Bytes path : lists.persistentRecursive) {
+        for (Bytes path : lists.persistentRecursive()) {
             add(WatchKind.PERSISTENT_RECURSIVE, path, connection);
         }
     }
@@ -430,14 +430,6 @@ public final class Watches {
         probe.point(array, offset, length);
         return paths.get(probe);
     }
-
-    /** The lists of a setWatches2. The last two are empty in a setWatches. */
-    public record Rearm(
-            List<Bytes> data,
-            List<Bytes> exists,
-            List<Bytes> children,
-            List<Bytes> persistent,
-            List<Bytes> persistentRecursive) {}
 
     /** Sizes of the table of data watches. */
     public record Summary(int connections, int paths, int watches) {}

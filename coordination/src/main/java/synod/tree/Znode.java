@@ -10,7 +10,7 @@ import synod.kernel.Bytes;
  * A reusable view of one znode. {@link Tree#find} points it to a znode, which must happen before any other call. The
  * view is valid until the tree changes. Returned objects stay valid.
  */
-public final class Znode {
+public final class Znode implements ReadableZnode {
     private static final int SHOWN = 200;
 
     private @Nullable Tree tree;
@@ -29,56 +29,67 @@ public final class Znode {
     }
 
     /** {@link Stat#czxid}. */
+    @Override
     public long czxid() {
         return ZnodeRecord.czxid(record);
     }
 
     /** {@link Stat#mzxid}. */
+    @Override
     public long mzxid() {
         return ZnodeRecord.mzxid(record);
     }
 
     /** {@link Stat#pzxid}. */
+    @Override
     public long pzxid() {
         return ZnodeRecord.pzxid(record);
     }
 
     /** {@link Stat#ctime}. */
+    @Override
     public long ctime() {
         return ZnodeRecord.ctime(record);
     }
 
     /** {@link Stat#mtime}. */
+    @Override
     public long mtime() {
         return ZnodeRecord.mtime(record);
     }
 
     /** {@link Stat#version}. */
+    @Override
     public int version() {
         return ZnodeRecord.version(record);
     }
 
     /** {@link Stat#cversion}: the number of creates and deletes of children, as clients see it. */
+    @Override
     public int cversion() {
         return 2 * ZnodeRecord.creates(record) - numChildren();
     }
 
     /** {@link Stat#aversion}. */
+    @Override
     public int aversion() {
         return ZnodeRecord.aversion(record);
     }
 
     /** {@link Stat#ephemeralOwner}. */
+    @Override
     public long ephemeralOwner() {
         return Lifetime.owner(ZnodeRecord.owner(record));
     }
 
     /** {@link Stat#dataLength}. */
+    @Override
     public int dataLength() {
         return ZnodeRecord.dataLength(record);
     }
 
     /** {@link Stat#numChildren}. */
+    @Override
     public int numChildren() {
         return directory == null ? 0 : directory.count();
     }
@@ -108,6 +119,7 @@ public final class Znode {
     }
 
     /** Appends the length of the data, or -1 if there is none, and then the data. This allocates nothing. */
+    @Override
     public void writeData(ByteWriter out) {
         int length = dataLength();
         out.writeInt(ZnodeRecord.hasData(record) ? length : -1);
@@ -131,6 +143,7 @@ public final class Znode {
     }
 
     /** Visits the names of all children. The order depends only on the names. */
+    @Override
     public void children(NameSink sink) {
         if (directory == null) {
             return;

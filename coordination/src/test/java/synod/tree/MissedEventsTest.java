@@ -43,7 +43,7 @@ final class MissedEventsTest {
 
     private List<String> missed(long since, List<String> persistent, List<String> recursive, WatchFilter filter) {
         List<String> heard = new ArrayList<>();
-        Watches.Rearm lists = new Watches.Rearm(
+        RearmedWatches lists = new RearmedWatches(
                 List.of(),
                 List.of(),
                 List.of(),
@@ -148,7 +148,7 @@ final class MissedEventsTest {
         past = new RecentChanges(0, 4);
         List<Bytes> told = new ArrayList<>();
         run(create("/a"), create("/b"));
-        Watches.Rearm root = new Watches.Rearm(List.of(), List.of(), List.of(), List.of(), List.of(Paths.ROOT));
+        RearmedWatches root = new RearmedWatches(List.of(), List.of(), List.of(), List.of(), List.of(Paths.ROOT));
         MissedEvents.tell(tree, past, ME, 0, root, WatchFilter.NONE, (id, type, path, at) -> told.add(path.compact()));
         run(create("/c"), create("/d"), create("/e"), create("/f"));
         assertThat(told).containsExactly(Paths.of("/a"), Paths.of("/b"));

@@ -171,7 +171,7 @@ final class WatchesTest {
                 tree,
                 5,
                 seen,
-                new Watches.Rearm(
+                new RearmedWatches(
                         List.of(Paths.of("/old"), Paths.of("/changed"), Paths.of("/gone")),
                         List.of(Paths.of("/old"), Paths.of("/gone")),
                         List.of(Paths.of("/old"), Paths.of("/parent"), Paths.of("/gone")),

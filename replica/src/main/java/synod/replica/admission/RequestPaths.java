@@ -6,6 +6,7 @@ import java.util.function.ObjIntConsumer;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.zookeeper.ClientView;
+import synod.tree.RearmedWatches;
 import synod.tree.Request;
 import synod.tree.Tree;
 import synod.tree.WatchKind;
@@ -110,7 +111,7 @@ final class RequestPaths {
             if (!(READS.decode(type, RequestHeader.body(frame)) instanceof ClientRequest.SetWatches set)) {
                 return 0;
             }
-            Watches.Rearm lists = set.lists();
+            RearmedWatches lists = set.lists();
             // A path with several kinds of watches counts once.
             Set<Bytes> watched = new LinkedHashSet<>(lists.data());
             watched.addAll(lists.exists());

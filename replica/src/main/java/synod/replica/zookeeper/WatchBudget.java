@@ -3,6 +3,7 @@ package synod.replica.zookeeper;
 import java.util.List;
 import synod.kernel.Bytes;
 import synod.replica.log.ClientPort;
+import synod.tree.RearmedWatches;
 import synod.tree.WatchKind;
 import synod.tree.Watches;
 
@@ -40,7 +41,7 @@ final class WatchBudget {
     }
 
     /** Returns true if a connection may set its watches again. It gets more room than for new ones: another server may have failed. */
-    boolean admitsAgain(ClientState connection, Watches.Rearm lists) {
+    boolean admitsAgain(ClientState connection, RearmedWatches lists) {
         long cost = cost(lists.data())
                 + cost(lists.exists())
                 + cost(lists.children())

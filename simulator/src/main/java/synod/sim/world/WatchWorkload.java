@@ -3,7 +3,7 @@ package synod.sim.world;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import synod.tree.Watches;
+import synod.tree.RearmedWatches;
 import synod.wire.zookeeper.ClientRequest;
 
 /**
@@ -43,8 +43,8 @@ final class WatchWorkload {
                     new ClientRequest.AddWatch(SimRequests.bytes(ROOT), true), reply -> watchedSince = reply.zxid());
             return;
         }
-        Watches.Rearm watches =
-                new Watches.Rearm(List.of(), List.of(), List.of(), List.of(), List.of(SimRequests.bytes(ROOT)));
+        RearmedWatches watches =
+                new RearmedWatches(List.of(), List.of(), List.of(), List.of(), List.of(SimRequests.bytes(ROOT)));
         // Events that were missed before this reply will not be sent any more.
         client.send(
                 new ClientRequest.SetWatches(lastZxid, watches, false),

@@ -22,8 +22,8 @@ import synod.replica.mirror.MirrorStatus;
 import synod.replica.mirror.MirrorStatus.ApplyState;
 import synod.tree.Acl;
 import synod.tree.Paths;
+import synod.tree.RearmedWatches;
 import synod.tree.Request;
-import synod.tree.Watches;
 import synod.wire.zookeeper.ClientRequest;
 
 /** Items 28 to 35 of {@code integration/conformance/mirroring.md}: clients of a mirror, and its status. */
@@ -107,7 +107,7 @@ final class MirrorReadingTest {
         mover.moveTo(pair.mirror.servers());
         List<Bytes> data = List.of(Paths.of("/same"), Paths.of("/changed"));
         mover.call(new ClientRequest.SetWatches(
-                seen, new Watches.Rearm(data, List.of(), List.of(), List.of(), List.of(Paths.of("/tree"))), false));
+                seen, new RearmedWatches(data, List.of(), List.of(), List.of(), List.of(Paths.of("/tree"))), false));
 
         assertThat(mover.events).containsExactlyInAnyOrder("3 /changed", "1 /tree/leaf");
     }

@@ -3,10 +3,10 @@ package synod.wire.zookeeper;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.tree.RearmedWatches;
 import synod.tree.Reply;
 import synod.tree.Request;
 import synod.tree.WatchKind;
-import synod.tree.Watches;
 
 /**
  * A request of a client, decoded from the body of one frame. Paths and data are slices of that frame. A path may
@@ -179,7 +179,7 @@ public sealed interface ClientRequest {
      * @param relativeZxid the last zxid that the client has seen; later changes trigger the watches immediately
      * @param endsInNull true if a list continues after a null element, where ZooKeeper stops with an error
      */
-    record SetWatches(long relativeZxid, Watches.Rearm lists, boolean endsInNull) implements ClientRequest {
+    record SetWatches(long relativeZxid, RearmedWatches lists, boolean endsInNull) implements ClientRequest {
         @Override
         public Kind kind() {
             return Kind.SET_WATCHES;

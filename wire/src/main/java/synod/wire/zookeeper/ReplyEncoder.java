@@ -8,9 +8,9 @@ import synod.tree.Acl;
 import synod.tree.ErrorCode;
 import synod.tree.EventType;
 import synod.tree.Identity;
+import synod.tree.ReadableZnode;
 import synod.tree.Reply;
 import synod.tree.Stat;
-import synod.tree.Znode;
 
 /**
  * Encodes replies and events. Each method appends a complete frame, including its length. The {@code zxid} of a reply
@@ -106,14 +106,14 @@ public final class ReplyEncoder {
     }
 
     /** Writes the reply to exists, for an existing znode. */
-    public static void exists(ByteWriter out, int xid, long zxid, Znode node) {
+    public static void exists(ByteWriter out, int xid, long zxid, ReadableZnode node) {
         int start = begin(out, xid, zxid);
         stat(out, node);
         end(out, start);
     }
 
     /** Writes the reply to getData. */
-    public static void data(ByteWriter out, int xid, long zxid, Znode node) {
+    public static void data(ByteWriter out, int xid, long zxid, ReadableZnode node) {
         int start = begin(out, xid, zxid);
         node.writeData(out);
         stat(out, node);
@@ -125,7 +125,7 @@ public final class ReplyEncoder {
      *
      * @param shown the access list as this caller may see it
      */
-    public static void acl(ByteWriter out, int xid, long zxid, List<Acl> shown, Znode node) {
+    public static void acl(ByteWriter out, int xid, long zxid, List<Acl> shown, ReadableZnode node) {
         int start = begin(out, xid, zxid);
         out.writeInt(shown.size());
         for (Acl entry : shown) {
@@ -142,7 +142,7 @@ public final class ReplyEncoder {
      *
      * @param withStat true for getChildren2, which ends with the Stat
      */
-    public static void children(ByteWriter out, int xid, long zxid, Znode node, boolean withStat) {
+    public static void children(ByteWriter out, int xid, long zxid, ReadableZnode node, boolean withStat) {
         int start = begin(out, xid, zxid);
         names(out, node);
         if (withStat) {
@@ -234,14 +234,14 @@ public final class ReplyEncoder {
     }
 
     /** Writes one result of a multiRead: data and Stat. */
-    public static void multiReadData(ByteWriter out, Znode node) {
+    public static void multiReadData(ByteWriter out, ReadableZnode node) {
         multiHeader(out, OpCode.GET_DATA, false, 0);
         node.writeData(out);
         stat(out, node);
     }
 
     /** Writes one result of a multiRead: the names of the children. */
-    public static void multiReadChildren(ByteWriter out, Znode node) {
+    public static void multiReadChildren(ByteWriter out, ReadableZnode node) {
         multiHeader(out, OpCode.GET_CHILDREN, false, 0);
         names(out, node);
     }
@@ -342,7 +342,7 @@ public final class ReplyEncoder {
         }
     }
 
-    private static void names(ByteWriter out, Znode node) {
+    private static void names(ByteWriter out, ReadableZnode node) {
         out.writeInt(node.numChildren());
         node.children((array, offset, length) -> {
             out.writeInt(length);
@@ -364,7 +364,7 @@ public final class ReplyEncoder {
         out.writeLong(stat.pzxid());
     }
 
-    private static void stat(ByteWriter out, Znode node) {
+    private static void stat(ByteWriter out, ReadableZnode node) {
         out.writeLong(node.czxid());
         out.writeLong(node.mzxid());
         out.writeLong(node.ctime());

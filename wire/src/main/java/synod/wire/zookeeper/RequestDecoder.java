@@ -5,14 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
-import synod.tree.AccessControl;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
+import synod.tree.RearmedWatches;
 import synod.tree.Reply;
 import synod.tree.Request;
 import synod.tree.WatchKind;
-import synod.tree.Watches;
 
 /**
  * Decodes the requests of clients. Bytes after a complete record are ignored. A record that ends too early, a negative
@@ -243,7 +242,7 @@ public final class RequestDecoder {
         List<Acl> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Acl entry = new Acl(in.readInt("perms"), in.readBuffer("scheme"), in.readBuffer("id"));
-            if (entry.id() == null && AccessControl.needsId(entry.scheme())) {
+            if (entry.lacksId()) {
                 throw new MalformedBytesException("id is null");
             }
             entries.add(entry);
@@ -278,7 +277,7 @@ public final class RequestDecoder {
     private static ClientRequest setWatches(JuteReader in, boolean persistent) throws MalformedBytesException {
         long relativeZxid = in.readLong("relativeZxid");
         WatchLists lists = new WatchLists(in);
-        Watches.Rearm rearm = new Watches.Rearm(
+        RearmedWatches rearm = new RearmedWatches(
                 lists.next("dataWatches", false),
                 lists.next("existWatches", false),
                 lists.next("childWatches", false),

@@ -5,8 +5,8 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
+import synod.tree.RearmedWatches;
 import synod.tree.Request;
-import synod.tree.Watches;
 
 /**
  * Writes the requests of a client, the inverse of {@link RequestDecoder}. Each method appends one whole frame, its length
@@ -248,7 +248,7 @@ public final class RequestEncoder {
         ReplyEncoder.multiHeader(out, OpCode.ERROR, true, -1);
     }
 
-    private static void watchLists(ByteWriter out, Watches.Rearm lists) {
+    private static void watchLists(ByteWriter out, RearmedWatches lists) {
         for (List<Bytes> paths : List.of(
                 lists.data(), lists.exists(), lists.children(), lists.persistent(), lists.persistentRecursive())) {
             out.writeInt(paths.size());

@@ -35,9 +35,9 @@ import org.junit.jupiter.api.RepetitionInfo;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.tree.CreateMode;
+import synod.tree.RearmedWatches;
 import synod.tree.Request;
 import synod.tree.WatchKind;
-import synod.tree.Watches;
 
 /** Decodes requests that zookeeper-jute has encoded. The number of the repetition is the random seed. */
 class RequestDecoderJuteTest {
@@ -244,7 +244,7 @@ class RequestDecoderJuteTest {
                 new SetWatches(zxid, data, exists, children),
                 new ClientRequest.SetWatches(
                         zxid,
-                        new Watches.Rearm(
+                        new RearmedWatches(
                                 Jute.ours(data), Jute.ours(exists), Jute.ours(children), List.of(), List.of()),
                         false));
         assertRequest(
@@ -252,7 +252,7 @@ class RequestDecoderJuteTest {
                 new SetWatches2(zxid, data, exists, children, persistent, recursive),
                 new ClientRequest.SetWatches(
                         zxid,
-                        new Watches.Rearm(
+                        new RearmedWatches(
                                 Jute.ours(data),
                                 Jute.ours(exists),
                                 Jute.ours(children),

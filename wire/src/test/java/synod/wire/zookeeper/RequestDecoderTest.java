@@ -31,9 +31,9 @@ import synod.kernel.MalformedBytesException;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
+import synod.tree.RearmedWatches;
 import synod.tree.Reply;
 import synod.tree.Request;
-import synod.tree.Watches;
 
 /** Tests which frames are malformed, and which are requests with invalid arguments. */
 class RequestDecoderTest {
@@ -114,7 +114,7 @@ class RequestDecoderTest {
     void aListOfANegativeCountIsEmpty() throws MalformedBytesException {
         assertThat(plain.decode(OpCode.SET_WATCHES, ints(0, 0, -5, 0, 0)))
                 .isEqualTo(new ClientRequest.SetWatches(
-                        0, new Watches.Rearm(List.of(), List.of(), List.of(), List.of(), List.of()), false));
+                        0, new RearmedWatches(List.of(), List.of(), List.of(), List.of(), List.of()), false));
     }
 
     @Test
@@ -166,12 +166,12 @@ class RequestDecoderTest {
         assertThat(plain.decode(OpCode.SET_WATCHES, Jute.bytes(new SetWatches(5, some, holey, some))))
                 .isEqualTo(new ClientRequest.SetWatches(
                         5,
-                        new Watches.Rearm(Jute.ours(some), List.of(Jute.utf8("/a")), List.of(), List.of(), List.of()),
+                        new RearmedWatches(Jute.ours(some), List.of(Jute.utf8("/a")), List.of(), List.of(), List.of()),
                         true));
         assertThat(plain.decode(OpCode.SET_WATCHES2, Jute.bytes(new SetWatches2(5, some, some, some, holey, null))))
                 .isEqualTo(new ClientRequest.SetWatches(
                         5,
-                        new Watches.Rearm(
+                        new RearmedWatches(
                                 Jute.ours(some),
                                 Jute.ours(some),
                                 Jute.ours(some),

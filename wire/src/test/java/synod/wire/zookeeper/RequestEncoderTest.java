@@ -39,10 +39,10 @@ import synod.kernel.MalformedBytesException;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
+import synod.tree.RearmedWatches;
 import synod.tree.Reply;
 import synod.tree.Request;
 import synod.tree.WatchKind;
-import synod.tree.Watches;
 
 /** Compares the bytes of each request with those of zookeeper-jute, and decodes them again. */
 class RequestEncoderTest {
@@ -114,7 +114,7 @@ class RequestEncoderTest {
                 example(new ClientRequest.Auth(Jute.utf8("digest"), data), 100, new AuthPacket(0, "digest", DATA)),
                 example(new ClientRequest.Sasl(data), 102, new GetSASLRequest(DATA)),
                 example(
-                        new ClientRequest.SetWatches(8, new Watches.Rearm(ours, ours, List.of(), ours, ours), false),
+                        new ClientRequest.SetWatches(8, new RearmedWatches(ours, ours, List.of(), ours, ours), false),
                         105,
                         new SetWatches2(8, paths, paths, List.of(), paths, paths)),
                 example(new ClientRequest.AddWatch(PATH, true), 106, new AddWatchRequest("/a", 1)),
