@@ -15,28 +15,27 @@
   </licenses>
 
   <modules>
-    <module>code-rules</module>
-    <module>consensus</module>
-    <module>coordination</module>
-    <module>storage</module>
-    <module>wire</module>
-    <module>resilience</module>
-    <module>lock-protocol</module>
-    <module>lock-verifier</module>
-    <module>client</module>
-    <module>transactions</module>
-    <module>replica</module>
-    <module>simulator</module>
-    <module>playground</module>
-    <module>lock-client</module>
-    <module>jta</module>
-    <module>server</module>
-    <module>lock-gateway</module>
-    <module>benchmarks</module>
-    <module>cli</module>
-    <module>jta-tests</module>
-    <module>third-party</module>
-    <module>integration</module>
+    <module>testing/code-rules</module>
+    <module>libraries/protocol</module>
+    <module>libraries/resilience</module>
+    <module>libraries/lock-protocol</module>
+    <module>libraries/lock-verifier</module>
+    <module>libraries/client</module>
+    <module>libraries/lock-client</module>
+    <module>libraries/jta</module>
+    <module>core/consensus</module>
+    <module>core/storage</module>
+    <module>core/replica</module>
+    <module>teaching/commit</module>
+    <module>core/simulator</module>
+    <module>teaching/lab</module>
+    <module>server/server</module>
+    <module>server/lock-gateway</module>
+    <module>testing/benchmarks</module>
+    <module>server/cli</module>
+    <module>testing/jta-tests</module>
+    <module>testing/third-party</module>
+    <module>testing/integration</module>
   </modules>
 
   <properties>
@@ -109,7 +108,7 @@
     <profile>
       <id>full</id>
       <modules>
-        <module>distribution</module>
+        <module>server/distribution</module>
       </modules>
       <properties>
         <test.excluded></test.excluded>
@@ -126,7 +125,7 @@
     <profile>
       <id>release</id>
       <modules>
-        <module>distribution</module>
+        <module>server/distribution</module>
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -162,17 +161,12 @@
       </dependency>
       <dependency>
         <groupId>synod</groupId>
-        <artifactId>coordination</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>synod</groupId>
         <artifactId>storage</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>synod</groupId>
-        <artifactId>wire</artifactId>
+        <artifactId>protocol</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -224,7 +218,7 @@
       </dependency>
       <dependency>
         <groupId>synod</groupId>
-        <artifactId>transactions</artifactId>
+        <artifactId>commit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -239,7 +233,7 @@
       </dependency>
       <dependency>
         <groupId>synod</groupId>
-        <artifactId>playground</artifactId>
+        <artifactId>lab</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -458,7 +452,7 @@
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
               <!-- The fuzzer slows down the classes that it observes, also in later tests. -->
-              <jazzer.instrument>synod.wire.**,synod.kernel.**,synod.runtime.FrameCutter**</jazzer.instrument>
+              <jazzer.instrument>synod.wire.**,synod.replica.wire.**,synod.kernel.**,synod.server.loop.FrameCutter**</jazzer.instrument>
               <synod.worlds>${synod.worlds}</synod.worlds>
               <synod.seeds>${synod.seeds}</synod.seeds>
             </systemPropertyVariables>

@@ -1,0 +1,170 @@
+package synod.replica;
+
+import java.util.Objects;
+import synod.kernel.Membership;
+import synod.kernel.MemoryBudget;
+import synod.kernel.MemoryShare;
+import synod.kernel.NodeId;
+import synod.multipaxos.PaxosSettings;
+import synod.replica.log.LogSettings;
+import synod.replica.log.UpgradeSettings;
+import synod.replica.members.MemberSettings;
+import synod.replica.snapshot.SnapshotSettings;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.service.flow.FlowSettings;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.zab.ZabMembers;
+
+/**
+ * The settings of one server's replica.
+ *
+ * @param self this server
+ * @param membership the ensemble as its configuration file lists it; the same on all servers
+ * @param leaderlessNanos after this time without a leader, a server takes no new clients and begins to send its clients away
+ * @param paxos the settings of the protocol that orders the log
+ * @param log the settings of the way into the log
+ * @param upgrade the settings of feature levels
+ * @param snapshots the settings of snapshots
+ * @param members the settings of member changes
+ * @param zookeeper the settings of the ZooKeeper service
+ * @param flow the settings for the admission of requests
+ */
+public record ReplicaSettings(
+        NodeId self,
+        Membership membership,
+        long leaderlessNanos,
+        PaxosSettings paxos,
+        LogSettings log,
+        UpgradeSettings upgrade,
+        SnapshotSettings snapshots,
+        MemberSettings members,
+        ZooKeeperSettings zookeeper,
+        FlowSettings flow) {
+    private static final long MILLISECOND = 1_000_000L;
+
+    /** @throws IllegalArgumentException if a value is out of range or two contradict each other */
+    public ReplicaSettings {
+        Objects.requireNonNull(self);
+        if (!membership.contains(self)) {
+            throw new IllegalArgumentException("server " + self.value() + " is not in the configuration");
+        }
+        LogSettings.positive("leaderlessNanos", leaderlessNanos);
+    }
+
+    /** Returns the settings of a server without other configuration; {@code tickMillis} is ZooKeeper's tickTime. */
+    public static ReplicaSettings defaults(NodeId self, Membership membership, int tickMillis) {
+        return new ReplicaSettings(
+                self,
+                membership,
+                3_000 * MILLISECOND,
+                PaxosSettings.defaults(),
+                LogSettings.DEFAULTS,
+                UpgradeSettings.DEFAULTS,
+                SnapshotSettings.DEFAULTS,
+                MemberSettings.DEFAULTS,
+                ZooKeeperSettings.defaults(tickMillis),
+                FlowSettings.DEFAULTS);
+    }
+
+    /** Returns limits so small that tests reach them. */
+    public static ReplicaSettings tiny(NodeId self, Membership membership) {
+        return new ReplicaSettings(
+                self,
+                membership,
+                1_200 * MILLISECOND,
+                PaxosSettings.tiny(),
+                LogSettings.TINY,
+                UpgradeSettings.DEFAULTS,
+                SnapshotSettings.TINY,
+                MemberSettings.TINY,
+                ZooKeeperSettings.tiny(),
+                FlowSettings.TINY);
+    }
+
+    /** Returns the same settings with another ZooKeeper service. */
+    public ReplicaSettings withZooKeeper(ZooKeeperSettings other) {
+        return with(members, upgrade, other, flow);
+    }
+
+    /** Returns the same settings with others for member changes. */
+    public ReplicaSettings withMembers(MemberSettings other) {
+        return with(other, upgrade, zookeeper, flow);
+    }
+
+    /** Returns the same settings with other feature levels, such as those of another release. */
+    public ReplicaSettings withUpgrade(UpgradeSettings other) {
+        return with(members, other, zookeeper, flow);
+    }
+
+    /** Returns the same settings with another admission of requests. */
+    public ReplicaSettings withFlow(FlowSettings other) {
+        return with(members, upgrade, zookeeper, other);
+    }
+
+    /** Returns the same settings with a log that is full after a few commands, so that tests see them wait. */
+    public ReplicaSettings withTinyLog() {
+        PaxosSettings small = paxos.withSizes(paxos.windowBytes(), paxos.retainedBytes(), 6_144);
+        return new ReplicaSettings(
+                self, membership, leaderlessNanos, small, log, upgrade, snapshots, members, zookeeper, flow);
+    }
+
+    /** Returns the same settings with sizes of the log and of snapshots that fit their shares of this memory. */
+    public ReplicaSettings withLogMemory(MemoryBudget memory) {
+        long logBytes = memory.bytes(MemoryShare.LOG);
+        int waitingBytes = (int) Math.min(logBytes / 8, 1 << 30);
+        return new ReplicaSettings(
+                self,
+                membership,
+                leaderlessNanos,
+                paxos.withMemory(logBytes - waitingBytes),
+                log.withWaitingBytes(waitingBytes),
+                upgrade,
+                snapshots.withMemory(memory.bytes(MemoryShare.SNAPSHOTS)),
+                members,
+                zookeeper,
+                flow);
+    }
+
+    /** Returns the same settings with other first members. */
+    public ReplicaSettings withMembership(Membership other) {
+        return new ReplicaSettings(
+                self, other, leaderlessNanos, paxos, log, upgrade, snapshots, members, zookeeper, flow);
+    }
+
+    /** Returns the settings after a switch from ZAB. If that has changed the members, the file may be out of date. */
+    public ReplicaSettings after(ProtocolSwitch change) {
+        ZabMembers first = change.members();
+        return first.version() > 0 && first.membership().contains(self) ? withMembership(first.membership()) : this;
+    }
+
+    private ReplicaSettings with(
+            MemberSettings newMembers,
+            UpgradeSettings newUpgrade,
+            ZooKeeperSettings newZookeeper,
+            FlowSettings newFlow) {
+        return new ReplicaSettings(
+                self,
+                membership,
+                leaderlessNanos,
+                paxos,
+                log,
+                newUpgrade,
+                snapshots,
+                newMembers,
+                newZookeeper,
+                newFlow);
+    }
+
+    /** Returns true if every client may do everything. */
+    boolean isEverybodySuper() {
+        return zookeeper.rules().skipAcl();
+    }
+
+    /**
+     * Returns how long a leader may not hear this server before this server begins to send its clients away: half a tick, so that
+     * they reach another server before the shortest session ends.
+     */
+    long unheardNanos() {
+        return zookeeper.tickNanos() / 2;
+    }
+}

@@ -1,0 +1,115 @@
+package synod.replica;
+
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.replica.log.LogApplier;
+import synod.replica.log.OrderedLog;
+import synod.service.zookeeper.ZooKeeperClients;
+import synod.service.zookeeper.ZooKeeperState;
+
+/**
+ * The status of a server at one moment.
+ *
+ * @param role its role in the ensemble
+ * @param leader the known leader, or null
+ * @param round the number of the leadership, or of the last attempt to lead
+ * @param serving true if all clients are served
+ * @param readOnly true if only clients are served that accept a read-only server
+ * @param voting true if this server votes
+ * @param voters the number of voters
+ * @param ensembleId the random number of the ensemble; 0 before it is formed; always 1 with ZAB
+ * @param chosenSlot every slot up to this one is chosen
+ * @param appliedSlot every slot up to this one is applied
+ * @param zxid of the last change
+ * @param znodes the number of znodes, as ZooKeeper counts them
+ * @param dataBytes the length of all paths and data
+ * @param ephemerals the number of ephemeral znodes
+ * @param sessions the number of sessions in the ensemble
+ * @param localSessions the number of sessions that only this server knows
+ * @param watches the number of watches of this server's clients
+ * @param connections the number of connected clients
+ * @param outstanding the number of their unanswered requests
+ * @param digest of the applied state
+ * @param snapshotRunning true while a snapshot is being written
+ */
+public record Status(
+        Role role,
+        @Nullable NodeId leader,
+        long round,
+        boolean serving,
+        boolean readOnly,
+        boolean voting,
+        int voters,
+        long ensembleId,
+        long chosenSlot,
+        long appliedSlot,
+        long zxid,
+        int znodes,
+        long dataBytes,
+        int ephemerals,
+        int sessions,
+        int localSessions,
+        int watches,
+        int connections,
+        long outstanding,
+        long digest,
+        boolean snapshotRunning) {
+    /** The role of a server in the ensemble. */
+    public enum Role {
+        /** A single server. */
+        STANDALONE,
+        /** The leader. */
+        LEADER,
+        /** A voter that follows a leader. */
+        FOLLOWER,
+        /** A server without a vote. */
+        OBSERVER,
+        /** A voter that knows no leader. */
+        LOOKING
+    }
+
+    static Status of(
+            NodeId self,
+            OrderedLog log,
+            LogApplier applier,
+            ZooKeeperState state,
+            ZooKeeperClients clients,
+            ServingState serving,
+            boolean snapshotRunning) {
+        return new Status(
+                role(self, log),
+                log.leader(),
+                log.round(),
+                serving.isServing(),
+                serving.isReadOnly(),
+                log.isVoting(),
+                log.membership().voters().size(),
+                log.ensembleId(),
+                log.chosenUpTo(),
+                applier.appliedSlot(),
+                state.zxid(),
+                state.tree().nodeCount(),
+                state.tree().approximateDataSize(),
+                state.tree().ephemeralCount(),
+                state.sessions().size(),
+                clients.localSessions(),
+                clients.watches().size(),
+                clients.connectionCount(),
+                clients.outstanding(),
+                applier.digest(),
+                snapshotRunning);
+    }
+
+    private static Role role(NodeId self, OrderedLog log) {
+        Membership configuration = log.membership();
+        if (configuration.indexOf(self) < 0) {
+            return Role.OBSERVER;
+        }
+        if (log.isLeading()) {
+            return configuration.voters().size() == 1 ? Role.STANDALONE : Role.LEADER;
+        }
+        NodeId leader = log.leader();
+        return leader == null || leader.equals(self) ? Role.LOOKING : Role.FOLLOWER;
+    }
+}

@@ -1,0 +1,217 @@
+package synod.replica;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import synod.journal.Disk;
+import synod.journal.JournalRecord;
+import synod.journal.JournalSettings;
+import synod.kernel.ByteReader;
+import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.NodeId;
+import synod.multipaxos.Entry;
+import synod.multipaxos.Record;
+import synod.multipaxos.ReplicaIdentity;
+import synod.multipaxos.Value;
+import synod.multipaxos.VoterList;
+import synod.replica.log.LogApplier;
+import synod.replica.log.OutgoingBatches;
+import synod.replica.log.UnusableStateException;
+import synod.replica.snapshot.StateLoader;
+import synod.replica.wire.peer.RecordCodec;
+import synod.service.zookeeper.OrderedTransactions;
+import synod.service.zookeeper.ZooKeeperCommands;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.ZooKeeperState;
+import synod.snapshot.SnapshotInfo;
+import synod.tree.ErrorCode;
+import synod.tree.Txn;
+import synod.wire.zookeeper.OpCode;
+import synod.wire.zookeeper.OrderedTransaction;
+
+/**
+ * Everything that the disk of a stopped server knows: its state, the slots that are known to be chosen, and the values that it
+ * has accepted after them. Recovery after the loss of a quorum uses it.
+ */
+public final class StoppedServer implements DiskReader {
+    private static final int TICK_MILLIS = 2_000;
+    private static final int BATCHES = 1;
+    private static final int EPOCH_BITS = 32;
+    private static final long LOST_EPOCHS = 1_000;
+
+    private final Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
+    private final StateLoader state = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
+    private final TreeMap<Long, Entry> accepted = new TreeMap<>();
+    private ReplicaIdentity identity = ReplicaIdentity.UNKNOWN;
+    private long hint;
+    private boolean isDamaged;
+    private @Nullable LogApplier applier;
+
+    private StoppedServer() {}
+
+    /**
+     * Reads the disks of a stopped server.
+     *
+     * @throws synod.journal.UnusableFormatException if the files have a newer format
+     * @throws synod.journal.DiskFailureException if a disk fails
+     * @throws UnusableStateException if another version wrote the data
+     */
+    public static StoppedServer read(Disk journal, Disk snapshots, JournalSettings settings) {
+        StoppedServer server = new StoppedServer();
+        NodeStorage storage = NodeStorage.open(journal, snapshots, settings, server);
+        server.isDamaged = !storage.opened().damage().isEmpty();
+        storage.journal().close();
+        server.applier = server.state.finish();
+        server.accepted.headMap(server.state.slot(), true).clear();
+        return server;
+    }
+
+    @Override
+    public void snapshot(SnapshotInfo info) {
+        state.begin(info);
+    }
+
+    @Override
+    public void abandonSnapshot() {
+        state.clear();
+    }
+
+    @Override
+    public void block(Bytes block) {
+        state.block(block);
+    }
+
+    @Override
+    public void record(long position, JournalRecord entry) {
+        Record decoded;
+        try {
+            decoded = RecordCodec.decode(entry.kind(), entry.slot(), entry.round(), entry.node(), entry.body());
+        } catch (MalformedBytesException e) {
+            throw new UnusableStateException("the journal's record " + position + " cannot be read (" + e.getMessage()
+                    + "): another version of Synod wrote it; use that version");
+        }
+        switch (decoded.kind()) {
+            case ACCEPTED -> {
+                Record.Accepted value = (Record.Accepted) decoded;
+                Entry known = accepted.get(value.slot());
+                if (known == null || !value.ballot().isBelow(known.ballot())) {
+                    accepted.put(value.slot(), new Entry(value.slot(), value.ballot(), value.value()));
+                }
+            }
+            case CHOSEN_UP_TO -> hint = ((Record.ChosenUpTo) decoded).extend(Math.max(hint, state.slot()));
+            case IDENTIFIED -> identity = ((Record.Identified) decoded).identity();
+            case PROMISED -> {}
+        }
+    }
+
+    @Override
+    public void checkMembers() {
+        // Every disk can be read.
+    }
+
+    /** Returns the random number of the ensemble; 0 if it was never formed. */
+    public long ensembleId() {
+        return identity.ensembleId();
+    }
+
+    /** Returns the voters of the ensemble, as far as this disk knows; null if it was never formed. */
+    public @Nullable VoterList voters() {
+        return identity.voters();
+    }
+
+    /** Returns true if the server had all its promises and voted. */
+    public boolean isVoting() {
+        return identity.isVoting() && !isDamaged;
+    }
+
+    /** Returns the slot up to which everything is known to be chosen. */
+    public long chosenUpTo() {
+        VoterList voters = voters();
+        boolean isAlone = voters != null && voters.voters().size() == 1;
+        return isAlone && !accepted.isEmpty() ? accepted.lastKey() : Math.max(hint, state.slot());
+    }
+
+    /** Returns the last slot in which the server has accepted a value, or that its snapshot contains. */
+    public long lastAccepted() {
+        return accepted.isEmpty() ? state.slot() : Math.max(state.slot(), accepted.lastKey());
+    }
+
+    /** Returns the accepted values that are not known to be chosen, by slot. */
+    public SortedMap<Long, Entry> undecided() {
+        return accepted.tailMap(chosenUpTo(), false);
+    }
+
+    /** Returns the time of the last write that the server has accepted, in milliseconds since 1970; 0 if it has none. */
+    public long lastMillis() {
+        for (Entry entry : accepted.descendingMap().values()) {
+            long millis = timeOf(entry.value());
+            if (millis > 0) {
+                return millis;
+            }
+        }
+        return 0;
+    }
+
+    /** Returns the time of a command with requests; 0 for every other value. */
+    public static long timeOf(Value value) {
+        if (!(value instanceof Value.Command command)) {
+            return 0;
+        }
+        try {
+            ByteReader in = new ByteReader(command.bytes());
+            return in.readByte() == BATCHES ? in.readLong() : 0;
+        } catch (MalformedBytesException e) {
+            return 0;
+        }
+    }
+
+    /**
+     * Applies all chosen slots, then these values, and returns the state.
+     *
+     * @param decided the values after {@link #chosenUpTo}, by slot, without gaps
+     * @throws UnusableStateException if a chosen value is lost on this disk
+     */
+    public LogApplier apply(SortedMap<Long, Entry> decided) {
+        LogApplier log = java.util.Objects.requireNonNull(applier);
+        OutgoingBatches nobody = new OutgoingBatches(NodeId.of(0), 1, 1);
+        long last = decided.isEmpty() ? chosenUpTo() : decided.lastKey();
+        for (long slot = log.appliedSlot() + 1; slot <= last; slot++) {
+            Entry entry = slot <= chosenUpTo() ? accepted.get(slot) : decided.get(slot);
+            if (entry == null || entry.value().kind() == Value.Kind.DAMAGED) {
+                throw new UnusableStateException(
+                        "slot " + slot + " is lost on this disk: use the disk of another server");
+            }
+            apply(log, slot, entry.value(), nobody);
+        }
+        return log;
+    }
+
+    /** Applies one chosen value. */
+    static void apply(LogApplier log, long slot, Value value, OutgoingBatches nobody) {
+        switch (value.kind()) {
+            case COMMAND -> log.apply(slot, ((Value.Command) value).bytes(), nobody);
+            case LEAD -> log.beginLeadership(slot);
+            case CONFIGURE -> log.changeMembership(slot, ((Value.Configure) value).membership());
+            case NO_OP, DAMAGED -> log.skip(slot);
+        }
+    }
+
+    /**
+     * Makes the next zxid higher than all that clients can have seen. The lost servers may have elected many leaders, and each
+     * of them began an epoch.
+     */
+    public void beginLaterEpoch() {
+        ZooKeeperState zookeeper = services.zookeeper();
+        long zxid = ((zookeeper.zxid() >>> EPOCH_BITS) + LOST_EPOCHS) << EPOCH_BITS;
+        Txn nothing = new Txn.Failed(zxid, lastMillis(), ErrorCode.RUNTIME_INCONSISTENCY);
+        new OrderedTransactions(new ZooKeeperCommands(zookeeper))
+                .apply(new OrderedTransaction(0, 0, zxid, lastMillis(), OpCode.ERROR, 0, nothing));
+    }
+
+    /** Returns the znodes and sessions of the state. */
+    public ZooKeeperState zookeeper() {
+        return services.zookeeper();
+    }
+}

@@ -1,0 +1,13 @@
+package synod.replica.log;
+
+import synod.kernel.NodeId;
+import synod.replica.wire.peer.PeerMessage;
+
+/** The links to the other servers. */
+public interface PeerPort {
+    /** Sends a message to a peer. It is dropped if there is no link. Every record that it depends on is durable. */
+    void send(NodeId to, PeerMessage message);
+
+    /** Closes the link to a peer, if there is one. A new one is made at once. */
+    void relink(NodeId peer);
+}

@@ -1,0 +1,522 @@
+package synod.replica.members;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.LevelRange;
+import synod.kernel.Member;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.members.InvalidServersException;
+import synod.members.ServerEdit;
+import synod.members.ServerList;
+import synod.multipaxos.ConsensusNote.ChangeRefusal;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.PeerPort;
+import synod.replica.wire.peer.PeerMessage;
+import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
+
+/**
+ * Changes the members when a client or an operator asks this server, or when the configuration files of all voters list other
+ * servers.
+ *
+ * <p>The server that was asked runs a {@link MemberRequest}, and the leader answers its questions. All servers report their
+ * progress to each other, so that each of them can show the state of a change.
+ */
+public final class MemberChanges {
+    /** The end of a change. */
+    public enum Outcome {
+        /** The members are as wanted, and servers that have left are not needed any more. */
+        DONE,
+        /** The leader could begin the change. It was only asked to check this. */
+        POSSIBLE,
+        /** Another change is not complete. */
+        IN_PROGRESS,
+        /** Another change was faster, so the wanted members are based on an outdated list. */
+        CONFLICT,
+
+        /** No quorum of the wanted voters is connected, or one of them did not catch up in time. */
+        NO_QUORUM,
+        /** The leader did not answer. The change may still happen. */
+        UNKNOWN
+    }
+
+    /**
+     * The last report of another server.
+     *
+     * @param at the arrival, in monotonic nanoseconds
+     */
+    public record Report(PeerMessage.Progress progress, long at) {
+        /** Returns the version of the server's software. */
+        public String release() {
+            return text(progress.release());
+        }
+    }
+
+    /** The event that a change waits for. */
+    public enum Awaited {
+        /** A new voter has connected and caught up. */
+        CATCH_UP,
+
+        /** A quorum of the present voters has chosen the new members. */
+        DECISION,
+
+        /** A quorum of the new voters has stored the change. */
+        COMPLETION
+    }
+
+    /** A change that has begun on any server and has not ended. */
+    public record OpenChange(long ageNanos, Awaited awaited) {}
+
+    /** A rolling restart with edited files should not take longer than this. */
+    private static final long RESTARTS_NANOS = 600_000_000_000L;
+
+    /** The number of pauses after which the leader tries again to follow the files. */
+    private static final int RETRY_PAUSES = 20;
+
+    private final NodeId self;
+    private final MemberSettings settings;
+    private final PeerPort peers;
+    private final OrderedLog log;
+    private final SortedMap<NodeId, LevelRange> linked;
+    private final Consumer<Note> notes;
+    private final long pauseNanos;
+    private final ListedServers listed = new ListedServers();
+    private final TreeMap<NodeId, Report> reports = new TreeMap<>();
+    private final long startedAt;
+    private final long versionAtStart;
+    private @Nullable MemberRequest request;
+    private long askAt;
+    private long token;
+    private long completeSlot;
+    private long changedAt;
+    private boolean isRemoved;
+    private long reviewAt;
+    private long strayingSince = Long.MAX_VALUE;
+    private long refusedFileUntil;
+    private @Nullable MembersNote lastFileNote;
+
+    /**
+     * @param linked the connected servers; changes with the connections
+     * @param pauseNanos the time between two questions to the leader
+     */
+    public MemberChanges(
+            NodeId self,
+            MemberSettings settings,
+            PeerPort peers,
+            OrderedLog log,
+            SortedMap<NodeId, LevelRange> linked,
+            Consumer<Note> notes,
+            long pauseNanos,
+            long now) {
+        this.self = self;
+        this.settings = settings;
+        this.peers = peers;
+        this.log = log;
+        this.linked = linked;
+        this.notes = notes;
+        this.pauseNanos = pauseNanos;
+        this.startedAt = now;
+        this.versionAtStart = newestVersion();
+        this.reviewAt = now;
+        this.changedAt = now;
+        this.refusedFileUntil = now;
+        this.isRemoved = isMissing(log.deliveredMembership());
+        listed.put(self, ServerList.parse(text(settings.listed())));
+    }
+
+    private static String text(Bytes utf8) {
+        return new String(utf8.toArray(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the servers of the applied members, each with an address that other servers can use if one is known. */
+    public ServerList servers() {
+        return listed.named(ServerList.of(log.deliveredMembership()));
+    }
+
+    /** Returns the servers in the configuration file of another server; null if it has not reported them. */
+    public @Nullable ServerList listedBy(NodeId server) {
+        return listed.of(server);
+    }
+
+    /** Returns the last report of another server; null if it has sent none since the start of this one. */
+    public @Nullable Report reportOf(NodeId server) {
+        return reports.get(server);
+    }
+
+    /** Returns the settings. */
+    public MemberSettings settings() {
+        return settings;
+    }
+
+    /** Returns the slot in which {@link #servers} has last changed; 0 for the first list. */
+    public long version() {
+        return ServerList.version(log.deliveredMembership(), log.membershipSlot());
+    }
+
+    /** Returns the newest version that this server knows. It does not go back while a start replays the journal. */
+    public long newestVersion() {
+        return ServerList.version(log.membership(), log.newestMembershipSlot());
+    }
+
+    /** Returns the oldest change that is open on this server or on a connected one, or null. */
+    public @Nullable OpenChange openChange(long now) {
+        PeerMessage.Progress oldest = progress(now);
+        for (NodeId peer : linked.keySet()) {
+            Report report = reports.get(peer);
+            if (report != null && report.progress.requestNanos() > oldest.requestNanos()) {
+                oldest = report.progress;
+            }
+        }
+        if (completeSlot < version()) {
+            return new OpenChange(Math.max(oldest.requestNanos(), now - changedAt), Awaited.COMPLETION);
+        }
+        return oldest.requestNanos() == 0
+                ? null
+                : new OpenChange(oldest.requestNanos(), oldest.isCatchingUp() ? Awaited.CATCH_UP : Awaited.DECISION);
+    }
+
+    /** Returns true if this server is the only member. */
+    public boolean isAlone() {
+        return log.deliveredMembership().voters().size() == 1
+                && log.deliveredMembership().observers().isEmpty();
+    }
+
+    /** Returns true if the configuration file of a server has other servers, and was edited since the last change. */
+    public boolean hasNewFile(NodeId server) {
+        Report report = reports.get(server);
+        // A server that is behind may not know that the members have changed since the edit.
+        boolean isNew = server.equals(self)
+                ? isFileNew()
+                : report != null && report.progress.isFileNew() && report.progress.appliedSlot() >= version();
+        return isNew && listed.of(server) != null && !servers().equals(listed.of(server));
+    }
+
+    private boolean isFileNew() {
+        return settings.isNew() && newestVersion() == versionAtStart;
+    }
+
+    /** Returns true if this server was asked for a change that has not ended. */
+    public boolean isBusy() {
+        return request != null;
+    }
+
+    /**
+     * Begins a client's change. New voters vote as soon as they have caught up, because the client's connection waits.
+     *
+     * @param then receives the outcome, possibly during this call
+     * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
+     */
+    public void begin(long now, ServerList wanted, Consumer<Outcome> then) {
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos()), then)
+                .start(log.deliveredMembership());
+        run(now);
+    }
+
+    /**
+     * Begins an operator's change. New voters must keep up with the log for some time.
+     *
+     * @param patienceNanos the time that new voters have to catch up
+     * @param then receives the outcome, possibly during this call
+     * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
+     */
+    public void beginSteadily(long now, ServerList wanted, long patienceNanos, Consumer<Outcome> then) {
+        open(now, wanted, new MemberRequest.Limits(settings.steadyNanos(), patienceNanos), then)
+                .start(log.deliveredMembership());
+        run(now);
+    }
+
+    /** Asks the leader whether a change could begin. Nothing changes. Only for a server without another change. */
+    public void check(long now, ServerList wanted, Consumer<Outcome> then) {
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos()), then);
+        run(now);
+    }
+
+    private MemberRequest open(long now, ServerList wanted, MemberRequest.Limits limits, Consumer<Outcome> then) {
+        if (request != null) {
+            throw new IllegalStateException("another change is open");
+        }
+        MemberRequest opened = new MemberRequest(servers(), version(), wanted, limits, now, then);
+        request = opened;
+        askAt = now;
+        return opened;
+    }
+
+    /** Asks the leader for the next step if this is due, and ends the request if it has an outcome. */
+    private void run(long now) {
+        MemberRequest open = request;
+        if (open == null) {
+            return;
+        }
+        NodeId leader = log.leader();
+        if (now >= askAt) {
+            askAt = now + pauseNanos;
+            if (leader != null && open.outcome(now) == null && open.hasQuestion(now)) {
+                ask(now, leader, open);
+            }
+        }
+        Outcome outcome = open.outcome(now);
+        if (outcome != null) {
+            request = null;
+            reviewAt = now;
+            open.end(outcome);
+        }
+    }
+
+    private void ask(long now, NodeId leader, MemberRequest open) {
+        PeerMessage.ChangeMembers question =
+                open.question(++token, log.membershipSlot(), log.deliveredMembership(), this::isHere);
+        if (self.equals(leader)) {
+            open.onAnswer(now, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
+        } else {
+            peers.send(leader, question);
+        }
+    }
+
+    /** Takes a membership that the log delivers. Does not call the log. */
+    public void onMembership(long now, long slot, Membership membership) {
+        isRemoved = isMissing(membership);
+        changedAt = now;
+        reviewAt = now;
+        askAt = now;
+        if (request != null) {
+            request.onMembership(slot, membership);
+        }
+    }
+
+    /** Answers the question of another server's request. */
+    public void onQuestion(long now, NodeId from, PeerMessage.ChangeMembers question) {
+        peers.send(from, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
+    }
+
+    /** Takes the leader's answer to a question of this server. */
+    public void onAnswer(long now, PeerMessage.MembersAnswer answer) {
+        if (request != null && answer.token() <= token) {
+            request.onAnswer(now, answer);
+            run(now);
+        }
+    }
+
+    /** Takes the list in the configuration file of another server. */
+    public void onListed(NodeId from, PeerMessage.ListedServers servers) {
+        try {
+            listed.put(from, ServerList.parse(text(servers.text())));
+        } catch (IllegalArgumentException e) {
+            notes.accept(new MembersNote.ListUnreadable(from, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Takes the report of another server. */
+    public void onProgress(long now, NodeId from, PeerMessage.Progress progress) {
+        reports.put(from, new Report(progress, now));
+        completeSlot = Math.max(completeSlot, progress.completeSlot());
+    }
+
+    /**
+     * Asks the leader to hand leadership over.
+     *
+     * @param to the next leader; null for the voter that has the most of the log
+     */
+    public void transferLeadership(long now, @Nullable NodeId to) {
+        NodeId leader = log.leader();
+        if (self.equals(leader)) {
+            log.transfer(now, to);
+        } else if (leader != null) {
+            peers.send(leader, new PeerMessage.Transfer(to));
+        }
+    }
+
+    /** Proposes the wanted members if this server leads and nothing speaks against them. */
+    private Verdict judge(long now, PeerMessage.ChangeMembers wanted) {
+        if (!log.isLeading()) {
+            return Verdict.NOT_LEADING;
+        }
+        if (log.membershipSlot() != wanted.replacedSlot()) {
+            return Verdict.OUTDATED;
+        }
+        Membership members = wanted.members();
+        if (!isQuorum(members, this::isHere)) {
+            return Verdict.NO_QUORUM;
+        }
+        ServerList names = ServerList.of(members);
+        for (NodeId learner : members.observers()) {
+            boolean isNewcomer =
+                    names.find(learner) == null && !log.deliveredMembership().contains(learner);
+            if (isNewcomer && !isHere(learner)) {
+                return Verdict.VOTER_BEHIND;
+            }
+        }
+        return verdict(log.changeMembership(now, members, wanted.isCheck()));
+    }
+
+    private static boolean isQuorum(Membership members, Predicate<NodeId> isCounted) {
+        long set = 0;
+        for (int i = 0; i < members.voters().size(); i++) {
+            set |= isCounted.test(members.voters().get(i).id()) ? 1L << i : 0;
+        }
+        return members.quorums().isAcceptQuorum(set) && members.quorums().isPrepareQuorum(set);
+    }
+
+    private boolean isHere(NodeId node) {
+        return node.equals(self) || linked.containsKey(node);
+    }
+
+    private static Verdict verdict(@Nullable ChangeRefusal refusal) {
+        if (refusal == null) {
+            return Verdict.ACCEPTED;
+        }
+        return switch (refusal) {
+            case NOT_LEADING -> Verdict.NOT_LEADING;
+            case IN_PROGRESS -> Verdict.IN_PROGRESS;
+            // The voters are connected, so those that the log misses have not answered a new leader yet, or recover.
+            case NO_QUORUM, VOTER_BEHIND -> Verdict.VOTER_BEHIND;
+        };
+    }
+
+    /** A server is connected. It learns what this server's configuration file lists. */
+    public void onLinkUp(NodeId peer) {
+        if (settings.listed().length() > 0) {
+            peers.send(peer, new PeerMessage.ListedServers(settings.listed()));
+        }
+    }
+
+    /** The connection to a server was lost. */
+    public void onLinkDown(NodeId peer) {
+        listed.remove(peer);
+    }
+
+    /** Does what is due. */
+    public void onTick(long now) {
+        run(now);
+        if (now >= reviewAt) {
+            reviewAt = now + 2 * pauseNanos;
+            report(now);
+            if (request == null && log.leader() != null && !isRemoved) {
+                reviewFile(now);
+            }
+            if (request == null && log.isLeading()) {
+                dropStrays(now);
+            }
+        }
+    }
+
+    private void report(long now) {
+        long slot = log.membershipSlot();
+        if (completeSlot < slot
+                && log.isLeading()
+                && log.changeMembership(now, log.deliveredMembership(), true) == null) {
+            completeSlot = slot;
+        }
+        PeerMessage.Progress report = progress(now);
+        linked.keySet().forEach(peer -> peers.send(peer, report));
+    }
+
+    private PeerMessage.Progress progress(long now) {
+        return new PeerMessage.Progress(
+                log.chosenUpTo(),
+                completeSlot,
+                log.isVoting(),
+                isFileNew(),
+                request == null ? 0 : request.ageNanos(now),
+                request != null && request.isCatchingUp(),
+                settings.release());
+    }
+
+    /** Follows this server's configuration file if it has other servers, or reports why it has no effect. */
+    private void reviewFile(long now) {
+        ServerList own = listed.of(self);
+        if (own == null
+                || own.servers().isEmpty()
+                || own.equals(servers())
+                || log.membershipSlot() < log.newestMembershipSlot()) {
+            return;
+        }
+        List<NodeId> here = log.deliveredMembership().voters().stream()
+                .map(Member::id)
+                .filter(this::isHere)
+                .toList();
+        List<NodeId> others =
+                here.stream().filter(voter -> !own.equals(listed.of(voter))).toList();
+        if (!settings.followsFiles()) {
+            if (isFileNew()) {
+                noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.NOT_FOLLOWED));
+            }
+        } else if (others.isEmpty() && here.stream().anyMatch(this::hasNewFile)) {
+            followFiles(now, own);
+        } else if (!isFileNew()) {
+            noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.OUTDATED));
+        } else if (!isQuorum(log.deliveredMembership(), voter -> own.find(voter) != null)) {
+            noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.TOO_MANY_LEAVE));
+        } else if (!others.isEmpty()) {
+            noteOnce(new MembersNote.FileWaits(others, now - startedAt >= RESTARTS_NANOS));
+        }
+    }
+
+    private void noteOnce(MembersNote note) {
+        if (!note.equals(lastFileNote)) {
+            lastFileNote = note;
+            notes.accept(note);
+        }
+    }
+
+    /** Begins a change to the list that all connected voters have, if they are a quorum and this server leads. */
+    private void followFiles(long now, ServerList agreed) {
+        if (!log.isLeading() || now < refusedFileUntil || !isQuorum(log.deliveredMembership(), this::isHere)) {
+            return;
+        }
+        try {
+            ServerEdit.check(agreed);
+        } catch (InvalidServersException e) {
+            noteOnce(new MembersNote.ListUnreadable(self, String.valueOf(e.getMessage())));
+            return;
+        }
+        noteOnce(new MembersNote.FilesAgree(agreed.text()));
+        refusedFileUntil = now + RETRY_PAUSES * pauseNanos;
+        beginSteadily(now, agreed, settings.patienceNanos(), outcome -> {
+            if (outcome != Outcome.DONE && outcome != Outcome.CONFLICT) {
+                notes.accept(new MembersNote.FilesRefused(agreed.text(), outcome));
+            }
+        });
+    }
+
+    /** Removes servers that are not listed and not connected any more. They had only learnt. */
+    private void dropStrays(long now) {
+        Membership current = log.deliveredMembership();
+        ServerList names = ServerList.of(current);
+        List<NodeId> kept = current.observers().stream()
+                .filter(learner -> names.find(learner) != null || isHere(learner))
+                .toList();
+        if (names.servers().isEmpty() || kept.size() == current.observers().size()) {
+            strayingSince = Long.MAX_VALUE;
+        } else if (strayingSince == Long.MAX_VALUE) {
+            strayingSince = now;
+        } else if (now - strayingSince >= settings.patienceNanos()) {
+            strayingSince = Long.MAX_VALUE;
+            log.changeMembership(
+                    now,
+                    new Membership(current.voters(), kept, current.quorums(), names.unchangedAddresses(version())),
+                    false);
+        }
+    }
+
+    /** Returns true if the members have addresses, and this server is not among them. */
+    public boolean isRemoved() {
+        return isRemoved;
+    }
+
+    private boolean isMissing(Membership membership) {
+        ServerList names = ServerList.of(membership);
+        return !names.servers().isEmpty() && names.find(self) == null;
+    }
+
+    /** Returns the time at which {@link #onTick} is due. */
+    public long deadline() {
+        return request == null ? reviewAt : Math.min(reviewAt, askAt);
+    }
+}

@@ -1,0 +1,301 @@
+package synod.replica.migration;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.members.ServerLine;
+import synod.members.ServerList;
+import synod.multipaxos.NodeNumbers;
+import synod.replica.log.CommandLog;
+import synod.replica.log.LogApplier;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.PeerPort;
+import synod.replica.log.UnusableStateException;
+import synod.replica.wire.peer.PeerMessage;
+import synod.replica.wire.quorum.ElectionMessage;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.service.zookeeper.ZooKeeperCommands;
+import synod.service.zookeeper.ZooKeeperState;
+import synod.zab.ZabMembers;
+import synod.zab.Zxid;
+
+/**
+ * Switches from Multi-Paxos to ZAB. The switch ends the log, but the protocol continues until a quorum has applied it
+ * durably. Without the others, a server could not learn which of its accepted values are chosen.
+ */
+public final class LogSwitcher implements Switcher {
+    private final NodeId self;
+    private final long diskId;
+    private final @Nullable WayBack way;
+    private final PeerPort peers;
+    private final OrderedLog log;
+    private final LogApplier applier;
+    private final Host host;
+
+    /** The last report of this server and of each linked one. */
+    private final Map<NodeId, PeerMessage.SwitchReport> reports = new TreeMap<>();
+
+    private long reportAt = Long.MIN_VALUE / 2;
+    private boolean isRequested;
+    private boolean mayDropLocks;
+    private long proposedSlot;
+    private @Nullable ProtocolSwitch applied;
+
+    /** Position in the journal from which a restart applies the switch again. */
+    private long storedAt = Long.MAX_VALUE;
+
+    private boolean hasLeft;
+
+    /**
+     * The other parts of the replica.
+     *
+     * @param commands the log for commands of the ZooKeeper service
+     * @param losses supplies the data that a switch would lose
+     * @param isSteady tells that this server serves clients, and has no open request to change the members
+     */
+    public record Host(ZooKeeperState state, CommandLog commands, Supplier<Losses> losses, BooleanSupplier isSteady) {}
+
+    /**
+     * The data that ZAB cannot hold.
+     *
+     * @param lockItems the number of nodes and sessions that clients have in the lock service
+     * @param transactions the number of outcomes and running managers in the outcome registry
+     */
+    public record Losses(long lockItems, long transactions) {}
+
+    /** @param way null if this server cannot use ZAB */
+    public LogSwitcher(
+            NodeId self,
+            long diskId,
+            @Nullable WayBack way,
+            PeerPort peers,
+            OrderedLog log,
+            LogApplier applier,
+            Host host) {
+        this.self = self;
+        this.diskId = diskId;
+        this.way = way;
+        this.peers = peers;
+        this.log = log;
+        this.applier = applier;
+        this.host = host;
+    }
+
+    @Override
+    public @Nullable String obstacle(boolean dropsLocks) {
+        if (!isMigrating()) {
+            return "the migration is finished, or this ensemble never used ZAB. Use synod snapshot export";
+        }
+        if (!log.isLeading() || applier.end() != null) {
+            return "this server does not lead, or a switch has begun";
+        }
+        if (log.membership().voters().size() < 2) {
+            return "the ensemble has only one voter: add another one";
+        }
+        for (NodeId member : log.membership().all()) {
+            PeerMessage.SwitchReport report = reports.get(member);
+            if (report == null) {
+                return "server " + member.value() + " is not connected, or lacks synod.protocol=zab."
+                        + " A server that has joined without this line needs an empty data folder too";
+            }
+            if (!report.isInSync()) {
+                return "server " + member.value() + " is not in sync yet: wait for it";
+            }
+            if (!report.knowsMembers()) {
+                return "the file of server " + member.value()
+                        + " lists other members: correct it, and restart the server";
+            }
+        }
+        Losses losses = host.losses.get();
+        if (losses.transactions > 0) {
+            return "ZAB cannot hold the outcome registry: let synod tx list become empty, and stop the transaction managers";
+        }
+        long lost = dropsLocks ? 0 : losses.lockItems;
+        return lost == 0
+                ? null
+                : "ZAB cannot hold the " + lost
+                        + " nodes and sessions of the lock service: delete them, or add --drop locks";
+    }
+
+    @Override
+    public void begin(boolean dropsLocks) {
+        isRequested = true;
+        mayDropLocks = dropsLocks;
+    }
+
+    @Override
+    public boolean isMigrating() {
+        return host.state.isMigrating();
+    }
+
+    @Override
+    public void finish(Bytes key) {
+        ZooKeeperCommands.finishMigration(host.commands, key);
+    }
+
+    /** Returns true if the leader must not propose other commands now. */
+    public boolean holdsProposals() {
+        return isRequested || proposedSlot > applier.appliedSlot() || applier.end() != null;
+    }
+
+    /** A peer has sent its report. */
+    public void onReport(NodeId from, PeerMessage.SwitchReport report) {
+        reports.put(from, report);
+    }
+
+    /** The link to a peer was lost. A stored switch stays stored. */
+    public void onLinkDown(NodeId peer) {
+        reports.computeIfPresent(peer, (server, report) -> report.hasStoredSwitch() ? report : null);
+    }
+
+    /** A message has arrived at the election port. */
+    public void onElectionMessage(NodeId from, ElectionMessage message) {
+        if (way == null) {
+            return;
+        }
+        if (!(message instanceof ElectionMessage.Switched switched)) {
+            way.port().sendToElection(from, new ElectionMessage.Switched(way.since()));
+        } else if (switched.change().equals(applied)) {
+            leave(way, switched.change(), host.state);
+        } else if (switched.change().zxid() > way.since().zxid() && isMissed(from, switched.change())) {
+            leave(way, switched.change(), null);
+        }
+    }
+
+    private boolean isMissed(NodeId from, ProtocolSwitch change) {
+        boolean isFinished = applier.appliedSlot() > 0 && !isMigrating();
+        boolean mayStillApply = log.leader() != null
+                || log.chosenUpTo() > applier.appliedSlot()
+                || (applier.end() != null && applied == null);
+        return !isFinished
+                && !mayStillApply
+                && change.zxid() > host.state.zxid()
+                && (change.names(self, diskId) || change.concerns(log.membership(), from));
+    }
+
+    /** Returns the time at which {@link #endOfBatch} is due. */
+    public long deadline() {
+        return way == null || hasLeft ? Long.MAX_VALUE : reportAt;
+    }
+
+    /**
+     * Takes the next step of a switch.
+     *
+     * @param isIdle true if all commands that this server has proposed are applied
+     * @throws UnusableStateException if the log has ended, and this server cannot use ZAB
+     */
+    public void endOfBatch(long now, boolean isIdle) {
+        if (way == null) {
+            isRequested = false;
+            if (applier.end() != null) {
+                throw new UnusableStateException(
+                        "the ensemble has switched to ZAB: start this server with synod.protocol=zab");
+            }
+            return;
+        }
+        if (!log.isLeading()) {
+            isRequested = false;
+            proposedSlot = 0;
+        } else if (isRequested && isIdle && log.hasRoom()) {
+            isRequested = false;
+            propose(now, way);
+        }
+        Bytes end = applier.end();
+        if (end != null && applied == null) {
+            applied = decode(end);
+            log.recordProgress();
+            storedAt = log.persistedUpTo();
+        }
+        ProtocolSwitch change = applied;
+        if (now >= reportAt || (log.durableUpTo() >= storedAt && !hasStored(self))) {
+            reportAt = now + REPEAT_NANOS;
+            report(way);
+        }
+        if (change != null
+                && change.members().isQuorum(voter -> hasStored(voter) && change.names(voter, diskOf(voter)))) {
+            leave(way, change, host.state);
+        }
+    }
+
+    private boolean hasStored(NodeId server) {
+        PeerMessage.SwitchReport report = reports.get(server);
+        return report != null && report.hasStoredSwitch();
+    }
+
+    private long diskOf(NodeId server) {
+        PeerMessage.SwitchReport report = reports.get(server);
+        return report == null ? 0 : report.diskId();
+    }
+
+    private void propose(long now, WayBack back) {
+        if (obstacle(mayDropLocks) != null) {
+            return;
+        }
+        NodeNumbers diskIds = NodeNumbers.NONE;
+        for (NodeId member : log.membership().all()) {
+            diskIds = diskIds.with(member, diskOf(member));
+        }
+        long zxid = host.state.zxid() + 1;
+        ZabMembers members = new ZabMembers(back.fixedMembers() == null ? zxid : 0, log.membership());
+        ProtocolSwitch change = new ProtocolSwitch(zxid, ServerProtocol.ZAB, members, diskIds, applier.featureLevel());
+        proposedSlot = applier.appliedSlot() + 1;
+        log.propose(now, LogApplier.endAt(proposedSlot, change.encoded()));
+    }
+
+    private void report(WayBack back) {
+        Membership members = log.membership();
+        Membership fixed = back.fixedMembers();
+        PeerMessage.SwitchReport own = new PeerMessage.SwitchReport(
+                diskId,
+                host.isSteady.getAsBoolean() && (log.isVoting() || members.indexOf(self) < 0),
+                fixed == null || areSame(fixed, members),
+                log.durableUpTo() >= storedAt);
+        reports.put(self, own);
+        for (NodeId member : members.all()) {
+            if (!member.equals(self) && isMigrating()) {
+                peers.send(member, own);
+                if (!reports.containsKey(member)) {
+                    back.port().sendToElection(member, new ElectionMessage.Switched(back.since()));
+                }
+            }
+        }
+    }
+
+    private static boolean areSame(Membership inFile, Membership inLog) {
+        ServerList current = ServerList.of(inLog);
+        return inFile.all().equals(inLog.all())
+                && inFile.quorums().equals(inLog.quorums())
+                && ServerList.of(inFile).servers().stream().allMatch(line -> {
+                    ServerLine other = current.find(line.id());
+                    return other != null
+                            && other.mayBeAt(line.electionAddress())
+                            && other.peerAddress().port() == line.peerAddress().port();
+                });
+    }
+
+    private void leave(WayBack back, ProtocolSwitch change, @Nullable ZooKeeperState state) {
+        if (state != null && state.zxid() + 1 != change.zxid()) {
+            throw SwitchRule.LOG_ENDS.broken("the state has the zxid " + Zxid.text(state.zxid()));
+        }
+        if (!hasLeft) {
+            hasLeft = true;
+            back.port().leave(new ProtocolEnd(change, state, change.names(self, diskId)));
+        }
+    }
+
+    private static ProtocolSwitch decode(Bytes end) {
+        try {
+            return ProtocolSwitch.decode(end);
+        } catch (MalformedBytesException e) {
+            throw new InvariantViolationException("the end of the log cannot be read: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,463 @@
+package synod.replica.paxos;
+
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.Effects;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.multipaxos.ChosenMembership;
+import synod.multipaxos.ConsensusNote;
+import synod.multipaxos.ConsensusNote.ChangeRefusal;
+import synod.multipaxos.DiskReplacedException;
+import synod.multipaxos.Event;
+import synod.multipaxos.Message;
+import synod.multipaxos.MultiPaxos;
+import synod.multipaxos.PaxosSettings;
+import synod.multipaxos.Record;
+import synod.multipaxos.Value;
+import synod.multipaxos.VoterList;
+import synod.replica.log.JournalPort;
+import synod.replica.log.LogNote;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.PeerPort;
+import synod.replica.log.UnusableStateException;
+import synod.replica.wire.peer.PeerMessage;
+import synod.replica.wire.peer.ValueCodec;
+
+/**
+ * The ordered log on Multi-Paxos. It carries out the effects of the core: records go to the journal, and messages that rest
+ * on them leave when they are durable.
+ */
+public final class PaxosLog implements OrderedLog {
+    private final NodeId self;
+    private final Membership first;
+    private final MultiPaxos core;
+    private final PeerPort peers;
+    private final JournalPort journal;
+    private final Consumer<Note> notes;
+    private final boolean isLeaseEnough;
+    private final Outbox<PeerMessage> outbox;
+    private final AcceptedPositions accepted;
+    private final LargeAnswers largeAnswers;
+    private final JournalBacklog backlog = new JournalBacklog();
+    private final long maxBacklogBytes;
+    private final ArrayDeque<Event> events = new ArrayDeque<>();
+    private final ArrayDeque<Note> reports = new ArrayDeque<>();
+    private final CoreEffects effects = new CoreEffects();
+    private @Nullable Listener listener;
+    private long persisted;
+    private long durable;
+    private long eventAt;
+    private boolean isHeld;
+    private boolean wasFull;
+    private long memoryWaits;
+    /** The answer to the last change of the members; null if it was proposed. */
+    private @Nullable ChangeRefusal changeRefusal;
+
+    /**
+     * @param first the first members, which apply until the log has others
+     * @param core restored from the journal
+     * @param accepted the positions of accepted values that the applied state does not contain yet
+     * @param journalPosition the last position of the journal; everything up to it is durable
+     * @param isLeaseEnough true if a leader may answer {@link #readIndex} from its lease, without a quorum
+     * @param notes receives everything that the operator may want to know
+     */
+    PaxosLog(
+            NodeId self,
+            Membership first,
+            MultiPaxos core,
+            PaxosSettings settings,
+            AcceptedPositions accepted,
+            long journalPosition,
+            boolean isLeaseEnough,
+            PeerPort peers,
+            JournalPort journal,
+            Consumer<Note> notes) {
+        this.self = self;
+        this.first = first;
+        this.core = core;
+        this.largeAnswers = new LargeAnswers(settings);
+        // The waiting records share their bytes with the newest values of the log.
+        this.maxBacklogBytes = settings.unsavedBytes();
+        this.accepted = accepted;
+        this.persisted = journalPosition;
+        this.durable = journalPosition;
+        this.outbox = new Outbox<>(journalPosition);
+        this.isLeaseEnough = isLeaseEnough;
+        this.peers = peers;
+        this.journal = journal;
+        this.notes = notes;
+    }
+
+    @Override
+    public void start(Listener receiver) {
+        listener = receiver;
+    }
+
+    @Override
+    public void onMessage(long now, NodeId from, PeerMessage.Paxos message) {
+        if (waitsForDisk() && hasCommands(message.message())) {
+            // The leader repeats its proposals, and this server asks again for chosen values.
+            return;
+        }
+        step(now, new Event.Received(from, message.message()));
+    }
+
+    private boolean waitsForDisk() {
+        return isHeld || backlog.bytes() >= maxBacklogBytes;
+    }
+
+    private static boolean hasCommands(Message message) {
+        if (message instanceof Message.Accept accept) {
+            return accept.values().stream().anyMatch(value -> value instanceof Value.Command);
+        }
+        return message instanceof Message.Learned learned
+                && learned.entries().stream().anyMatch(entry -> entry.value() instanceof Value.Command);
+    }
+
+    @Override
+    public void onReceiving(long now, NodeId peer) {
+        step(now, new Event.Receiving(peer));
+    }
+
+    @Override
+    public void onLink(long now, NodeId peer, boolean isUp) {
+        largeAnswers.forget(peer);
+        step(now, isUp ? new Event.LinkUp(peer) : new Event.LinkDown(peer));
+    }
+
+    @Override
+    public void onTick(long now, long coin) {
+        step(now, new Event.Tick(coin));
+    }
+
+    @Override
+    public void onDurable(long now, long journalPosition) {
+        durable = Math.max(durable, journalPosition);
+        eventAt = now;
+        backlog.onDurable(durable, persisted);
+        outbox.onDurable(journalPosition, this::dispatch);
+        run(now);
+    }
+
+    @Override
+    public void propose(long now, Bytes command) {
+        step(now, new Event.Propose(command));
+    }
+
+    @Override
+    public void readIndex(long token) {
+        events.addLast(new Event.ReadIndex(token, isLeaseEnough));
+    }
+
+    @Override
+    public void transfer(long now, @Nullable NodeId to) {
+        if (core.isLeading()) {
+            step(now, new Event.Transfer(to));
+        }
+    }
+
+    @Override
+    public @Nullable ChangeRefusal changeMembership(long now, Membership membership, boolean isCheck) {
+        changeRefusal = null;
+        step(now, new Event.ChangeMembership(membership, isCheck));
+        return changeRefusal;
+    }
+
+    @Override
+    public boolean needsSnapshot() {
+        return core.memory().needsSnapshot();
+    }
+
+    @Override
+    public long snapshotRoomBytes() {
+        return core.memory().snapshotRoomBytes();
+    }
+
+    @Override
+    public long deliveredBytes() {
+        return core.memory().deliveredBytes();
+    }
+
+    @Override
+    public void holdCommands(boolean isNowHeld) {
+        isHeld = isNowHeld;
+        boolean isFull = waitsForDisk() || core.memory().isFull();
+        if (isFull && !wasFull) {
+            memoryWaits++;
+            notes.accept(new LogNote.WritesWait(memoryBytes()));
+        }
+        wasFull = isFull;
+    }
+
+    @Override
+    public long memoryBytes() {
+        return core.memory().bytes();
+    }
+
+    @Override
+    public long memoryWaits() {
+        return memoryWaits;
+    }
+
+    @Override
+    public long maxMemoryBytes() {
+        return core.memory().maxBytes();
+    }
+
+    @Override
+    public void onSnapshotSaved(long now, long slot) {
+        step(now, new Event.SnapshotSaved(slot));
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>The journal must still hold the promises and the identity, which are written once more here, and the values that
+     * were accepted for slots after the snapshot.
+     */
+    @Override
+    public long beginSnapshot() {
+        long needed = accepted.first(persisted + 1);
+        core.standingRecords().forEach(this::persist);
+        return needed;
+    }
+
+    @Override
+    public void recordProgress() {
+        persist(core.watermarkRecord());
+    }
+
+    private void step(long now, Event event) {
+        events.addLast(event);
+        run(now);
+    }
+
+    /** Runs all events, then all reports of the core, until both queues are empty. */
+    @Override
+    public void run(long now) {
+        while (true) {
+            Event event = events.pollFirst();
+            if (event != null) {
+                stepCore(now, event);
+                continue;
+            }
+            Note note = reports.pollFirst();
+            if (note == null) {
+                return;
+            }
+            notes.accept(note);
+            if (note instanceof ConsensusNote consensus) {
+                report(consensus);
+            }
+        }
+    }
+
+    private void stepCore(long now, Event event) {
+        eventAt = now;
+        try {
+            core.step(now, event, effects);
+        } catch (DiskReplacedException e) {
+            throw new UnusableStateException("this data folder is out of date: " + e.getMessage()
+                    + ". Start the server with the newer folder. If that is lost, move this one away: a server with an"
+                    + " empty folder copies the data from the others");
+        }
+    }
+
+    private Listener listener() {
+        Listener receiver = listener;
+        if (receiver == null) {
+            throw new IllegalStateException("the log has no listener yet");
+        }
+        return receiver;
+    }
+
+    private void report(ConsensusNote note) {
+        switch (note.kind()) {
+            case ELECTED -> listener().onLeading(true);
+            case STEPPED_DOWN -> listener().onLeading(false);
+            case LEADER_CHANGED -> listener().onLeader(((ConsensusNote.LeaderChanged) note).leader());
+            case READ_READY -> {
+                ConsensusNote.ReadReady ready = (ConsensusNote.ReadReady) note;
+                listener().onReadIndex(ready.token(), ready.slot());
+            }
+            case READ_REFUSED -> listener().onReadIndex(((ConsensusNote.ReadRefused) note).token(), -1);
+            case SEED_REJECTED -> listener().onWrongState();
+            case NEEDS_SNAPSHOT -> listener().onSnapshotNeeded(((ConsensusNote.NeedsSnapshot) note).from());
+            case PROPOSAL_DROPPED -> listener().onProposalsDropped();
+            case ENSEMBLE_FORMED -> listener().onFormed();
+            case MEMBERSHIP_CHANGE_REFUSED -> changeRefusal = ((ConsensusNote.MembershipChangeRefused) note).reason();
+            // Only the operator needs these.
+            case CAMPAIGNING,
+                    QUORUM_LOST,
+                    QUORUM_REGAINED,
+                    IGNORED,
+                    TRANSFER_FAILED,
+                    VALUE_LOST,
+                    SLOT_REPAIRED,
+                    RECOVERING,
+                    RECOVERED,
+                    PROMISES_LOST,
+                    MEMBERSHIP_CHANGED,
+                    MEMBERSHIP_COMPLETE -> {}
+        }
+    }
+
+    private void persist(Record entry) {
+        persisted++;
+        if (entry instanceof Record.Accepted value) {
+            accepted.add(value.slot(), persisted);
+            backlog.add(value.value().weight());
+        }
+        journal.persist(JournalEntries.of(entry));
+    }
+
+    /** Hands a message to its link, or back to this server through the queue of events. */
+    private void dispatch(NodeId to, PeerMessage message) {
+        if (!to.equals(self)) {
+            if (!(message instanceof PeerMessage.Paxos paxos) || largeAnswers.admits(eventAt, to, paxos.message())) {
+                peers.send(to, message);
+            }
+        } else if (message instanceof PeerMessage.Paxos paxos) {
+            events.addLast(new Event.Received(to, paxos.message()));
+        }
+    }
+
+    private void deliver(long slot, Value value) {
+        switch (value.kind()) {
+            case COMMAND -> listener().onCommand(slot, ((Value.Command) value).bytes());
+            case LEAD -> listener().onLeadership(slot);
+            case CONFIGURE -> listener().onMembership(slot, ((Value.Configure) value).membership());
+            case NO_OP -> listener().onEmptySlot(slot);
+            case DAMAGED -> throw new IllegalStateException("slot " + slot + " was delivered without its value");
+        }
+        accepted.onApplied(slot);
+    }
+
+    private final class CoreEffects implements Effects<Message, Record, Value> {
+        @Override
+        public void persist(Record entry) {
+            PaxosLog.this.persist(entry);
+        }
+
+        @Override
+        public void send(NodeId to, Message message) {
+            outbox.sendAfter(persisted, to, new PeerMessage.Paxos(message), PaxosLog.this::dispatch);
+        }
+
+        @Override
+        public void sendAhead(NodeId to, Message message) {
+            dispatch(to, new PeerMessage.Paxos(message));
+        }
+
+        @Override
+        public void deliver(long slot, Value value) {
+            PaxosLog.this.deliver(slot, value);
+        }
+
+        @Override
+        public void note(Note note) {
+            reports.addLast(note);
+        }
+    }
+
+    @Override
+    public long deadline() {
+        return core.deadline();
+    }
+
+    @Override
+    public @Nullable NodeId leader() {
+        return core.leader();
+    }
+
+    @Override
+    public boolean isLeading() {
+        return core.isLeading();
+    }
+
+    @Override
+    public boolean isLeaseValid(long now) {
+        return core.isLeaseValid(now);
+    }
+
+    @Override
+    public long unheardNanos() {
+        return core.unheardNanos();
+    }
+
+    @Override
+    public boolean isVoting() {
+        return core.isVoting();
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return core.hasRoom() && !waitsForDisk();
+    }
+
+    @Override
+    public long chosenUpTo() {
+        return core.chosenUpTo();
+    }
+
+    @Override
+    public long persistedUpTo() {
+        return persisted;
+    }
+
+    @Override
+    public long durableUpTo() {
+        return durable;
+    }
+
+    @Override
+    public long ensembleId() {
+        return core.identity().ensembleId();
+    }
+
+    @Override
+    public long round() {
+        return core.ballot().round();
+    }
+
+    @Override
+    public Membership deliveredMembership() {
+        ChosenMembership chosen = core.chosenMembership();
+        if (chosen != null) {
+            return chosen.membership();
+        }
+        VoterList voters = core.identity().firstVoters();
+        return voters == null || voters.equals(VoterList.of(first))
+                ? first
+                : voters.membership(first.observers(), first.addresses());
+    }
+
+    @Override
+    public Bytes snapshotState() {
+        ByteWriter out = new ByteWriter(64);
+        ValueCodec.encodeChosen(core.chosenMembership(), out);
+        return out.toBytes();
+    }
+
+    @Override
+    public Membership membership() {
+        return core.membership();
+    }
+
+    @Override
+    public long membershipSlot() {
+        ChosenMembership chosen = core.chosenMembership();
+        return chosen == null ? 0 : chosen.slot();
+    }
+
+    @Override
+    public long newestMembershipSlot() {
+        ChosenMembership recorded = core.identity().membership();
+        return Math.max(membershipSlot(), recorded == null ? 0 : recorded.slot());
+    }
+}

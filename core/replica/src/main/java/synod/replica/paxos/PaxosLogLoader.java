@@ -1,0 +1,258 @@
+package synod.replica.paxos;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalRecord;
+import synod.journal.LostRecords;
+import synod.journal.OpenedJournal;
+import synod.kernel.ByteReader;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.members.ServerList;
+import synod.multipaxos.ChosenMembership;
+import synod.multipaxos.Damage;
+import synod.multipaxos.MultiPaxos;
+import synod.multipaxos.PaxosSettings;
+import synod.multipaxos.Record;
+import synod.multipaxos.Restored;
+import synod.multipaxos.VoterList;
+import synod.paxos.Ballot;
+import synod.replica.log.JournalPort;
+import synod.replica.log.PeerPort;
+import synod.replica.log.UnusableStateException;
+import synod.replica.wire.peer.RecordCodec;
+import synod.replica.wire.peer.ValueCodec;
+import synod.replica.wire.quorum.ZabRecordCodec;
+
+/** Restores the log of Multi-Paxos from the records of the journal, and from what the journal has lost. */
+public final class PaxosLogLoader {
+    private record Placed(long position, Record entry) {}
+
+    private final NodeId self;
+    private final Membership configured;
+    private final PaxosSettings settings;
+    private final boolean isLeaseEnough;
+    private final List<Placed> records = new ArrayList<>();
+    private long lastSlot;
+    private Ballot impliedPromise = Ballot.ZERO;
+
+    /**
+     * @param configured the members that the configuration lists
+     * @param isLeaseEnough true if a leader may answer a question for the read index from its lease
+     */
+    public PaxosLogLoader(NodeId self, Membership configured, PaxosSettings settings, boolean isLeaseEnough) {
+        this.self = self;
+        this.configured = configured;
+        this.settings = settings;
+        this.isLeaseEnough = isLeaseEnough;
+    }
+
+    /**
+     * Takes the next record of the journal.
+     *
+     * @param snapshotSlot of the loaded snapshot; 0 without one
+     * @throws UnusableStateException if another version wrote it
+     */
+    public void record(long position, JournalRecord entry, long snapshotSlot) {
+        try {
+            Record decoded = RecordCodec.decode(entry.kind(), entry.slot(), entry.round(), entry.node(), entry.body());
+            if (decoded instanceof Record.Accepted value && value.slot() <= snapshotSlot) {
+                // The journal reaches back to older snapshots, and all its values would not fit into the memory. The
+                // snapshot contains the value, but not the promise that the acceptance implies.
+                if (value.ballot().isAbove(impliedPromise)) {
+                    impliedPromise = value.ballot();
+                    records.add(new Placed(position, new Record.Promised(impliedPromise)));
+                }
+            } else {
+                records.add(new Placed(position, decoded));
+            }
+        } catch (MalformedBytesException e) {
+            if (ZabRecordCodec.isKind(entry.kind())) {
+                throw UnusableStateException.ofZab();
+            }
+            throw new UnusableStateException("the journal's record " + position + " cannot be read (" + e.getMessage()
+                    + "): another version of Synod wrote it; start that version");
+        }
+    }
+
+    /**
+     * Refuses a configuration of a server alone if this disk voted with others. It has no port for them.
+     *
+     * @param atSnapshot the members that the snapshot names, or null
+     * @throws OtherVotersException if there are others
+     */
+    public void refuseMissingVoters(@Nullable Membership atSnapshot) {
+        VoterList recorded = recordedVoters(atSnapshot);
+        if (recorded != null
+                && recorded.voters().size() > 1
+                && configured.voters().size() == 1) {
+            throw new OtherVotersException(recorded);
+        }
+    }
+
+    /**
+     * Returns the first members of the ensemble. Only the disk knows them, because the configuration may have changed since.
+     */
+    private Membership firstMembers(@Nullable Membership atSnapshot, @Nullable ChosenMembership chosen) {
+        VoterList first = atSnapshot == null || chosen != null ? null : VoterList.of(atSnapshot);
+        for (Placed placed : records) {
+            if (placed.entry instanceof Record.Identified identified
+                    && identified.identity().quorums() != null) {
+                first = identified.identity().firstVoters();
+            }
+        }
+        if (first == null || first.equals(VoterList.of(configured))) {
+            return configured;
+        }
+        List<NodeId> observers = new ArrayList<>(configured.observers());
+        if (!observers.contains(self)) {
+            observers.add(self);
+            Collections.sort(observers);
+        }
+        // The configuration may list servers that are no members, for example after bin/synod detach.
+        Membership members = first.membership(observers, Bytes.EMPTY);
+        return first.membership(
+                observers, ServerList.of(configured).only(members).addresses());
+    }
+
+    /** Returns the voters of the journal, or of the snapshot if the journal lost them; null if no ensemble was formed. */
+    private @Nullable VoterList recordedVoters(@Nullable Membership atSnapshot) {
+        VoterList recorded = atSnapshot == null ? null : VoterList.of(atSnapshot);
+        for (Placed placed : records) {
+            if (placed.entry instanceof Record.Identified identified) {
+                VoterList voters = identified.identity().voters();
+                recorded = voters == null ? recorded : voters;
+            }
+        }
+        return recorded;
+    }
+
+    /** Returns the last slot of the journal, or the slot of the snapshot if the journal has no newer one. */
+    public long lastSlot() {
+        return lastSlot;
+    }
+
+    private static @Nullable ChosenMembership chosenMembership(Bytes snapshotState) {
+        try {
+            return snapshotState.length() == 0 ? null : ValueCodec.decodeChosen(new ByteReader(snapshotState));
+        } catch (MalformedBytesException e) {
+            throw new UnusableStateException("the members in the snapshot cannot be read (" + e.getMessage()
+                    + "): another version of Synod wrote it; start that version");
+        }
+    }
+
+    /**
+     * Restores the log.
+     *
+     * @param opened the journal and its damage
+     * @param snapshotSlot of the loaded snapshot; 0 without one
+     * @param hasSnapshot false if there is no snapshot
+     * @param atSnapshot the members that the snapshot names; null without one, or for a seed
+     * @param snapshotState what the log stored in the snapshot; empty without one, or for a seed
+     * @param seed the identity of the state if the snapshot is a seed; otherwise 0
+     * @param coin 64 random bits, drawn for this start alone
+     * @throws UnusableStateException if the data cannot be used and no other server can repair them
+     */
+    public PaxosLog start(
+            OpenedJournal opened,
+            long snapshotSlot,
+            boolean hasSnapshot,
+            @Nullable Membership atSnapshot,
+            Bytes snapshotState,
+            long seed,
+            PeerPort peers,
+            JournalPort journal,
+            Consumer<Note> notes,
+            long now,
+            long coin) {
+        Damage damage = damage(opened, snapshotSlot, hasSnapshot && seed == 0);
+        long firstPosition = opened.journal().firstPosition();
+        if (configured.voters().size() == 1 && !hasSnapshot && firstPosition > 1) {
+            throw new UnusableStateException("the journal begins at record " + firstPosition
+                    + " and there is no good snapshot of what came before; restore the data folder from a backup");
+        }
+        records.sort((a, b) -> Long.compare(a.position, b.position));
+        AcceptedPositions accepted = new AcceptedPositions();
+        List<Record> kept = new ArrayList<>(records.size());
+        lastSlot = snapshotSlot;
+        for (Placed placed : records) {
+            Record entry = placed.entry;
+            if (entry instanceof Record.Accepted value) {
+                accepted.add(value.slot(), placed.position);
+                lastSlot = Math.max(lastSlot, value.slot());
+            }
+            kept.add(entry);
+        }
+        ChosenMembership chosen = chosenMembership(snapshotState);
+        Membership first = firstMembers(atSnapshot, chosen);
+        Restored restored = new Restored(
+                first, snapshotSlot, chosen, kept, damage, seed, opened.isBlank() && (!hasSnapshot || seed != 0), coin);
+        MultiPaxos core = MultiPaxos.restore(self, settings, restored, now);
+        return new PaxosLog(
+                self,
+                first,
+                core,
+                settings,
+                accepted,
+                opened.journal().lastPosition(),
+                isLeaseEnough,
+                peers,
+                journal,
+                notes);
+    }
+
+    /**
+     * Returns the damage that the core must know. Values whose slot is known but whose bytes are lost are added to the
+     * records.
+     */
+    private Damage damage(OpenedJournal opened, long snapshotSlot, boolean hasOwnSnapshot) {
+        long generationBegan = lastGenerationChange();
+        Damage worst = Damage.NONE;
+        for (LostRecords lost : opened.damage()) {
+            if (lost instanceof LostRecords.Body body && body.kind() == RecordCodec.ACCEPTED) {
+                if (body.slot() > snapshotSlot) {
+                    worst = worst == Damage.RECORDS ? worst : Damage.VALUES;
+                    records.add(new Placed(body.position(), damagedEntry(body)));
+                }
+            } else if (lost.lastPosition() >= generationBegan) {
+                worst = Damage.RECORDS;
+            }
+        }
+        // If the journal is gone and the snapshots are still there, every promise is lost.
+        return opened.isBlank() && hasOwnSnapshot ? Damage.RECORDS : worst;
+    }
+
+    private static Record damagedEntry(LostRecords.Body body) {
+        try {
+            return RecordCodec.decodeDamaged(body.kind(), body.slot(), body.round(), body.node());
+        } catch (MalformedBytesException e) {
+            throw new UnusableStateException(
+                    "the journal's record " + body.position() + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Returns the position at which this server last began a new generation. Votes of earlier generations do not count any
+     * more, so damage before that position is repaired already.
+     */
+    private long lastGenerationChange() {
+        long generation = 0;
+        long position = 0;
+        for (Placed placed : records) {
+            if (placed.entry instanceof Record.Identified identified) {
+                long own = identified.identity().generations().of(self);
+                if (own > generation) {
+                    generation = own;
+                    position = placed.position;
+                }
+            }
+        }
+        return position;
+    }
+}

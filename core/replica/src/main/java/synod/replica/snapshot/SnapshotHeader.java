@@ -1,0 +1,55 @@
+package synod.replica.snapshot;
+
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
+import synod.replica.wire.peer.ValueCodec;
+
+/**
+ * The header of a snapshot. It says what a server may conclude from the snapshot.
+ *
+ * <pre>
+ * seed   = 0:1               the first state of a new ensemble
+ * member = 1:1  membership  length:4  state of the log:length
+ * </pre>
+ *
+ * @param membership the members from the snapshot's slot on; null for a seed
+ * @param logState see {@link synod.replica.log.OrderedLog#snapshotState}
+ */
+public record SnapshotHeader(@Nullable Membership membership, Bytes logState) {
+    private static final int SEED = 0;
+    private static final int MEMBER = 1;
+
+    /** First byte of the header of a server with ZAB. */
+    public static final int ZAB = 2;
+
+    /** Returns true if a new ensemble begins with this snapshot. */
+    boolean isSeed() {
+        return membership == null;
+    }
+
+    /** Returns the bytes of the header. */
+    public Bytes encode() {
+        ByteWriter out = new ByteWriter(128);
+        if (membership == null) {
+            out.writeByte(SEED);
+        } else {
+            out.writeByte(MEMBER);
+            ValueCodec.encode(membership, out);
+            out.writeSized(logState);
+        }
+        return out.toBytes();
+    }
+
+    static SnapshotHeader decode(Bytes bytes) throws MalformedBytesException {
+        ByteReader in = new ByteReader(bytes);
+        SnapshotHeader header = in.readByte() == SEED
+                ? new SnapshotHeader(null, Bytes.EMPTY)
+                : new SnapshotHeader(ValueCodec.decodeConfiguration(in), in.readSized());
+        in.end();
+        return header;
+    }
+}

@@ -1,0 +1,263 @@
+package synod.replica.wire.peer;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
+
+/** Encodes and decodes messages between servers. */
+public final class PeerCodec {
+    private static final int SUBMIT = 101;
+    private static final int TOUCHES = 102;
+    private static final int BARRIER = 103;
+    private static final int BARRIER_REPLY = 104;
+    private static final int SNAPSHOT_REQUEST = 105;
+    private static final int SNAPSHOT_CHUNK = 106;
+    private static final int STATE_DIGEST = 107;
+    private static final int SEND_AGAIN = 108;
+    private static final int FINISH_UPGRADE = 109;
+    private static final int CHANGE_MEMBERS = 110;
+    private static final int MEMBERS_ANSWER = 111;
+    private static final int LISTED_SERVERS = 112;
+    private static final int TRANSFER = 113;
+    private static final int SERVER_REPORT = 114;
+    private static final int LIMITS = 115;
+    private static final int PROGRESS = 116;
+    private static final int SWITCH_REPORT = 117;
+
+    private PeerCodec() {}
+
+    /** Appends a message. */
+    public static void encode(PeerMessage message, ByteWriter out) {
+        switch (message.kind()) {
+            case PAXOS -> PaxosCodec.encode(((PeerMessage.Paxos) message).message(), out);
+            case SUBMIT -> {
+                out.writeByte(SUBMIT);
+                out.writeSized(((PeerMessage.Submit) message).requestBatch());
+            }
+            case TOUCHES -> write((PeerMessage.Touches) message, out);
+            case BARRIER -> {
+                out.writeByte(BARRIER);
+                out.writeLong(((PeerMessage.Barrier) message).token());
+            }
+            case BARRIER_REPLY -> {
+                PeerMessage.BarrierReply reply = (PeerMessage.BarrierReply) message;
+                out.writeByte(BARRIER_REPLY);
+                out.writeLong(reply.token());
+                out.writeLong(reply.slot());
+            }
+            case SNAPSHOT_REQUEST -> write((PeerMessage.SnapshotRequest) message, out);
+            case SNAPSHOT_CHUNK -> write((PeerMessage.SnapshotChunk) message, out);
+            case STATE_DIGEST -> {
+                PeerMessage.StateDigest digest = (PeerMessage.StateDigest) message;
+                out.writeByte(STATE_DIGEST);
+                out.writeLong(digest.slot());
+                out.writeLong(digest.digest());
+            }
+            case LIMITS -> write((PeerMessage.Limits) message, out);
+            case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
+            case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
+            case CHANGE_MEMBERS -> {
+                PeerMessage.ChangeMembers change = (PeerMessage.ChangeMembers) message;
+                out.writeByte(CHANGE_MEMBERS);
+                out.writeLong(change.token());
+                out.writeBoolean(change.isCheck());
+                out.writeLong(change.replacedSlot());
+                ValueCodec.encode(change.members(), out);
+            }
+            case MEMBERS_ANSWER -> {
+                PeerMessage.MembersAnswer answer = (PeerMessage.MembersAnswer) message;
+                out.writeByte(MEMBERS_ANSWER);
+                out.writeLong(answer.token());
+                out.writeByte(answer.verdict().code());
+            }
+            case LISTED_SERVERS -> {
+                PeerMessage.ListedServers listed = (PeerMessage.ListedServers) message;
+                out.writeByte(LISTED_SERVERS);
+                out.writeSized(listed.text());
+            }
+            case SERVER_REPORT -> {
+                PeerMessage.ServerReport report = (PeerMessage.ServerReport) message;
+                out.writeByte(SERVER_REPORT);
+                out.writeBoolean(report.isShort());
+                out.writeBoolean(report.isSick());
+                out.writeLong(report.fsyncMicros());
+                out.writeLong(report.backupMillis());
+            }
+            case SWITCH_REPORT -> {
+                PeerMessage.SwitchReport report = (PeerMessage.SwitchReport) message;
+                out.writeByte(SWITCH_REPORT);
+                out.writeLong(report.diskId());
+                out.writeBoolean(report.isInSync());
+                out.writeBoolean(report.knowsMembers());
+                out.writeBoolean(report.hasStoredSwitch());
+            }
+            case PROGRESS -> {
+                PeerMessage.Progress progress = (PeerMessage.Progress) message;
+                out.writeByte(PROGRESS);
+                out.writeLong(progress.appliedSlot());
+                out.writeLong(progress.completeSlot());
+                out.writeBoolean(progress.isVoting());
+                out.writeBoolean(progress.isFileNew());
+                out.writeLong(progress.requestNanos());
+                out.writeBoolean(progress.isCatchingUp());
+                out.writeSized(progress.release());
+            }
+            case TRANSFER -> {
+                NodeId to = ((PeerMessage.Transfer) message).to();
+                out.writeByte(TRANSFER);
+                out.writeBoolean(to != null);
+                if (to != null) {
+                    Fields.writeNode(to, out);
+                }
+            }
+        }
+    }
+
+    private static void write(PeerMessage.Touches touches, ByteWriter out) {
+        out.writeByte(TOUCHES);
+        out.writeInt(touches.sessions().length);
+        for (long session : touches.sessions()) {
+            out.writeLong(session);
+        }
+    }
+
+    private static void write(PeerMessage.Limits limits, ByteWriter out) {
+        out.writeByte(LIMITS);
+        out.writeBoolean(limits.isAnswer());
+        out.writeInt(limits.entries().size());
+        for (PeerMessage.Limits.Entry entry : limits.entries()) {
+            out.writeSized(entry.name());
+            out.writeLong(entry.value());
+        }
+    }
+
+    private static void write(PeerMessage.SnapshotRequest request, ByteWriter out) {
+        out.writeByte(SNAPSHOT_REQUEST);
+        out.writeLong(request.slot());
+        out.writeLong(request.offset());
+        out.writeInt(request.max());
+    }
+
+    private static void write(PeerMessage.SnapshotChunk chunk, ByteWriter out) {
+        out.writeByte(SNAPSHOT_CHUNK);
+        out.writeLong(chunk.slot());
+        out.writeLong(chunk.offset());
+        out.writeLong(chunk.total());
+        out.writeSized(chunk.bytes());
+    }
+
+    /**
+     * Decodes a byte string that contains exactly one message. Payloads are slices of it.
+     *
+     * @throws MalformedBytesException if it does not
+     */
+    public static PeerMessage decode(Bytes bytes) throws MalformedBytesException {
+        ByteReader in = new ByteReader(bytes);
+        PeerMessage message = decode(in);
+        in.end();
+        return message;
+    }
+
+    private static PeerMessage decode(ByteReader in) throws MalformedBytesException {
+        int kind = in.readByte();
+        return switch (kind) {
+            case SUBMIT -> new PeerMessage.Submit(in.readSized());
+            case TOUCHES -> decodeTouches(in);
+            case BARRIER -> new PeerMessage.Barrier(in.readLong());
+            case BARRIER_REPLY -> new PeerMessage.BarrierReply(in.readLong(), in.readLong());
+            case SNAPSHOT_REQUEST ->
+                new PeerMessage.SnapshotRequest(Fields.readSlot(in), Fields.readNatural(in), readMax(in));
+            case SNAPSHOT_CHUNK -> decodeChunk(in);
+            case STATE_DIGEST -> new PeerMessage.StateDigest(Fields.readSlot(in), in.readLong());
+            case LIMITS -> decodeLimits(in);
+            case SEND_AGAIN -> new PeerMessage.SendAgain();
+            case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();
+            case CHANGE_MEMBERS ->
+                new PeerMessage.ChangeMembers(
+                        in.readLong(), Fields.readFlag(in), Fields.readNatural(in), ValueCodec.decodeConfiguration(in));
+            case MEMBERS_ANSWER -> new PeerMessage.MembersAnswer(in.readLong(), readVerdict(in));
+            case LISTED_SERVERS -> new PeerMessage.ListedServers(readText(in));
+            case SERVER_REPORT ->
+                new PeerMessage.ServerReport(
+                        Fields.readFlag(in), Fields.readFlag(in), Fields.readNatural(in), Fields.readNatural(in));
+            case SWITCH_REPORT ->
+                new PeerMessage.SwitchReport(
+                        in.readLong(), Fields.readFlag(in), Fields.readFlag(in), Fields.readFlag(in));
+            case PROGRESS ->
+                new PeerMessage.Progress(
+                        Fields.readNatural(in),
+                        Fields.readNatural(in),
+                        Fields.readFlag(in),
+                        Fields.readFlag(in),
+                        Fields.readNatural(in),
+                        Fields.readFlag(in),
+                        readText(in));
+            case TRANSFER -> new PeerMessage.Transfer(Fields.readFlag(in) ? Fields.readNode(in) : null);
+            default -> new PeerMessage.Paxos(PaxosCodec.decode(kind, in));
+        };
+    }
+
+    private static PeerMessage decodeTouches(ByteReader in) throws MalformedBytesException {
+        long[] sessions = new long[in.readCount(Long.BYTES)];
+        for (int i = 0; i < sessions.length; i++) {
+            sessions[i] = in.readLong();
+        }
+        return new PeerMessage.Touches(sessions);
+    }
+
+    private static PeerMessage decodeLimits(ByteReader in) throws MalformedBytesException {
+        boolean isAnswer = Fields.readFlag(in);
+        int count = in.readCount(Integer.BYTES + Long.BYTES);
+        if (count > PeerMessage.Limits.MAX_ENTRIES) {
+            throw new MalformedBytesException(count + " limits in one message");
+        }
+        List<PeerMessage.Limits.Entry> entries = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            entries.add(new PeerMessage.Limits.Entry(in.readSized().compact(), Fields.readNatural(in)));
+        }
+        return new PeerMessage.Limits(isAnswer, entries);
+    }
+
+    private static PeerMessage decodeChunk(ByteReader in) throws MalformedBytesException {
+        long slot = Fields.readSlot(in);
+        long offset = Fields.readNatural(in);
+        long total = Fields.readNatural(in);
+        Bytes bytes = in.readSized();
+        if (offset > total - bytes.length()) {
+            throw new MalformedBytesException("a piece of " + bytes.length() + " bytes at " + offset + " of " + total);
+        }
+        return new PeerMessage.SnapshotChunk(slot, offset, total, bytes);
+    }
+
+    private static Verdict readVerdict(ByteReader in) throws MalformedBytesException {
+        int code = in.readByte();
+        for (Verdict verdict : Verdict.values()) {
+            if (verdict.code() == code) {
+                return verdict;
+            }
+        }
+        throw new MalformedBytesException("unknown verdict: " + code);
+    }
+
+    private static Bytes readText(ByteReader in) throws MalformedBytesException {
+        Bytes text = in.readSized();
+        if (text.length() > Membership.MAX_ADDRESSES) {
+            throw new MalformedBytesException("a text of " + text.length() + " bytes");
+        }
+        return text.compact();
+    }
+
+    private static int readMax(ByteReader in) throws MalformedBytesException {
+        int max = in.readInt();
+        if (max < 0) {
+            throw new MalformedBytesException("a negative length: " + max);
+        }
+        return max;
+    }
+}

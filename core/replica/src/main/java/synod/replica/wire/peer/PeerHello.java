@@ -1,0 +1,170 @@
+package synod.replica.wire.peer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.LevelRange;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.NodeId;
+import synod.kernel.Quorums;
+
+/**
+ * The first bytes that each server sends on a connection between two servers.
+ *
+ * <pre>
+ *  0       8        10        12      14            22     24   26      27       155       159           167      175
+ *  +-------+--------+---------+-------+-------------+------+----+-------+--------+---------+-------------+--------+
+ *  | magic | lowest | highest | level | ensemble id | from | to | count | voters | quorums | incarnation | linked |
+ *  +-------+--------+---------+-------+-------------+------+----+-------+--------+---------+-------------+--------+
+ *
+ *  175     191     207
+ *  +-------+-------+
+ *  | start | known |
+ *  +-------+-------+
+ * </pre>
+ *
+ * <p>Every release understands the first 14 bytes. The rest may depend on the feature level.
+ *
+ * @param supported the feature levels that the sender's release supports; {@code lowest} and {@code highest} above
+ * @param level the feature level of the sender's state; 0 if it has none yet
+ * @param ensembleId the ensemble of the sender; 0 if it does not know its ensemble yet
+ * @param from the sender
+ * @param to the intended receiver
+ * @param voters the servers whose votes the sender counts, in ascending order; encoded as 64 numbers of two bytes, with
+ *     zeros after the last voter
+ * @param quorums the {@link #checksum} of the sender's quorums
+ * @param incarnation a random number of the sender's process, not 0
+ * @param linked the incarnation of the process with the receiver's number from which the sender gets messages; 0 for none
+ * @param start the present start of the sender
+ * @param known the last start of the receiver that the sender knows
+ */
+public record PeerHello(
+        LevelRange supported,
+        int level,
+        long ensembleId,
+        NodeId from,
+        NodeId to,
+        List<NodeId> voters,
+        int quorums,
+        long incarnation,
+        long linked,
+        Start start,
+        Start known) {
+    /**
+     * One start of a server.
+     *
+     * @param folder a random number of its data folder
+     * @param number grows with each start on this folder
+     */
+    public record Start(long folder, long number) {
+        /** No start is known. */
+        public static final Start NONE = new Start(0, 0);
+    }
+
+    /** The length of a hello in bytes. */
+    public static final int LENGTH = 207;
+
+    /** The number of bytes that {@link #checkMagic} reads. */
+    public static final int MAGIC_LENGTH = 8;
+
+    /** The text "SYNODPEE". It distinguishes servers from clients that connect to the wrong port. */
+    private static final long MAGIC = 0x53594e4f44504545L;
+
+    /** Copies the list. */
+    public PeerHello {
+        voters = List.copyOf(voters);
+    }
+
+    /** Returns a checksum of the quorums, to compare them between servers. */
+    public static int checksum(Quorums quorums) {
+        ByteWriter out = new ByteWriter(64);
+        ValueCodec.encode(quorums, out);
+        CRC32C checksum = new CRC32C();
+        checksum.update(out.array(), 0, out.length());
+        return (int) checksum.getValue();
+    }
+
+    /** Appends the {@link #LENGTH} bytes of this hello. */
+    public void encode(ByteWriter out) {
+        out.writeLong(MAGIC);
+        writeShort(supported.lowest(), out);
+        writeShort(supported.highest(), out);
+        writeShort(level, out);
+        out.writeLong(ensembleId);
+        writeShort(from.value(), out);
+        writeShort(to.value(), out);
+        out.writeByte(voters.size());
+        for (int i = 0; i < Quorums.MAX_VOTERS; i++) {
+            writeShort(i < voters.size() ? voters.get(i).value() : 0, out);
+        }
+        out.writeInt(quorums);
+        out.writeLong(incarnation);
+        out.writeLong(linked);
+        for (Start each : List.of(start, known)) {
+            out.writeLong(each.folder());
+            out.writeLong(each.number());
+        }
+    }
+
+    /**
+     * Reads the first bytes of a hello. A client that connects to the wrong port is refused at once, because it may never
+     * send a complete hello.
+     *
+     * @throws MalformedBytesException if the sender is not a Synod server
+     */
+    public static void checkMagic(ByteReader in) throws MalformedBytesException {
+        if (in.readLong() != MAGIC) {
+            throw new MalformedBytesException(
+                    "this is not a server of Synod: the connection does not begin with its mark");
+        }
+    }
+
+    /**
+     * Reads a hello. A release without a common feature level is not refused here: the caller reports it to the operator.
+     *
+     * @throws MalformedBytesException if the bytes are not a hello
+     */
+    public static PeerHello decode(ByteReader in) throws MalformedBytesException {
+        checkMagic(in);
+        int lowest = readShort(in);
+        int highest = readShort(in);
+        if (lowest < 1 || highest < lowest) {
+            throw new MalformedBytesException("impossible feature levels: " + lowest + " to " + highest);
+        }
+        int level = readShort(in);
+        long ensembleId = in.readLong();
+        NodeId from = NodeId.of(readShort(in));
+        NodeId to = NodeId.of(readShort(in));
+        int count = in.readByte();
+        List<NodeId> voters = new ArrayList<>();
+        for (int i = 0; i < Quorums.MAX_VOTERS; i++) {
+            NodeId voter = NodeId.of(readShort(in));
+            if (i < count) {
+                voters.add(voter);
+            }
+        }
+        return new PeerHello(
+                new LevelRange(lowest, highest),
+                level,
+                ensembleId,
+                from,
+                to,
+                voters,
+                in.readInt(),
+                in.readLong(),
+                in.readLong(),
+                new Start(in.readLong(), in.readLong()),
+                new Start(in.readLong(), in.readLong()));
+    }
+
+    private static void writeShort(int value, ByteWriter out) {
+        out.writeByte(value >>> Byte.SIZE);
+        out.writeByte(value & 0xff);
+    }
+
+    private static int readShort(ByteReader in) throws MalformedBytesException {
+        return in.readByte() << Byte.SIZE | in.readByte();
+    }
+}

@@ -1,0 +1,330 @@
+package synod.replica.wire.peer;
+
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.multipaxos.Message;
+
+/** A message from one server to another. */
+public sealed interface PeerMessage {
+    /** Returns the kind of this message. */
+    Kind kind();
+
+    /**
+     * Kinds of messages. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs work.
+     */
+    enum Kind {
+        PAXOS,
+        SUBMIT,
+        SEND_AGAIN,
+        FINISH_UPGRADE,
+        TOUCHES,
+        BARRIER,
+        BARRIER_REPLY,
+        SNAPSHOT_REQUEST,
+        SNAPSHOT_CHUNK,
+        STATE_DIGEST,
+        LIMITS,
+        CHANGE_MEMBERS,
+        MEMBERS_ANSWER,
+        LISTED_SERVERS,
+        TRANSFER,
+        SERVER_REPORT,
+        PROGRESS,
+        SWITCH_REPORT
+    }
+
+    /**
+     * A message of Multi-Paxos.
+     *
+     * @param message the message
+     */
+    record Paxos(Message message) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.PAXOS;
+        }
+    }
+
+    /**
+     * Writes of the sender's clients, for the leader to order.
+     *
+     * @param requestBatch the writes, in a format that the replica defines
+     */
+    record Submit(Bytes requestBatch) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.SUBMIT;
+        }
+    }
+
+    /**
+     * Asks a server to send all batches and barriers again that have no answer yet. A leader sends it when it starts to accept
+     * requests, and when a batch of the receiver is missing.
+     */
+    record SendAgain() implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.SEND_AGAIN;
+        }
+    }
+
+    /**
+     * Asks the leader to raise the feature level as soon as all servers support a higher one. An operator has finished an
+     * upgrade.
+     */
+    record FinishUpgrade() implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.FINISH_UPGRADE;
+        }
+    }
+
+    /**
+     * Reports the sessions whose clients were active at the sender since its last report.
+     *
+     * @param sessions the ids; the caller must not change the array afterwards
+     */
+    @SuppressWarnings("ArrayRecordComponent") // An array is faster here. The methods below compare its content.
+    record Touches(long[] sessions) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.TOUCHES;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Touches touches && Arrays.equals(sessions, touches.sessions);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(sessions);
+        }
+
+        @Override
+        public String toString() {
+            return "Touches" + Arrays.toString(sessions);
+        }
+    }
+
+    /**
+     * Asks the leader for the slot that a server must have applied before it answers the reads that wait for this barrier.
+     *
+     * @param token identifies the barrier in the reply
+     */
+    record Barrier(long token) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.BARRIER;
+        }
+    }
+
+    /**
+     * Answer to a barrier.
+     *
+     * @param token the token of the barrier
+     * @param slot the slot to wait for; negative if the sender is not the leader
+     */
+    record BarrierReply(long token, long slot) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.BARRIER_REPLY;
+        }
+    }
+
+    /**
+     * Asks for a part of the newest snapshot at or above a slot.
+     *
+     * @param slot the lowest slot for the first part; for later parts, the slot of the first reply
+     * @param offset the offset of the part in the file
+     * @param max the maximum length of the part in bytes
+     */
+    record SnapshotRequest(long slot, long offset, int max) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.SNAPSHOT_REQUEST;
+        }
+    }
+
+    /**
+     * A part of a snapshot.
+     *
+     * @param slot the slot of the snapshot
+     * @param offset the offset of the part in the file
+     * @param total the length of the file in bytes
+     * @param bytes the part; empty if the sender does not have this snapshot any more
+     */
+    record SnapshotChunk(long slot, long offset, long total, Bytes bytes) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.SNAPSHOT_CHUNK;
+        }
+    }
+
+    /**
+     * The running digest of the sender's state, for comparison.
+     *
+     * @param slot the last slot that is included
+     * @param digest the digest
+     */
+    record StateDigest(long slot, long digest) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.STATE_DIGEST;
+        }
+    }
+
+    /**
+     * Asks the leader to propose other members.
+     *
+     * @param token identifies the request in the answer
+     * @param isCheck true to ask only whether the leader could propose them now
+     * @param replacedSlot slot of the members that the sender knows; the leader refuses if it knows newer ones
+     * @param members the wanted members
+     */
+    record ChangeMembers(long token, boolean isCheck, long replacedSlot, Membership members) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.CHANGE_MEMBERS;
+        }
+    }
+
+    /** Answer to {@link ChangeMembers}. */
+    record MembersAnswer(long token, Verdict verdict) implements PeerMessage {
+        /** The decision of the leader. */
+        public enum Verdict {
+            /** It has proposed them, or could do so. */
+            ACCEPTED(0),
+            /** It does not lead. */
+            NOT_LEADING(1),
+            /** It knows newer members than the sender. */
+            OUTDATED(2),
+            /** An earlier change is not complete. */
+            IN_PROGRESS(3),
+            /** No quorum of the wanted voters is connected. */
+            NO_QUORUM(4),
+            /** A new voter is not connected, or has not caught up. */
+            VOTER_BEHIND(5);
+
+            private final int code;
+
+            Verdict(int code) {
+                this.code = code;
+            }
+
+            /** Returns the number in an encoded message. */
+            int code() {
+                return code;
+            }
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.MEMBERS_ANSWER;
+        }
+    }
+
+    /**
+     * Reports the servers in the sender's configuration file.
+     *
+     * @param text the lines of the servers
+     */
+    record ListedServers(Bytes text) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.LISTED_SERVERS;
+        }
+    }
+
+    /**
+     * Reports the progress of the sender, several times a second.
+     *
+     * @param appliedSlot the last slot that it has applied
+     * @param completeSlot the slot of the newest membership whose change it knows to be complete
+     * @param isVoting false if it is no voter, or recovers
+     * @param isFileNew true if its configuration file was edited since the members last changed
+     * @param requestNanos the age of the change of the members that it was asked for; 0 for none
+     * @param isCatchingUp true if that change waits for a new voter
+     * @param release the version of its software
+     */
+    record Progress(
+            long appliedSlot,
+            long completeSlot,
+            boolean isVoting,
+            boolean isFileNew,
+            long requestNanos,
+            boolean isCatchingUp,
+            Bytes release)
+            implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.PROGRESS;
+        }
+    }
+
+    /**
+     * Asks the leader to hand leadership over.
+     *
+     * @param to the next leader; null for the voter that has the most of the log
+     */
+    record Transfer(@Nullable NodeId to) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.TRANSFER;
+        }
+    }
+
+    /**
+     * Report of a server about its disks, every second.
+     *
+     * @param isShort true if a disk is almost full
+     * @param isSick true if the server has given leadership away because of its disk
+     * @param fsyncMicros the present duration of an fsync
+     * @param backupMillis the time of the last backup of the ensemble, in milliseconds since 1970; 0 for none
+     */
+    record ServerReport(boolean isShort, boolean isSick, long fsyncMicros, long backupMillis) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.SERVER_REPORT;
+        }
+    }
+
+    /**
+     * The requests of a server for limits, or the answer of the leader.
+     *
+     * @param isAnswer true if the values are parts of a million that the receiver may use; false if they are numbers of requests
+     * @param entries at most {@value #MAX_ENTRIES}
+     */
+    record Limits(boolean isAnswer, List<Entry> entries) implements PeerMessage {
+        /** The maximum number of limits in one message. */
+        public static final int MAX_ENTRIES = 1_000;
+
+        /** The value for one limit, by its name. */
+        public record Entry(Bytes name, long value) {}
+
+        @Override
+        public Kind kind() {
+            return Kind.LIMITS;
+        }
+    }
+
+    /**
+     * The sender can go back to ZAB. Servers repeat this report until the migration is finished.
+     *
+     * @param diskId random number of its journal
+     * @param isInSync true if it has the state and, as a voter, votes
+     * @param knowsMembers true if it would have the present members with ZAB too
+     * @param hasStoredSwitch true if it has applied the switch, and would apply it again after a restart
+     */
+    record SwitchReport(long diskId, boolean isInSync, boolean knowsMembers, boolean hasStoredSwitch)
+            implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.SWITCH_REPORT;
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package synod.replica.wire.peer;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Quorums;
+import synod.multipaxos.ChosenMembership;
+import synod.multipaxos.NodeNumbers;
+import synod.multipaxos.Record;
+import synod.multipaxos.ReplicaIdentity;
+import synod.multipaxos.Value;
+import synod.paxos.Ballot;
+
+/**
+ * Encodes and decodes the durable records of the log. The journal stores the kind, the slot and the ballot as the
+ * identity of a record. The identity is known even if the body is damaged.
+ */
+public final class RecordCodec {
+    /** The number for {@link Record.Promised}. It has only a ballot and no body. */
+    public static final int PROMISED = 1;
+
+    /** The number for {@link Record.Accepted}. It has a slot and a ballot, and the body is the value. */
+    public static final int ACCEPTED = 2;
+
+    /** The number for {@link Record.ChosenUpTo}. It has a slot. The body is {@code above}, or empty for 0. */
+    public static final int CHOSEN_UP_TO = 3;
+
+    /** The number for {@link Record.Identified}. It has only a body. */
+    public static final int IDENTIFIED = 4;
+
+    private RecordCodec() {}
+
+    /** Returns the number for the kind of a record. */
+    public static int kind(Record entry) {
+        return switch (entry.kind()) {
+            case PROMISED -> PROMISED;
+            case ACCEPTED -> ACCEPTED;
+            case CHOSEN_UP_TO -> CHOSEN_UP_TO;
+            case IDENTIFIED -> IDENTIFIED;
+        };
+    }
+
+    /** Returns the slot of a record; 0 if it has none. */
+    public static long slot(Record entry) {
+        return switch (entry.kind()) {
+            case ACCEPTED -> ((Record.Accepted) entry).slot();
+            case CHOSEN_UP_TO -> ((Record.ChosenUpTo) entry).slot();
+            case PROMISED, IDENTIFIED -> 0;
+        };
+    }
+
+    /** Returns the ballot of a record; {@link Ballot#ZERO} if it has none. */
+    public static Ballot ballot(Record entry) {
+        return switch (entry.kind()) {
+            case PROMISED -> ((Record.Promised) entry).ballot();
+            case ACCEPTED -> ((Record.Accepted) entry).ballot();
+            case CHOSEN_UP_TO, IDENTIFIED -> Ballot.ZERO;
+        };
+    }
+
+    /** Returns the encoded body of a record. */
+    public static Bytes body(Record entry) {
+        return switch (entry.kind()) {
+            case ACCEPTED -> ValueCodec.encode(((Record.Accepted) entry).value());
+            case IDENTIFIED -> encode(((Record.Identified) entry).identity());
+            case CHOSEN_UP_TO -> encodeAbove(((Record.ChosenUpTo) entry).above());
+            case PROMISED -> Bytes.EMPTY;
+        };
+    }
+
+    /** Earlier releases ignore this body, so they still read the journal. */
+    private static Bytes encodeAbove(long slot) {
+        if (slot == 0) {
+            return Bytes.EMPTY;
+        }
+        ByteWriter out = new ByteWriter(Long.BYTES);
+        out.writeLong(slot);
+        return out.toBytes();
+    }
+
+    private static Bytes encode(ReplicaIdentity identity) {
+        ByteWriter out = new ByteWriter(64);
+        out.writeLong(identity.diskId());
+        out.writeInt(identity.founderDiskIds().size());
+        for (long pledge : identity.founderDiskIds()) {
+            out.writeLong(pledge);
+        }
+        Fields.writeNumbers(identity.diskIds(), out);
+        Quorums quorums = identity.quorums();
+        ValueCodec.encodeChosen(identity.membership(), out);
+        out.writeBoolean(quorums != null);
+        if (quorums != null) {
+            ValueCodec.encode(quorums, out);
+        }
+        Fields.writeNumbers(identity.generations(), out);
+        out.writeBoolean(identity.isVoting());
+        return out.toBytes();
+    }
+
+    /**
+     * Decodes a record from its parts.
+     *
+     * @throws MalformedBytesException if the parts are not a valid record
+     */
+    public static Record decode(int kind, long slot, long round, int node, Bytes body) throws MalformedBytesException {
+        return switch (kind) {
+            case PROMISED -> new Record.Promised(Fields.ballot(round, node));
+            case ACCEPTED ->
+                new Record.Accepted(Fields.ballot(round, node), Fields.slot(slot), ValueCodec.decode(body));
+            case CHOSEN_UP_TO ->
+                new Record.ChosenUpTo(
+                        Fields.slot(slot), body.length() == 0 ? 0 : Fields.slot(new ByteReader(body).readLong()));
+            case IDENTIFIED -> new Record.Identified(decodeIdentity(body));
+            default -> throw new MalformedBytesException("unknown kind of record: " + kind);
+        };
+    }
+
+    /**
+     * Returns the record for a damaged body. An accepted slot becomes a record with the value {@link Value.Damaged}.
+     * For any other kind the content is lost, and the replica must recover from a lost disk.
+     *
+     * @throws MalformedBytesException if the record is not {@link #ACCEPTED}, or its identity is invalid
+     */
+    public static Record.Accepted decodeDamaged(int kind, long slot, long round, int node)
+            throws MalformedBytesException {
+        if (kind != ACCEPTED) {
+            throw new MalformedBytesException("damaged body of a record of kind " + kind);
+        }
+        return new Record.Accepted(Fields.ballot(round, node), Fields.slot(slot), Value.DAMAGED);
+    }
+
+    private static ReplicaIdentity decodeIdentity(Bytes body) throws MalformedBytesException {
+        ByteReader in = new ByteReader(body);
+        long diskId = in.readLong();
+        int count = in.readCount(Long.BYTES);
+        List<Long> founderDiskIds = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            founderDiskIds.add(in.readLong());
+        }
+        NodeNumbers diskIds = Fields.readNumbers(in);
+        ChosenMembership membership = ValueCodec.decodeChosen(in);
+        Quorums quorums = Fields.readFlag(in) ? decodeQuorums(diskIds.size(), in) : null;
+        NodeNumbers generations = Fields.readNumbers(in);
+        boolean isVoting = Fields.readFlag(in);
+        in.end();
+        return identity(diskId, founderDiskIds, diskIds, quorums, membership, generations, isVoting);
+    }
+
+    private static ReplicaIdentity identity(
+            long diskId,
+            List<Long> founderDiskIds,
+            NodeNumbers diskIds,
+            @Nullable Quorums quorums,
+            @Nullable ChosenMembership membership,
+            NodeNumbers generations,
+            boolean isVoting)
+            throws MalformedBytesException {
+        try {
+            return new ReplicaIdentity(diskId, founderDiskIds, diskIds, quorums, membership, generations, isVoting);
+        } catch (IllegalArgumentException contradiction) {
+            throw new MalformedBytesException("invalid identity: " + contradiction.getMessage());
+        }
+    }
+
+    private static Quorums decodeQuorums(int voters, ByteReader in) throws MalformedBytesException {
+        try {
+            return ValueCodec.decodeQuorums(voters, in);
+        } catch (IllegalArgumentException contradiction) {
+            throw new MalformedBytesException(
+                    "not the quorums of " + voters + " voters: " + contradiction.getMessage());
+        }
+    }
+}

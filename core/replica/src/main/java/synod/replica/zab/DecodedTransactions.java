@@ -1,0 +1,60 @@
+package synod.replica.zab;
+
+import synod.kernel.InvariantViolationException;
+import synod.kernel.LongMap;
+import synod.kernel.MalformedBytesException;
+import synod.replica.wire.quorum.ZabTransactions;
+import synod.wire.zookeeper.OrderedTransaction;
+import synod.wire.zookeeper.TransactionCodec;
+import synod.zab.Message;
+import synod.zab.Transaction;
+
+/**
+ * Transactions that are not delivered yet. They are decoded when they arrive, because the connection with a malformed one
+ * must end.
+ */
+final class DecodedTransactions {
+    private final LongMap<OrderedTransaction> byZxid = new LongMap<>();
+
+    void clear() {
+        byZxid.clear();
+    }
+
+    /** Adds a transaction of this server. */
+    void put(OrderedTransaction transaction) {
+        byZxid.put(transaction.zxid(), transaction);
+    }
+
+    /**
+     * Decodes the transaction in a message from the leader, if there is one.
+     *
+     * @throws MalformedBytesException if it cannot be decoded
+     */
+    void onMessage(Message message) throws MalformedBytesException {
+        Transaction transaction = switch (message.kind()) {
+            case PROPOSAL -> ((Message.Proposal) message).transaction();
+            case INFORM -> ((Message.Inform) message).transaction();
+            default -> null;
+        };
+        if (transaction != null && ZabTransactions.switchIn(transaction) == null) {
+            OrderedTransaction content = TransactionCodec.decode(transaction.data());
+            if (content.zxid() != transaction.zxid()) {
+                throw new MalformedBytesException("a transaction has another zxid than its packet");
+            }
+            put(content);
+        }
+    }
+
+    /** Returns a transaction that is being delivered, and forgets it. One from the journal is decoded now. */
+    OrderedTransaction take(Transaction transaction) {
+        OrderedTransaction known = byZxid.remove(transaction.zxid());
+        if (known != null) {
+            return known;
+        }
+        try {
+            return TransactionCodec.decode(transaction.data());
+        } catch (MalformedBytesException e) {
+            throw new InvariantViolationException("transaction " + transaction + " cannot be read: " + e.getMessage());
+        }
+    }
+}

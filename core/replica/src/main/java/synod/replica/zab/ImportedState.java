@@ -1,0 +1,38 @@
+package synod.replica.zab;
+
+import synod.kernel.MalformedBytesException;
+import synod.replica.wire.quorum.SnapshotStreamReader;
+import synod.service.zookeeper.ZooKeeperCommands;
+import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.StoredZnode;
+import synod.service.zookeeper.tree.TreeImport;
+
+/** State that a leader sends. */
+final class ImportedState implements SnapshotStreamReader.Sink {
+    private final long zxid;
+    private final TreeImport tree = new TreeImport();
+    private final Sessions sessions = new Sessions(Sessions.ZOOKEEPER_SECRET);
+
+    /** @param zxid position of the state, which may contain later changes */
+    ImportedState(long zxid) {
+        this.zxid = zxid;
+    }
+
+    @Override
+    public void onSession(long id, int timeoutMillis) throws MalformedBytesException {
+        if (id == 0) {
+            throw new MalformedBytesException("a session has the id 0");
+        }
+        sessions.open(id, timeoutMillis, 0, zxid);
+    }
+
+    @Override
+    public void onZnode(StoredZnode node) throws MalformedBytesException {
+        tree.add(node);
+    }
+
+    ZooKeeperCommands finish() throws MalformedBytesException {
+        return new ZooKeeperCommands(new ZooKeeperState(tree.finish(zxid), sessions, zxid, 0));
+    }
+}

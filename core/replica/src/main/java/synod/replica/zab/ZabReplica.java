@@ -1,0 +1,577 @@
+package synod.replica.zab;
+
+import java.util.ArrayDeque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.Effects;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.members.ServerLine;
+import synod.members.ServerList;
+import synod.replica.Status;
+import synod.replica.log.ServerStart;
+import synod.replica.migration.Switcher;
+import synod.replica.wire.quorum.ElectionMessage;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.wire.quorum.QuorumMessageCodec;
+import synod.replica.wire.quorum.QuorumPacket;
+import synod.replica.wire.quorum.SessionPackets;
+import synod.replica.wire.quorum.SnapshotStreamWriter;
+import synod.replica.wire.quorum.ZabTransactions;
+import synod.service.zookeeper.ZooKeeperCommands;
+import synod.wire.zookeeper.OrderedTransaction;
+import synod.zab.Event;
+import synod.zab.Message;
+import synod.zab.Record;
+import synod.zab.RestoredHistory;
+import synod.zab.ServerState;
+import synod.zab.Transaction;
+import synod.zab.Zab;
+import synod.zab.ZabNote;
+
+/** One server of a ZooKeeper ensemble without its threads, sockets and files. */
+public final class ZabReplica extends ZabService {
+    /** The history of the disk, as long as {@link #founding} may need it. */
+    private @Nullable RestoredHistory restored;
+
+    private Zab core;
+    private final CoreEffects effects = new CoreEffects();
+    private final QuorumMessageCodec codec;
+    private final ZabSwitcher switcher;
+    private final ZabStorage storage;
+
+    /** Messages of the core to its own server, which are events. */
+    private final ArrayDeque<Message> own = new ArrayDeque<>();
+
+    private final DecodedTransactions decoded = new DecodedTransactions();
+
+    /** Not null while this server has no data and does not know whether the ensemble is new. */
+    private @Nullable NewEnsemble founding;
+
+    private @Nullable Leadership leadership;
+
+    private final LearnerConnections learners;
+    private final ZabLimits limits;
+
+    /** Servers that have connected before this one knows that it leads. */
+    private final ArrayDeque<Early> early = new ArrayDeque<>();
+
+    private @Nullable ZooKeeperCommands received;
+    private @Nullable LeaderStream stream;
+
+    private record Early(NodeId from, Message message) {}
+
+    /** Called by {@link ZabStart#start}. */
+    ZabReplica(
+            ZabReplicaSettings settings,
+            ZabPorts ports,
+            ServerStart start,
+            RestoredHistory restored,
+            ZooKeeperCommands commands,
+            ZabStorage storage,
+            @Nullable NewEnsemble founding,
+            long diskId,
+            @Nullable ProtocolSwitch since) {
+        super(settings, ports, start, commands);
+        this.core = new Zab(settings.self(), settings.zab(), restored);
+        this.storage = storage;
+        this.restored = founding == null ? null : restored;
+        this.founding = founding;
+        this.learners = new LearnerConnections(settings.maxBytes(), settings.memory(), ports, new FromLearners());
+        this.limits = new ZabLimits(settings, ports, () -> core, learners, storage, this::drop);
+        this.switcher = new ZabSwitcher(settings.self(), diskId, since, ports, () -> core, learners);
+        this.codec = new QuorumMessageCodec(settings.self().value(), switcher::tag);
+    }
+
+    @Override
+    void onTouched(long[] sessions) {
+        if (leadership != null) {
+            clients.onTouched(sessions);
+        } else {
+            writes.onTouched(sessions);
+        }
+    }
+
+    // Inputs from other servers.
+
+    @Override
+    public void onElectionMessage(NodeId from, ElectionMessage message) {
+        if (message instanceof ElectionMessage.Switched switched) {
+            switcher.onSwitched(
+                    from, switched.change(), transaction -> effects.deliver(transaction.zxid(), transaction));
+        } else if (message instanceof ElectionMessage.Vote vote && switcher.admitsVote(from, vote.tag())) {
+            onVote(from, vote.notification());
+        }
+    }
+
+    private void onVote(NodeId from, Message.Notification vote) {
+        if (founding != null && settings.membership().indexOf(from) >= 0) {
+            founding.onVote(from, vote);
+            checkFounding();
+        }
+        step(new Event.Received(from, vote));
+    }
+
+    /** Starts with an empty history if no voter has data. */
+    private void checkFounding() {
+        if (founding != null && (core.state() != ServerState.LOOKING || founding.isConfirmed())) {
+            if (core.state() == ServerState.LOOKING && restored != null) {
+                core = new Zab(
+                        settings.self(),
+                        settings.zab(),
+                        new RestoredHistory(restored.members(), 0, restored.records(), restored.coin()));
+            }
+            founding = null;
+            restored = null;
+        }
+    }
+
+    /** Bytes have arrived over a connection. They must not change. */
+    public void onBytes(long connection, Bytes bytes) {
+        LeaderStream current = stream;
+        try {
+            if (current != null && current.connection == connection) {
+                if (!isServing) {
+                    // A long transfer has no pings, but each piece shows that the leader works.
+                    step(new Event.Received(Objects.requireNonNull(core.leader()), new Message.Ping(connection, 0)));
+                }
+                current.accept(bytes);
+            } else {
+                learners.accept(connection, bytes);
+            }
+        } catch (MalformedBytesException e) {
+            ports.note(new ZabReplicaNote.Malformed(String.valueOf(e.getMessage())));
+            drop(connection);
+        }
+    }
+
+    /** The bytes before the oldest open {@link QuorumPort#confirmSent} of a connection have left. */
+    public void onSent(long connection) {
+        LearnerOutbox outbox = learners.outbox(connection);
+        NodeId learner = learners.serverOf(connection);
+        if (outbox != null && outbox.onSent(now) && learner != null) {
+            // The learner answers no pings while it receives the initial history.
+            step(new Event.Received(learner, new Message.Ping(connection, 0)));
+        }
+    }
+
+    private void drop(long connection) {
+        ports.disconnect(connection);
+        onDisconnected(connection);
+    }
+
+    /** Another server has connected to the quorum port. */
+    public void onAccepted(long connection) {
+        learners.add(connection);
+    }
+
+    /** A connection has ended, or could not be opened. */
+    public void onDisconnected(long connection) {
+        LeaderStream current = stream;
+        NodeId leader = core.leader();
+        if (current != null && current.connection == connection && leader != null) {
+            stream = null;
+            step(new Event.Received(leader, new Message.Closed(connection)));
+            return;
+        }
+        NodeId learner = forgetLearner(connection);
+        if (learner != null) {
+            early.removeIf(waiting -> waiting.message.connection() == connection);
+            step(new Event.Received(learner, new Message.Closed(connection)));
+        }
+    }
+
+    private @Nullable NodeId forgetLearner(long connection) {
+        if (leadership != null) {
+            leadership.onDisconnected(connection);
+        }
+        return learners.remove(connection);
+    }
+
+    private final class FromLearners implements LearnerConnections.Receiver {
+        @Override
+        public void onMessage(NodeId from, Message message) {
+            if (message.kind() == Message.Kind.LEARNER_INFO) {
+                // The learner has given up its earlier connections.
+                learners.matching(from::equals).stream()
+                        .filter(other -> other != message.connection())
+                        .forEach(ZabReplica.this::drop);
+                if (!switcher.admitsLearner(from) || !limits.admitsLearner(from)) {
+                    drop(message.connection());
+                    return;
+                }
+                if (core.state() == ServerState.LOOKING) {
+                    // The others may know the result of the election before this server.
+                    early.removeIf(waiting -> waiting.from.equals(from));
+                    early.addLast(new Early(from, message));
+                    return;
+                }
+            }
+            step(new Event.Received(from, message));
+        }
+
+        @Override
+        public void onRequest(long connection, QuorumPacket packet) throws MalformedBytesException {
+            Leadership current = leadership;
+            if (current != null) {
+                current.take(connection, packet);
+                limits.checkForwarded(connection, current.waitingBytes(connection));
+            }
+        }
+    }
+
+    private final class LeaderHost implements Leadership.Host {
+        @Override
+        public void propose(OrderedTransaction content, Transaction transaction) {
+            decoded.put(content);
+            proposals.add(transaction.data().length());
+            step(new Event.Propose(transaction.data(), transaction.members()));
+        }
+
+        @Override
+        public void reply(long connection, QuorumPacket packet) {
+            LearnerOutbox outbox = learners.outbox(connection);
+            if (connection == RequestResolver.SELF) {
+                onReply(packet);
+            } else if (outbox != null) {
+                outbox.add(now, packet);
+            }
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return limits.hasRoom();
+        }
+
+        @Override
+        public void onRefused(long connection, long limitBytes) {
+            limits.report(connection, ZabReplicaNote.Limit.FORWARDED, limitBytes);
+        }
+
+        @Override
+        public void onTouched(long session) {
+            clients.onTouched(new long[] {session});
+        }
+    }
+
+    private final class FromLeader implements LeaderStream.Receiver {
+        private final NodeId leader;
+
+        /** The memory of the packets before this server serves. The core keeps their transactions until then. */
+        private long initialBytes;
+
+        private FromLeader(NodeId leader) {
+            this.leader = leader;
+        }
+
+        @Override
+        public boolean onPacket(QuorumPacket packet) throws MalformedBytesException {
+            LeaderStream current = stream;
+            if (packet.type() == SessionPackets.SYNC || packet.type() == SessionPackets.REVALIDATE) {
+                onReply(packet);
+            } else if (current != null) {
+                Message message = QuorumMessageCodec.decode(packet, current.connection);
+                if (message != null) {
+                    decoded.onMessage(message);
+                    step(new Event.Received(leader, message));
+                    if (message.kind() == Message.Kind.SNAP && stream == current) {
+                        storage.beginReceiving(packet.zxid());
+                    }
+                }
+                initialBytes += isServing ? 0 : ZabMemory.cost(packet);
+                if (!isServing && initialBytes > settings.memory().replayBytes()) {
+                    core.preferSnapshot(now, effects);
+                    takeOwn();
+                }
+            }
+            return stream == current;
+        }
+
+        @Override
+        public void onStateBytes(Bytes piece) {
+            storage.receive(piece);
+        }
+
+        @Override
+        public void onState(ZooKeeperCommands arrived) {
+            received = arrived;
+        }
+    }
+
+    // The core.
+
+    private void step(Event event) {
+        stepCore(event);
+        takeOwn();
+    }
+
+    private void stepCore(Event event) {
+        if (!switcher.hasLeft()) {
+            core.step(now, event, effects);
+        }
+    }
+
+    /** Takes the messages of the core to its own server. */
+    private void takeOwn() {
+        while (!own.isEmpty()) {
+            stepCore(new Event.Received(settings.self(), own.removeFirst()));
+        }
+        while (!early.isEmpty() && core.state() != ServerState.LOOKING) {
+            Early first = early.removeFirst();
+            stepCore(new Event.Received(first.from, first.message));
+        }
+        if (core.isEstablished() != (leadership != null)) {
+            changeLeadership();
+        }
+        serveWith(core);
+    }
+
+    private void changeLeadership() {
+        boolean isLeading = core.isEstablished();
+        leadership = isLeading ? new Leadership(new LeaderHost(), settings, state(), core) : null;
+        switcher.onLeadership();
+        clients.onLeading(isLeading);
+        if (isLeading) {
+            // A session can have ended in a snapshot that still has its znodes.
+            for (long owner : tree().ephemeralOwners()) {
+                if (!sessions().contains(owner)) {
+                    writes.expireSession(owner);
+                }
+            }
+        }
+    }
+
+    @Override
+    void toLeader(QuorumPacket packet) {
+        LeaderStream current = stream;
+        if (leadership != null) {
+            leadership.take(packet);
+        } else if (current != null) {
+            ports.write(current.connection, packet.encoded());
+        }
+    }
+
+    private final class CoreEffects implements Effects<Message, Record, Transaction> {
+        @Override
+        public void persist(Record record) {
+            storage.persist(record);
+            if (record.kind() == Record.Kind.REPLACED) {
+                replaceState(Objects.requireNonNull(received, "the leader has not sent its state"));
+                received = null;
+            }
+        }
+
+        @Override
+        public void send(NodeId to, Message message) {
+            storage.send(() -> sendAhead(to, message));
+        }
+
+        @Override
+        public void sendAhead(NodeId to, Message message) {
+            if (to.equals(settings.self())) {
+                own.addLast(message);
+                return;
+            }
+            if (learners.contains(message.connection())) {
+                toLearner(message);
+                return;
+            }
+            switch (message.kind()) {
+                case NOTIFICATION -> sendVote(to, (Message.Notification) message);
+                case LEARNER_INFO -> {
+                    storage.endReceiving();
+                    stream = new LeaderStream(message.connection(), settings.maxBytes(), new FromLeader(to));
+                    decoded.clear();
+                    received = null;
+                    ports.connect(to, message.connection());
+                    toLeader(codec.encode(message, false));
+                }
+                case CLOSED -> {
+                    if (isToLeader(message)) {
+                        stream = null;
+                        storage.endReceiving();
+                    }
+                    ports.disconnect(message.connection());
+                }
+                case PING ->
+                    toLeader(new QuorumPacket(
+                            SessionPackets.PING, ((Message.Ping) message).zxid(), writes.takeTouched()));
+                default -> {
+                    // The connection of a message that has waited for the disk can have ended.
+                    if (isToLeader(message)) {
+                        toLeader(codec.encode(message, false));
+                    }
+                }
+            }
+        }
+
+        private void sendVote(NodeId to, Message.Notification vote) {
+            Message.Notification complete = new Message.Notification(vote.state(), vote.vote(), core.members());
+            ports.sendToElection(to, new ElectionMessage.Vote(complete, switcher.tag()));
+        }
+
+        private boolean isToLeader(Message message) {
+            LeaderStream current = stream;
+            return current != null && current.connection == message.connection();
+        }
+
+        @Override
+        public void deliver(long position, Transaction transaction) {
+            limits.onApplied(now, transaction);
+            if (switcher.onDelivered(transaction, state())) {
+                return;
+            }
+            OrderedTransaction content = decoded.take(transaction);
+            writes.apply(content, transactions);
+            if (leadership != null) {
+                leadership.onApplied(content);
+            }
+            storage.onApplied(transaction.data().length());
+        }
+
+        @Override
+        public void note(Note note) {
+            if (!(note instanceof ZabNote.ProposalDropped)) {
+                ports.note(note);
+            }
+        }
+    }
+
+    private void toLearner(Message message) {
+        long connection = message.connection();
+        if (message.kind() == Message.Kind.CLOSED) {
+            forgetLearner(connection);
+            ports.disconnect(connection);
+            return;
+        }
+        LearnerOutbox outbox = Objects.requireNonNull(learners.outbox(connection));
+        if (message.kind() == Message.Kind.PING && outbox.isFull()) {
+            // The waiting packets show the learner that this server works.
+            return;
+        }
+        outbox.add(now, codec.encode(message, true));
+        if (message.kind() == Message.Kind.SNAP) {
+            outbox.add(
+                    new SnapshotStreamWriter(sessions(), tree(), false), SnapshotStreamWriter.approximateBytes(tree()));
+        } else if (message.kind() == Message.Kind.NEW_LEADER) {
+            outbox.endInitialHistory();
+        }
+    }
+
+    // Time.
+
+    @Override
+    public void onTick(long coin) {
+        switcher.onTick(now);
+        checkFounding();
+        step(new Event.Tick());
+        clients.onTick(core.isEstablished());
+    }
+
+    @Override
+    public void endOfBatch(long freshNow) {
+        now = Math.max(now, freshNow);
+        clients.advance(now, wallMillis);
+        writes.endOfBatch(clients::sessionOf);
+        ProtocolSwitch due = switcher.takeDue();
+        if (due != null) {
+            learners.matching(server -> !membership().contains(server)).forEach(this::drop);
+            step(new Event.Propose(ZabTransactions.encode(due)));
+        }
+        limits.closeStalledLearners(now);
+        if (leadership != null && !switcher.holdsProposals()) {
+            leadership.run(wallMillis);
+        }
+        if (isServing && storage.isDue() && !switcher.hasLeft() && tree().newestZxid() == tree().lastZxid()) {
+            storage.begin(state().zxid(), commands.snapshot());
+        }
+        storage.advance();
+        limits.paceLearners(now, leadership);
+        limits.endOfBatch(stream);
+        clients.endOfBatch();
+    }
+
+    @Override
+    public long deadline() {
+        if (storage.canAdvance()) {
+            return now;
+        }
+        long ofHost = Math.min(switcher.deadline(), limits.deadline(now));
+        return Math.min(core.deadline(), Math.min(clients.deadline(), ofHost));
+    }
+
+    /** Checks the limits of the memory, for the simulator. See {@link ZabLimits#check}. */
+    public void checkMemory(int longestTransactionBytes) {
+        limits.check(leadership, ZabMemory.cost(longestTransactionBytes));
+    }
+
+    // Disk.
+
+    @Override
+    public void onDurable(long position) {
+        storage.onDurable(position);
+        takeOwn();
+    }
+
+    @Override
+    public void onSnapshotWanted() {
+        storage.want();
+    }
+
+    @Override
+    public void onSnapshotBlockWritten() {
+        storage.onBlockWritten();
+    }
+
+    @Override
+    public void onSnapshotSaved(long slot) {
+        long zxid = storage.onSaved(slot);
+        if (zxid >= 0) {
+            step(new Event.SnapshotSaved(zxid));
+        }
+        takeOwn();
+    }
+
+    @Override
+    public void onSnapshotAbandoned() {
+        storage.onAbandoned();
+    }
+
+    // Operator.
+
+    @Override
+    public Switcher switcher() {
+        return switcher;
+    }
+
+    @Override
+    public int featureLevel() {
+        return switcher.featureLevel();
+    }
+
+    @Override
+    public Membership membership() {
+        return core.members().membership();
+    }
+
+    @Override
+    public @Nullable ServerLine lineOf(NodeId server) {
+        ServerLine active = super.lineOf(server);
+        return active != null
+                ? active
+                : ServerList.of(core.newestMembers().membership()).find(server);
+    }
+
+    @Override
+    public Status status() {
+        return ZabStatus.of(core, settings, isServing, state(), clients, storage.isRunning());
+    }
+
+    @Override
+    public long appliedSlot() {
+        return core.deliveredUpTo();
+    }
+}

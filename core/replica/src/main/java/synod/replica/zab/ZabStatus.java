@@ -1,0 +1,57 @@
+package synod.replica.zab;
+
+import synod.replica.Status;
+import synod.service.zookeeper.ZooKeeperClients;
+import synod.service.zookeeper.ZooKeeperState;
+import synod.zab.Zab;
+
+/** Describes a server that uses ZAB for the operator. */
+final class ZabStatus {
+    /** Instead of the random number of an ensemble, which does not exist with ZAB. */
+    private static final long ENSEMBLE = 1;
+
+    /** The digest of a tree depends on all its transactions. A snapshot of Apache ZooKeeper does not contain it. */
+    private static final long NO_DIGEST = 0;
+
+    private ZabStatus() {}
+
+    static Status of(
+            Zab core,
+            ZabReplicaSettings settings,
+            boolean isServing,
+            ZooKeeperState state,
+            ZooKeeperClients clients,
+            boolean isSnapshotRunning) {
+        return new Status(
+                role(core),
+                core.leader(),
+                core.epoch(),
+                isServing,
+                false,
+                core.members().membership().indexOf(settings.self()) >= 0,
+                core.members().membership().voters().size(),
+                ENSEMBLE,
+                core.lastLogged(),
+                core.deliveredUpTo(),
+                state.zxid(),
+                state.tree().nodeCount(),
+                state.tree().approximateDataSize(),
+                state.tree().ephemeralCount(),
+                state.sessions().size(),
+                clients.localSessions(),
+                clients.watches().size(),
+                clients.connectionCount(),
+                clients.outstanding(),
+                NO_DIGEST,
+                isSnapshotRunning);
+    }
+
+    private static Status.Role role(Zab core) {
+        return switch (core.state()) {
+            case LOOKING -> Status.Role.LOOKING;
+            case LEADING -> Status.Role.LEADER;
+            case FOLLOWING -> Status.Role.FOLLOWER;
+            case OBSERVING -> Status.Role.OBSERVER;
+        };
+    }
+}

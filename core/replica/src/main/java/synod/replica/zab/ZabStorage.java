@@ -1,0 +1,345 @@
+package synod.replica.zab;
+
+import java.util.ArrayDeque;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalRecord;
+import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
+import synod.kernel.SnapshotSection;
+import synod.replica.snapshot.SnapshotNote;
+import synod.replica.snapshot.SnapshotSettings;
+import synod.replica.wire.quorum.ZabRecordCodec;
+import synod.snapshot.SnapshotInfo;
+import synod.zab.Record;
+
+/**
+ * The journal and the snapshots of a server that uses ZAB. Messages wait here for the records before them.
+ *
+ * <p><b>State from the leader.</b> It replaces the history, and a crash must leave either the old one or the new one. The
+ * blocks go into a snapshot file as they arrive. When the history is complete, a record with the transactions after the
+ * snapshot goes into the journal. When it is durable, the snapshot is completed: from then on, a restart uses both. Every
+ * later record and message waits for that. A last record confirms it, so that a restart without this snapshot detects the loss.
+ */
+final class ZabStorage {
+    /** Kind of the record that confirms a snapshot from the leader. Its number is the position of the record of kind REPLACED. */
+    static final int INSTALLED = 48;
+
+    private static final int MAX_PENDING_BLOCKS = 8;
+
+    private record Held(long position, Runnable message) {}
+
+    private final ZabPorts ports;
+    private final SnapshotSettings settings;
+    private final ZabMemory memory;
+    private final int transactionsBetween;
+
+    /** The memory of each record that is not durable, of each block that is not written, and their sum. */
+    private final ArrayDeque<Long> recordBytes = new ArrayDeque<>();
+
+    private final ArrayDeque<Long> blockBytes = new ArrayDeque<>();
+    private long unwrittenBytes;
+
+    /** The memory of the transactions that were applied between the starts of the last saved and the running snapshot. */
+    private long unsavedBytes;
+
+    private long written;
+    private long durable;
+    private final ArrayDeque<Held> held = new ArrayDeque<>();
+
+    /** Positions of the transactions in the journal that no own snapshot contains, by their zxid. */
+    private final TreeMap<Long, Long> positions = new TreeMap<>();
+
+    private long acceptedEpoch;
+    private long currentEpoch;
+    private @Nullable Record members;
+
+    /** Position of the record that replaces the history; 0 if none is waiting for its snapshot. */
+    private long replacedAt;
+
+    private boolean isCommitting;
+
+    /** Everything that waits for the completion of a snapshot, in this order. */
+    private final ArrayDeque<Runnable> later = new ArrayDeque<>();
+
+    private boolean isResuming;
+
+    private boolean isReceiving;
+    private @Nullable SnapshotSection section;
+    private boolean isSaving;
+    private boolean isWanted;
+    private long snapshotSlot;
+    private long snapshotZxid;
+
+    /** Position of the last record that was repeated for the snapshot. An own snapshot waits until it is durable. */
+    private long repeatedAt;
+
+    private int transactionsSince;
+    private long bytesSince;
+
+    /**
+     * @param position the position of the last durable record
+     * @param coin spreads the times at which the servers of an ensemble take their snapshots
+     */
+    ZabStorage(ZabPorts ports, SnapshotSettings settings, ZabMemory memory, long position, long coin) {
+        this.memory = memory;
+        this.ports = ports;
+        this.settings = settings;
+        int half = Math.max(1, settings.requests() / 2);
+        this.transactionsBetween = half + (int) Long.remainderUnsigned(coin, half);
+        this.written = position;
+        this.durable = position;
+    }
+
+    /** Remembers a record that was read at the start. */
+    void restore(long position, Record entry) {
+        note(position, entry);
+    }
+
+    // Journal.
+
+    void persist(Record entry) {
+        if (mustWait()) {
+            later.addLast(() -> persist(entry));
+            return;
+        }
+        write(ZabRecordCodec.kind(entry), ZabRecordCodec.number(entry), ZabRecordCodec.body(entry));
+        note(written, entry);
+        if (entry.kind() == Record.Kind.REPLACED) {
+            if (!isReceiving) {
+                throw new InvariantViolationException("the leader has not sent its state");
+            }
+            isReceiving = false;
+            replacedAt = written;
+        }
+    }
+
+    private void write(int kind, long number, Bytes body) {
+        written++;
+        recordBytes.addLast(ZabMemory.cost(body.length()));
+        unwrittenBytes += recordBytes.getLast();
+        ports.persist(new JournalRecord(kind, number, 0, 0, body));
+    }
+
+    private void note(long position, Record entry) {
+        switch (entry.kind()) {
+            case ACCEPTED_EPOCH -> acceptedEpoch = ((Record.AcceptedEpoch) entry).epoch();
+            case CURRENT_EPOCH -> currentEpoch = ((Record.CurrentEpoch) entry).epoch();
+            case CONFIGURED -> members = entry;
+            case APPENDED -> positions.put(ZabRecordCodec.number(entry), position);
+            case TRUNCATED ->
+                positions.tailMap(ZabRecordCodec.number(entry), false).clear();
+            case REPLACED -> {
+                positions.clear();
+                ((Record.Replaced) entry).transactions().forEach(each -> positions.put(each.zxid(), position));
+            }
+        }
+    }
+
+    /** Sends a message when everything before it is durable. */
+    void send(Runnable message) {
+        if (mustWait()) {
+            later.addLast(() -> send(message));
+        } else if (durable >= written) {
+            message.run();
+        } else {
+            held.addLast(new Held(written, message));
+        }
+    }
+
+    void onDurable(long position) {
+        durable = Math.max(durable, position);
+        while (recordBytes.size() > written - durable) {
+            unwrittenBytes -= recordBytes.removeFirst();
+        }
+        while (!held.isEmpty() && held.getFirst().position <= durable) {
+            held.removeFirst().message.run();
+        }
+        if (replacedAt != 0 && durable >= replacedAt && !isCommitting) {
+            isCommitting = true;
+            ports.commitSnapshot();
+        }
+    }
+
+    /**
+     * Returns true if this server must take no more transactions or state for now. The disk ends this condition: it writes the
+     * records, or completes a snapshot.
+     */
+    boolean isBehind() {
+        return unwrittenBytes >= memory.unwrittenBytes()
+                || mustWait()
+                || (isRunning() && unsavedBytes + bytesSince >= memory.replayBytes());
+    }
+
+    /** Returns the memory of the records and received blocks that wait for the disk. */
+    long unwrittenBytes() {
+        return unwrittenBytes;
+    }
+
+    private boolean mustWait() {
+        return replacedAt != 0 || (!later.isEmpty() && !isResuming);
+    }
+
+    private void resume() {
+        isResuming = true;
+        while (!later.isEmpty() && replacedAt == 0) {
+            later.removeFirst().run();
+        }
+        isResuming = false;
+    }
+
+    // State from the leader.
+
+    /** A leader begins to send its state. */
+    void beginReceiving(long zxid) {
+        if (isSaving || mustWait()) {
+            later.addLast(() -> beginReceiving(zxid));
+            return;
+        }
+        abortSnapshot();
+        isReceiving = true;
+        begin(new ZabSnapshotHeader(ZabSnapshotHeader.Format.RECEIVED, zxid), written + 1);
+    }
+
+    void receive(Bytes block) {
+        if (mustWait()) {
+            later.addLast(() -> receive(block));
+        } else {
+            write(block);
+        }
+    }
+
+    private void write(Bytes block) {
+        // The blocks of an own snapshot have their own limit, and must not stop the transactions.
+        blockBytes.addLast(isReceiving ? ZabMemory.cost(block.length()) : 0);
+        unwrittenBytes += blockBytes.getLast();
+        ports.writeSnapshot(block);
+    }
+
+    /** The connection to the leader has ended. What it has sent is useless, unless its history is complete. */
+    void endReceiving() {
+        if (mustWait()) {
+            later.addLast(this::endReceiving);
+        } else if (isReceiving) {
+            isReceiving = false;
+            ports.abortSnapshot();
+        }
+    }
+
+    /** Repeats the epochs and the members, because the snapshot allows the journal to forget the earlier records. */
+    private void begin(ZabSnapshotHeader header, long firstPosition) {
+        snapshotSlot = written + 1;
+        snapshotZxid = header.zxid();
+        write(ZabRecordCodec.ACCEPTED_EPOCH, acceptedEpoch, Bytes.EMPTY);
+        write(ZabRecordCodec.CURRENT_EPOCH, currentEpoch, Bytes.EMPTY);
+        if (members != null) {
+            write(ZabRecordCodec.CONFIGURED, ZabRecordCodec.number(members), ZabRecordCodec.body(members));
+        }
+        repeatedAt = written;
+        ports.beginSnapshot(SnapshotInfo.of(snapshotSlot, firstPosition, header.encode()));
+    }
+
+    // Own snapshots.
+
+    void want() {
+        isWanted = true;
+    }
+
+    boolean isRunning() {
+        return section != null || isSaving;
+    }
+
+    /** Returns true if there is more to write and the disk takes it. */
+    boolean canAdvance() {
+        return section != null && durable >= repeatedAt && blockBytes.size() < MAX_PENDING_BLOCKS;
+    }
+
+    /** A transaction was applied. */
+    void onApplied(int bytes) {
+        transactionsSince++;
+        bytesSince += ZabMemory.cost(bytes);
+    }
+
+    /** Returns true if it is time for a snapshot and none is being written. */
+    boolean isDue() {
+        boolean isIdle = !isRunning() && !isReceiving && !mustWait();
+        long bytesBetween = Math.min(settings.logBytes(), memory.replayBytes() / 2);
+        return isIdle && (isWanted || transactionsSince >= transactionsBetween || bytesSince >= bytesBetween);
+    }
+
+    /** Begins a snapshot of the state after this transaction. */
+    void begin(long zxid, SnapshotSection state) {
+        isWanted = false;
+        transactionsSince = 0;
+        unsavedBytes = bytesSince;
+        bytesSince = 0;
+        positions.headMap(zxid, true).clear();
+        long needed = positions.isEmpty() ? written + 1 : positions.firstEntry().getValue();
+        begin(new ZabSnapshotHeader(ZabSnapshotHeader.Format.OWN, zxid), needed);
+        ports.note(new SnapshotNote.SnapshotBegun(snapshotSlot, zxid));
+        section = state;
+    }
+
+    /** Writes the next slice of the snapshot. */
+    void advance() {
+        SnapshotSection current = section;
+        if (current != null && canAdvance()) {
+            boolean isComplete = current.write(settings.sliceItems(), this::write);
+            if (isComplete) {
+                section = null;
+                isSaving = true;
+                ports.commitSnapshot();
+            }
+        }
+    }
+
+    /** Gives up the snapshot that is being written, because the state is about to be replaced. */
+    private void abortSnapshot() {
+        SnapshotSection current = section;
+        if (current != null) {
+            // The tree stays in use if the transfer breaks off. It starts no other snapshot before this one has ended.
+            boolean isComplete = false;
+            while (!isComplete) {
+                isComplete = current.write(settings.sliceItems(), block -> {});
+            }
+            section = null;
+            ports.abortSnapshot();
+        }
+    }
+
+    void onBlockWritten() {
+        unwrittenBytes -= blockBytes.removeFirst();
+    }
+
+    /**
+     * A snapshot is durable.
+     *
+     * @return the last transaction in it if it is an own one, or -1
+     */
+    long onSaved(long slot) {
+        if (isCommitting && slot == snapshotSlot) {
+            long confirmed = replacedAt;
+            replacedAt = 0;
+            isCommitting = false;
+            write(INSTALLED, confirmed, Bytes.EMPTY);
+            resume();
+            return -1;
+        }
+        long saved = snapshotZxid;
+        isSaving = false;
+        ports.note(new SnapshotNote.SnapshotSaved(slot));
+        resume();
+        return saved;
+    }
+
+    void onAbandoned() {
+        if (isCommitting) {
+            // The core has the new history, but the disk has the old one. Start again from the disk.
+            ports.reopen(false);
+            return;
+        }
+        isSaving = false;
+        ports.note(new SnapshotNote.SnapshotAbandoned(snapshotSlot));
+        resume();
+    }
+}

@@ -1,0 +1,247 @@
+package synod.replica.zab;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
+import synod.kernel.InvariantViolationException;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.NodeId;
+import synod.multipaxos.NodeNumbers;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.migration.SwitchPort;
+import synod.replica.migration.SwitchRule;
+import synod.replica.migration.Switcher;
+import synod.replica.wire.quorum.ElectionMessage;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.replica.wire.quorum.ServerTag;
+import synod.replica.wire.quorum.ZabTransactions;
+import synod.service.zookeeper.ZooKeeperState;
+import synod.zab.Transaction;
+import synod.zab.Zab;
+import synod.zab.Zxid;
+
+/** Switches from ZAB to Multi-Paxos. After a switch in the other direction, it keeps out servers that have missed it. */
+final class ZabSwitcher implements Switcher {
+    private final NodeId self;
+    private final long diskId;
+    private final @Nullable ProtocolSwitch since;
+    private final SwitchPort port;
+    private final Supplier<Zab> core;
+    private final LearnerConnections learners;
+    private long repeatAt = Long.MIN_VALUE / 2;
+    private boolean isRequested;
+    private boolean isProposed;
+    private boolean hasLeft;
+
+    /** @param since the switch that has brought this server to ZAB; null if it began with ZAB */
+    ZabSwitcher(
+            NodeId self,
+            long diskId,
+            @Nullable ProtocolSwitch since,
+            SwitchPort port,
+            Supplier<Zab> core,
+            LearnerConnections learners) {
+        this.self = self;
+        this.diskId = diskId;
+        this.since = since;
+        this.port = port;
+        this.core = core;
+        this.learners = learners;
+    }
+
+    ServerTag tag() {
+        return new ServerTag(Math.max(sinceZxid(), core.get().lastLogged()), diskId, FeatureLevel.SUPPORTED);
+    }
+
+    private long sinceZxid() {
+        return since == null ? Zxid.UNKNOWN : since.zxid();
+    }
+
+    /** Returns the level of the last switch. The transactions of ZooKeeper have the same meaning at all levels. */
+    int featureLevel() {
+        return since == null ? FeatureLevel.FIRST : since.featureLevel();
+    }
+
+    /** Returns the level after a switch. An ensemble that never had one begins as a new one does: with the highest of all members. */
+    private int nextLevel() {
+        if (since != null) {
+            return since.featureLevel();
+        }
+        int level = FeatureLevel.SUPPORTED.highest();
+        for (NodeId member : core.get().members().membership().all()) {
+            ServerTag tag = tagOf(member);
+            level = Math.min(
+                    level, tag == null ? FeatureLevel.FIRST : tag.levels().highest());
+        }
+        return level;
+    }
+
+    boolean hasLeft() {
+        return hasLeft;
+    }
+
+    boolean holdsProposals() {
+        return isRequested || isProposed || hasLeft;
+    }
+
+    @Override
+    public @Nullable String obstacle(boolean dropsLocks) {
+        Zab zab = core.get();
+        if (!zab.isEstablished() || isProposed || hasLeft) {
+            return "this server does not lead, or a switch has begun";
+        }
+        if (zab.members().membership().voters().size() < 2) {
+            return "the ensemble has only one voter: add another one";
+        }
+        for (NodeId member : zab.members().membership().all()) {
+            ServerTag tag = tagOf(member);
+            if (!zab.isInSync(member)) {
+                return "server " + member.value() + " is not in sync with the leader: start it, or wait for it";
+            }
+            if (tag == null) {
+                return "server " + member.value() + " runs Apache ZooKeeper: replace it first";
+            }
+            if (!tag.levels().supports(featureLevel())) {
+                return "server " + member.value() + " does not support feature level " + featureLevel()
+                        + ": install the release of the leader";
+            }
+        }
+        return null;
+    }
+
+    private @Nullable ServerTag tagOf(NodeId member) {
+        return member.equals(self) ? tag() : learners.tagOf(member);
+    }
+
+    @Override
+    public void begin(boolean dropsLocks) {
+        isRequested = core.get().isEstablished();
+    }
+
+    @Override
+    public boolean isMigrating() {
+        return true;
+    }
+
+    @Override
+    public void finish(Bytes key) {
+        // The way back stays open as long as the ensemble uses ZAB.
+    }
+
+    /** This server begins or stops to lead. */
+    void onLeadership() {
+        isRequested = false;
+        isProposed = false;
+    }
+
+    /** Returns the switch that the leader must propose now, or null. There is no room during a change of the members. */
+    @Nullable
+    ProtocolSwitch takeDue() {
+        Zab zab = core.get();
+        if (!isRequested || !zab.hasRoom()) {
+            return null;
+        }
+        isRequested = false;
+        if (obstacle(false) != null) {
+            return null;
+        }
+        NodeNumbers diskIds = NodeNumbers.NONE;
+        for (NodeId member : zab.members().membership().all()) {
+            diskIds = diskIds.with(member, Objects.requireNonNull(tagOf(member)).diskId());
+        }
+        isProposed = true;
+        return new ProtocolSwitch(zab.nextZxid(), ServerProtocol.PAXOS, zab.members(), diskIds, nextLevel());
+    }
+
+    /** Returns false for a server that has missed the last switch, and tells it. Its epoch may be the highest one. */
+    boolean admitsVote(NodeId from, @Nullable ServerTag tag) {
+        if (since != null && tag != null && tag.position() < since.zxid()) {
+            port.sendToElection(from, new ElectionMessage.Switched(since));
+            return false;
+        }
+        return true;
+    }
+
+    /** Returns true if a server may follow this one. */
+    boolean admitsLearner(NodeId from) {
+        ServerTag tag = learners.tagOf(from);
+        ProtocolSwitch logged = logged(core.get());
+        boolean isNamed = logged == null || (tag != null && logged.names(from, tag.diskId()));
+        // A server that has switched without the state votes, but it must not lead.
+        return isNamed && admitsVote(from, tag) && core.get().lastLogged() >= sinceZxid();
+    }
+
+    /** Returns the switch at the end of a history, or null. */
+    static @Nullable ProtocolSwitch logged(Zab zab) {
+        List<Transaction> open = zab.undelivered();
+        return open.isEmpty() ? null : switchIn(open.get(open.size() - 1));
+    }
+
+    /**
+     * Another server reports a committed switch.
+     *
+     * @param deliver applies a committed transaction
+     */
+    void onSwitched(NodeId from, ProtocolSwitch change, Consumer<Transaction> deliver) {
+        Zab zab = core.get();
+        if (hasLeft || change.zxid() <= sinceZxid()) {
+            return;
+        }
+        if (change.equals(logged(zab))) {
+            zab.undelivered().forEach(deliver);
+        } else if (zab.lastLogged() < change.zxid()
+                && !zab.isServing()
+                && (change.names(self, diskId) || change.concerns(zab.members().membership(), from))) {
+            leave(change, null);
+        }
+    }
+
+    /** Takes a committed transaction. Returns true if it is the switch. */
+    boolean onDelivered(Transaction transaction, ZooKeeperState state) {
+        if (hasLeft) {
+            throw SwitchRule.SWITCH_IS_LAST.broken(transaction + " is delivered after it");
+        }
+        ProtocolSwitch change = switchIn(transaction);
+        if (change != null) {
+            leave(change, state);
+        }
+        return hasLeft;
+    }
+
+    private void leave(ProtocolSwitch change, @Nullable ZooKeeperState state) {
+        hasLeft = true;
+        boolean isNamed = change.names(self, diskId) && core.get().lastLogged() != Zxid.UNKNOWN;
+        port.leave(new ProtocolEnd(change, state, isNamed));
+    }
+
+    /** Tells the members that may still use Multi-Paxos about the last switch. */
+    void onTick(long now) {
+        if (since == null || now < repeatAt) {
+            return;
+        }
+        repeatAt = now + REPEAT_NANOS;
+        Zab zab = core.get();
+        for (NodeId member : zab.members().membership().all()) {
+            if (!member.equals(self) && (zab.isEstablished() ? !zab.isInSync(member) : !zab.isServing())) {
+                port.sendToElection(member, new ElectionMessage.Switched(since));
+            }
+        }
+    }
+
+    long deadline() {
+        return since == null ? Long.MAX_VALUE : repeatAt;
+    }
+
+    private static @Nullable ProtocolSwitch switchIn(Transaction transaction) {
+        try {
+            return ZabTransactions.switchIn(transaction);
+        } catch (MalformedBytesException e) {
+            throw new InvariantViolationException("a switch that was read before is malformed: " + e.getMessage());
+        }
+    }
+}

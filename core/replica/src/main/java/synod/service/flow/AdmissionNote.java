@@ -1,0 +1,55 @@
+package synod.service.flow;
+
+import synod.kernel.Note;
+
+/** Facts about the admission of requests, for the operator. */
+public sealed interface AdmissionNote extends Note {
+    /** One constant for each record, so that a switch without a default covers every note. */
+    enum Kind {
+        STEP_CHANGED,
+        SIGNAL_MISSING,
+        LIMIT_REACHED,
+        CLIENT_CLOSED
+    }
+
+    /** Returns the constant of this record. */
+    Kind kind();
+
+    /**
+     * The server takes another overload step.
+     *
+     * @param signal the highest measure of the load
+     * @param load its value; 1 is the limit of the server
+     */
+    record StepChanged(OverloadStep before, OverloadStep step, LoadSignal signal, double load)
+            implements AdmissionNote {
+        @Override
+        public Kind kind() {
+            return Kind.STEP_CHANGED;
+        }
+    }
+
+    /** The host cannot measure a signal, so the signal counts as no load. Reported once. */
+    record SignalMissing(LoadSignal signal) implements AdmissionNote {
+        @Override
+        public Kind kind() {
+            return Kind.SIGNAL_MISSING;
+        }
+    }
+
+    /** A request exceeds a limit, for the first time in at least ten seconds. */
+    record LimitReached(String limit, LimitMeasure measure, int maximum) implements AdmissionNote {
+        @Override
+        public Kind kind() {
+            return Kind.LIMIT_REACHED;
+        }
+    }
+
+    /** A connection was closed because none of its requests ran during a whole session timeout. */
+    record ClientClosed(long session, String principal, int requests) implements AdmissionNote {
+        @Override
+        public Kind kind() {
+            return Kind.CLIENT_CLOSED;
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package synod.service.flow;
+
+import synod.kernel.Bytes;
+
+/**
+ * A request that waits.
+ *
+ * @param arrivedNanos the time of its arrival
+ * @param isLate true if it must be refused in its turn
+ */
+record HeldRequest(Bytes frame, long arrivedNanos, boolean isLate) {}

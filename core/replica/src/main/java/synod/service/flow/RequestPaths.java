@@ -1,0 +1,236 @@
+package synod.service.flow;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.ObjIntConsumer;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Watches;
+import synod.service.zookeeper.tree.Znode;
+import synod.tree.RearmedWatches;
+import synod.tree.Request;
+import synod.tree.WatchKind;
+import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.OpCode;
+import synod.wire.zookeeper.RequestDecoder;
+import synod.wire.zookeeper.RequestHeader;
+
+/** Finds the lane and the paths of a request that waits. */
+final class RequestPaths {
+    private static final int MANY_CHILDREN = 256;
+    private static final int NAMES_PER_UNIT = 64;
+    private static final int BYTES_PER_NAME = 16;
+    private static final int ANSWER_BYTES_PER_UNIT = 1_024;
+
+    /** Keeps the sums of a turn far from an overflow. */
+    private static final int MAX_UNITS = 1 << 20;
+
+    /** The length from which a request for many znodes is a bulk request, and a write is long. */
+    private static final int LONG_BYTES = 32 << 10;
+
+    private static final int PATH_AT = RequestHeader.LENGTH + Integer.BYTES;
+
+    private static final RequestDecoder READS = new RequestDecoder(false);
+
+    private final Tree tree;
+    private final Watches watches;
+    private final Znode znode = new Znode();
+    private final ObjIntConsumer<Bytes> measure = this::measurePart;
+
+    // Sums for the request that is being classified.
+    private int parts;
+    private long events;
+    private long names;
+    private long answerBytes;
+
+    RequestPaths(Tree tree, Watches watches) {
+        this.watches = watches;
+        this.tree = tree;
+    }
+
+    /** Sets the lane and the cost of the first request of a client. */
+    void classify(HeldClient client, Bytes frame, boolean isPrivileged) {
+        int type = RequestCost.type(frame);
+        if (type != OpCode.MULTI || !watches.isEmpty()) {
+            measure(frame);
+        } else {
+            reset();
+        }
+        long more = events / RequestCost.EVENTS_PER_UNIT + names / NAMES_PER_UNIT + answerBytes / ANSWER_BYTES_PER_UNIT;
+        client.units = (int) Math.min(MAX_UNITS, RequestCost.of(frame) + more);
+        client.lane = isPrivileged || isVital(client.view, frame) ? Lane.VITAL : lane(type, frame);
+    }
+
+    private void reset() {
+        parts = 0;
+        events = 0;
+        names = 0;
+        answerBytes = 0;
+    }
+
+    /** Measures a request for {@link #parts} and {@link #answerBytes}. */
+    void measure(Bytes frame) {
+        reset();
+        forEach(frame, measure);
+    }
+
+    /** Returns the number of operations in the request; at least 1. */
+    int parts() {
+        return Math.max(1, parts);
+    }
+
+    /** Returns the estimated length of the data and the names in the answer. */
+    long answerBytes() {
+        return answerBytes + names * BYTES_PER_NAME;
+    }
+
+    /** Returns the number of paths that a request would add to those that its connection watches. */
+    int newWatches(long connection, Bytes frame) {
+        int type = RequestCost.type(frame);
+        return switch (type) {
+            case OpCode.EXISTS, OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 ->
+                newWatch(connection, frame);
+            case OpCode.ADD_WATCH -> watches.contains(WatchKind.ANY, path(frame), connection) ? 0 : 1;
+            case OpCode.SET_WATCHES, OpCode.SET_WATCHES2 -> restoredWatches(type, frame);
+            default -> 0;
+        };
+    }
+
+    private int newWatch(long connection, Bytes frame) {
+        Bytes path = path(frame);
+        int flagAt = PATH_AT + path.length();
+        return flagAt < frame.length() && frame.at(flagAt) != 0 && !watches.contains(WatchKind.ANY, path, connection)
+                ? 1
+                : 0;
+    }
+
+    private static int restoredWatches(int type, Bytes frame) {
+        try {
+            if (!(READS.decode(type, RequestHeader.body(frame)) instanceof ClientRequest.SetWatches set)) {
+                return 0;
+            }
+            RearmedWatches lists = set.lists();
+            // A path with several kinds of watches counts once.
+            Set<Bytes> watched = new LinkedHashSet<>(lists.data());
+            watched.addAll(lists.exists());
+            watched.addAll(lists.children());
+            watched.addAll(lists.persistent());
+            watched.addAll(lists.persistentRecursive());
+            return watched.size();
+        } catch (MalformedBytesException e) {
+            // The service refuses the request in its turn.
+            return 0;
+        }
+    }
+
+    /** Adds the watch events or the answer of one operation to the sums. */
+    private void measurePart(Bytes path, int type) {
+        parts++;
+        switch (type) {
+            case OpCode.GET_DATA -> answerBytes += tree.find(path, znode) ? Math.max(0, znode.dataLength()) : 0;
+            case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 -> names += tree.find(path, znode) ? znode.numChildren() : 0;
+            case OpCode.SET_DATA -> events += watches.countEvents(path, false);
+            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL, OpCode.DELETE ->
+                events += watches.countEvents(path, true);
+            default -> {
+                // Other operations have short answers and cause no events.
+            }
+        }
+    }
+
+    private Lane lane(int type, Bytes frame) {
+        if (names > MANY_CHILDREN) {
+            return Lane.BULK;
+        }
+        if (OpCode.isWrite(type) || type == OpCode.SYNC || type == OpCode.RECONFIG || type == OpCode.SERVICE_CALL) {
+            return frame.length() > LONG_BYTES ? Lane.LONG_WRITE : Lane.WRITE;
+        }
+        return switch (type) {
+            case OpCode.GET_EPHEMERALS -> Lane.BULK;
+            case OpCode.MULTI_READ, OpCode.SET_WATCHES, OpCode.SET_WATCHES2 ->
+                frame.length() > LONG_BYTES ? Lane.BULK : Lane.READ;
+            default -> Lane.READ;
+        };
+    }
+
+    /** Returns true for requests that keep or end a session. */
+    static boolean isVital(int type) {
+        return type == OpCode.PING || type == OpCode.CLOSE_SESSION || type == OpCode.AUTH || type == OpCode.SASL;
+    }
+
+    /** Returns true for requests that keep or end a session, or release a lock. */
+    boolean isVital(ClientView client, Bytes frame) {
+        return isVital(RequestCost.type(frame)) || isRelease(client, frame);
+    }
+
+    /** Returns true for the end of a session, and for the delete of an ephemeral znode by its owner. */
+    boolean isRelease(ClientView client, Bytes frame) {
+        int type = RequestCost.type(frame);
+        return type == OpCode.CLOSE_SESSION || (type == OpCode.DELETE && owns(client, path(frame)));
+    }
+
+    private boolean owns(ClientView client, Bytes path) {
+        return client.session() != 0 && tree.find(path, znode) && znode.ephemeralOwner() == client.session();
+    }
+
+    /** Returns the path at the start of a request; empty if there is none. */
+    private static Bytes path(Bytes frame) {
+        if (frame.length() < PATH_AT) {
+            return Bytes.EMPTY;
+        }
+        int length = (frame.at(PATH_AT - 4) & 0xff) << 24
+                | (frame.at(PATH_AT - 3) & 0xff) << 16
+                | (frame.at(PATH_AT - 2) & 0xff) << 8
+                | (frame.at(PATH_AT - 1) & 0xff);
+        return length < 0 || length > frame.length() - PATH_AT ? Bytes.EMPTY : frame.slice(PATH_AT, length);
+    }
+
+    /** Calls {@code visitor} with the path and the type of each operation of a request. */
+    static void forEach(Bytes frame, ObjIntConsumer<Bytes> visitor) {
+        int type = RequestCost.type(frame);
+        if (type != OpCode.MULTI && type != OpCode.MULTI_READ) {
+            visitor.accept(path(frame), type);
+            return;
+        }
+        try {
+            if (type == OpCode.MULTI_READ) {
+                if (READS.decode(type, RequestHeader.body(frame)) instanceof ClientRequest.MultiRead multi) {
+                    multi.reads().forEach(read -> visitor.accept(read.path(), type(read)));
+                }
+            } else if (RequestDecoder.write(type, RequestHeader.body(frame)) instanceof Request.Multi multi) {
+                multi.parts().forEach(part -> visitor.accept(path(part), type(part)));
+            }
+        } catch (MalformedBytesException e) {
+            // The service refuses the request in its turn.
+            visitor.accept(Bytes.EMPTY, type);
+        }
+    }
+
+    private static int type(ClientRequest read) {
+        return read.kind() == ClientRequest.Kind.GET_DATA ? OpCode.GET_DATA : OpCode.GET_CHILDREN;
+    }
+
+    private static int type(Request part) {
+        return switch (part.kind()) {
+            case CREATE -> OpCode.CREATE;
+            case DELETE -> OpCode.DELETE;
+            case SET_DATA -> OpCode.SET_DATA;
+            case SET_ACL -> OpCode.SET_ACL;
+            case CHECK -> OpCode.CHECK;
+            case MULTI -> OpCode.MULTI;
+        };
+    }
+
+    private static Bytes path(Request part) {
+        return switch (part.kind()) {
+            case CREATE -> ((Request.Create) part).path();
+            case DELETE -> ((Request.Delete) part).path();
+            case SET_DATA -> ((Request.SetData) part).path();
+            case SET_ACL -> ((Request.SetAcl) part).path();
+            case CHECK -> ((Request.Check) part).path();
+            case MULTI -> Bytes.EMPTY;
+        };
+    }
+}

@@ -1,0 +1,594 @@
+package synod.service.locks.master;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteReader;
+import synod.kernel.Bytes;
+import synod.kernel.LongMap;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Note;
+import synod.replica.log.ClientPort;
+import synod.replica.log.ClientSide;
+import synod.replica.log.CloseReason;
+import synod.replica.log.CommandLog;
+import synod.replica.log.ServingMode;
+import synod.service.locks.state.LockCommand;
+import synod.service.locks.state.LockCommandCodec;
+import synod.service.locks.state.LockHold;
+import synod.service.locks.state.LockNode;
+import synod.service.locks.state.LockObserver;
+import synod.service.locks.state.LockRights;
+import synod.service.locks.state.LockSession;
+import synod.service.locks.state.LockStatus;
+import synod.service.locks.state.LockTable;
+import synod.service.locks.state.SigningKey;
+import synod.tree.Identity;
+
+/**
+ * The clients of the lock service on one server. Only the master serves them. {@link LockRequest} and {@link LockReply} have the
+ * layout of the messages.
+ *
+ * <p>The service costs nothing while it has no sessions: the leader then becomes the master with the first request.
+ */
+final class LockClients implements ClientSide, LockObserver {
+    private static final int MAX_EARLY = 10_000;
+
+    /** A request that has arrived while this server becomes the master. */
+    private record EarlyRequest(ProvedIdentities client, long connection, long call, Bytes bytes) {}
+
+    private final LockTable table;
+    private final CommandLog log;
+    private final ClientPort port;
+    private final long maxBytes;
+    private final List<Bytes> requiredSchemes;
+    private final LockAnswers answers;
+    private final LockReads reads;
+    final LimitedCalls limited;
+    private final LongMap<ProvedIdentities> clients = new LongMap<>();
+    final Succession succession;
+    private final Duties duties = new Duties();
+    private final LongMap<LockCall> calls = new LongMap<>();
+    private final List<EarlyRequest> early = new ArrayList<>();
+    private @Nullable LockMaster master;
+    private long now;
+    private long lastCall;
+    private long lastCallBeforeMaster;
+    private boolean isLeading;
+
+    /** Waits for the state that contains everything up to this server's leadership; 0 if nothing waits. */
+    private long takeover;
+
+    LockClients(LockTable table, CommandLog log, ClientPort port, long maxBytes, List<Bytes> requiredSchemes) {
+        this.requiredSchemes = requiredSchemes;
+        this.maxBytes = maxBytes;
+        this.table = table;
+        this.log = log;
+        this.port = port;
+        this.answers = new LockAnswers(port);
+        this.reads = new LockReads(table, answers);
+        this.limited = new LimitedCalls(table, answers, () -> master);
+        this.succession = new Succession(table.handover());
+        table.observe(this);
+    }
+
+    LockTable table() {
+        return table;
+    }
+
+    @Override
+    public void advance(long newNow, long wallMillis) {
+        now = newNow;
+    }
+
+    @Override
+    public void onConnected(long connection, Bytes address, List<Identity> proved) {
+        clients.put(connection, ProvedIdentities.of(proved));
+    }
+
+    @Override
+    public void onGone(long connection) {
+        clients.remove(connection);
+    }
+
+    @Override
+    public void onRequest(long connection, Bytes request) {
+        ProvedIdentities client = clients.find(connection);
+        if (client != null) {
+            onRequest(client, connection, request);
+        }
+    }
+
+    private void onRequest(ProvedIdentities client, long connection, Bytes request) {
+        try {
+            ByteReader in = new ByteReader(request);
+            LockOperation operation = LockOperation.of(in.readByte());
+            long call = in.readLong();
+            if (operation == null) {
+                close(connection, CloseReason.UNKNOWN_OPERATION);
+                return;
+            }
+            if (master == null) {
+                onRequestWithoutMaster(new EarlyRequest(client, connection, call, request));
+            } else {
+                serve(operation, master, client, connection, call, in);
+            }
+        } catch (MalformedBytesException e) {
+            close(connection, CloseReason.MALFORMED);
+        }
+    }
+
+    private void close(long connection, CloseReason reason) {
+        clients.remove(connection);
+        port.close(connection, reason);
+    }
+
+    private void onRequestWithoutMaster(EarlyRequest request) {
+        if (!isLeading) {
+            answers.send(request.connection(), request.call(), LockStatus.NOT_MASTER, 0);
+        } else if (early.size() >= MAX_EARLY) {
+            answers.send(request.connection(), request.call(), LockStatus.TAKING_OVER, 0);
+        } else {
+            early.add(request);
+            if (takeover == 0) {
+                takeOver();
+            }
+        }
+    }
+
+    private void serve(
+            LockOperation operation,
+            LockMaster current,
+            ProvedIdentities client,
+            long connection,
+            long call,
+            ByteReader in)
+            throws MalformedBytesException {
+        long id = in.readLong();
+        long key = in.readLong();
+        long epoch = in.readLong();
+        if (succession.isForeign() || (operation != LockOperation.KEEP_ALIVE && !current.isOpen())) {
+            answers.send(connection, call, LockStatus.TAKING_OVER, 0);
+            return;
+        }
+        if (operation == LockOperation.OPEN_SESSION) {
+            if (!client.isSuper() && !limited.admitsSession(client.principals(), in.remaining(), connection, call)) {
+                return;
+            }
+            int lease = in.readInt();
+            Bytes label = in.readSized().compact();
+            if (in.remaining() > 0 && table.cell().keys().isEmpty()) {
+                submit(new LockCall(0, 0, null), new LockCommand.AddKey(0, SigningKey.read(in)));
+            }
+            submit(
+                    new LockCall(connection, call, null),
+                    new LockCommand.OpenSession(key, client.isSuper(), client.principals(), label, lease));
+            return;
+        }
+        LockSession session = table.session(id);
+        SessionLease lease = current.lease(id);
+        if (epoch > current.epoch()) {
+            // The client knows a successor, which may have sessions that this server does not know.
+            answers.send(connection, call, LockStatus.NOT_MASTER, 0);
+        } else if (session == null || session.key() != key || lease == null) {
+            answers.send(connection, call, LockStatus.NO_SESSION, 0);
+        } else if (!LockRights.hasLogin(session, requiredSchemes)) {
+            // The session began before the servers required a login. It ends with its lease.
+            answers.send(connection, call, LockStatus.NO_SESSION, 0);
+        } else if (epoch != current.epoch()) {
+            answers.send(connection, call, LockStatus.OTHER_LEADERSHIP, 0);
+        } else if ((operation == LockOperation.READ || operation == LockOperation.LIST)
+                && table.handover().isReplaced()) {
+            answers.send(connection, call, LockStatus.READ_ONLY, 0);
+        } else if (limited.admits(operation, session, lease, in, connection, call)) {
+            serve(operation, new LockCaller(current, lease, connection, call, now), in);
+        }
+    }
+
+    private void serve(LockOperation operation, LockCaller caller, ByteReader in) throws MalformedBytesException {
+        SessionLease lease = caller.lease();
+        switch (operation) {
+            case OPEN_SESSION -> throw new IllegalStateException("handled by the caller");
+            case KEEP_ALIVE -> {
+                if (lease.connection != 0) {
+                    answers.send(lease.connection, lease.call, LockStatus.WAITING, 0);
+                }
+                keepAlive(caller, in);
+            }
+            case COMMAND -> {
+                LockCommand command = LockCommandCodec.read(in);
+                if (!CommandProperties.isAllowed(command, lease.session)) {
+                    answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
+                } else if (!LockRights.maySubmit(table, command)) {
+                    answers.send(caller, LockStatus.NO_PERMISSION, 0);
+                } else {
+                    if (command instanceof LockCommand.Release release) {
+                        lease.closeHandle(release.handle());
+                    }
+                    change(caller.master(), LockCall.of(caller), command);
+                }
+            }
+            case ACQUIRE -> {
+                long limitMillis = in.readLong();
+                if (!(LockCommandCodec.read(in) instanceof LockCommand.Acquire acquire)
+                        || acquire.session() != lease.session) {
+                    answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
+                } else if (lease.isClosed(acquire.handle())) {
+                    answers.send(caller, LockStatus.NOT_HELD, 0);
+                } else {
+                    submit(LockCall.of(caller).waiting(limitMillis, now), acquire.withWaiting(limitMillis != 0));
+                }
+            }
+            case RELEASE_EARLY -> release(caller, in.readLong(), in.readLong());
+            case READ, LIST, KEYS -> await(reading(caller, reads.answer(operation, in)));
+            case CHECK, LOCKS, SEQUENCER, USAGE ->
+                caller.master().releases.read(reading(caller, reads.answer(operation, in)));
+            case CLOSE_NODE -> {
+                lease.endUse(in.readLong());
+                caller.master().onUnused();
+                answers.send(caller, LockStatus.OK, 0);
+            }
+        }
+    }
+
+    private void keepAlive(LockCaller caller, ByteReader in) throws MalformedBytesException {
+        SessionLease lease = caller.lease();
+        long acknowledged = in.readLong();
+        int nodes = in.readCount(Long.BYTES);
+        for (int i = 0; i < nodes; i++) {
+            long instance = in.readLong();
+            // Later KeepAlives do not count: one that was sent before the client closed a node would open it again.
+            if (!lease.knowsMaster && table.node(instance) != null) {
+                lease.use(instance, table);
+            }
+        }
+        boolean hasHandles = in.readBoolean();
+        int count = in.readCount(2 * Long.BYTES);
+        Set<LockRequest.Handle> handles = new LinkedHashSet<>();
+        for (int i = 0; i < count; i++) {
+            handles.add(new LockRequest.Handle(in.readLong(), in.readLong()));
+        }
+        boolean knewMaster = lease.knowsMaster;
+        lease.isUrgent = in.readBoolean();
+        caller.master().onKeepAlive(lease, caller.connection(), caller.call(), acknowledged, now);
+        if (hasHandles && lease.knowsMaster && !knewMaster) {
+            caller.master().releases.releaseOthers(lease.session, handles);
+        }
+    }
+
+    private void release(LockCaller caller, long instance, long handle) {
+        SessionLease lease = caller.lease();
+        LockCommand.Release release = new LockCommand.Release(lease.session, handle, instance);
+        boolean isRepeated = lease.isClosed(handle);
+        lease.closeHandle(handle);
+        if (!isRepeated && caller.master().releases.offer(release, calls.isEmpty())) {
+            await(reading(caller, (session, same) -> answers.send(same, LockStatus.OK, 0)));
+        } else {
+            submit(LockCall.of(caller), release);
+        }
+    }
+
+    private LockCall reading(LockCaller caller, LockReads.Answer answer) {
+        return LockCall.of(caller).reading(() -> answerRead(caller, answer));
+    }
+
+    /** Submits a command as soon as no cache contains the state that it changes. */
+    private void change(LockMaster current, LockCall call, LockCommand command) {
+        Bytes path = CommandProperties.changedPath(table, command);
+        if (path == null) {
+            submit(call, command);
+        } else if (!LockTable.isName(path)) {
+            // The node might exist when the log reaches the command, and no cache would have been invalidated.
+            answers.send(
+                    call.connection,
+                    call.number,
+                    command instanceof LockCommand.Create ? LockStatus.BAD_NAME : LockStatus.NO_NODE,
+                    0);
+        } else {
+            call.change = current.caches().begin(path, () -> submit(call, command));
+            if (!call.isSubmitted) {
+                current.held().add(call);
+            }
+        }
+    }
+
+    private long remember(LockCall call) {
+        calls.put(++lastCall, call);
+        return lastCall;
+    }
+
+    private @Nullable LockCall take(long waiter) {
+        LockCall call = calls.remove(waiter);
+        if (call != null && master != null && waiter > lastCallBeforeMaster) {
+            master.releases.onAnswered(call);
+        }
+        return call;
+    }
+
+    private void await(LockCall call) {
+        log.awaitRead(remember(call));
+    }
+
+    private void submit(LockCall call, LockCommand command) {
+        if (master != null) {
+            master.releases.submit(call, command);
+        }
+    }
+
+    private void append(long epoch, LockCall call, LockCommand command) {
+        call.isSubmitted = true;
+        LockCommandCodec.write(log.begin(), epoch, command);
+        log.submit(remember(call));
+    }
+
+    @Override
+    public void onLeading(boolean isNowLeading) {
+        isLeading = isNowLeading;
+        resign();
+    }
+
+    /** The leadership may be that of another server. Then the log does not answer, and this server is not the master. */
+    @Override
+    public void onLeadership() {
+        resign();
+    }
+
+    /** Ends the duties of a master, and becomes the master again if this server leads. */
+    private void resign() {
+        LockMaster former = master;
+        master = null;
+        takeover = 0;
+        answers.setEpoch(0);
+        if (former != null) {
+            former.resign(answers);
+        }
+        if (isLeading && !(table.sessions().isEmpty() && early.isEmpty())) {
+            takeOver();
+        } else if (!isLeading) {
+            early.forEach(request -> answers.send(request.connection(), request.call(), LockStatus.NOT_MASTER, 0));
+            early.clear();
+        }
+    }
+
+    private void takeOver() {
+        takeover = ++lastCall;
+        log.awaitRead(takeover);
+    }
+
+    @Override
+    public void onReadable(long waiter) {
+        if (waiter == takeover) {
+            takeover = 0;
+            lastCallBeforeMaster = lastCall;
+            long epoch = log.turn().leadership();
+            EarlyReleases releases =
+                    new EarlyReleases(table, (call, command) -> append(epoch, call, command), this::await);
+            master = new LockMaster(table, epoch, now, releases, maxBytes, duties);
+            succession.onMaster();
+            answers.setEpoch(epoch);
+            List<EarlyRequest> waiting = List.copyOf(early);
+            early.clear();
+            waiting.forEach(request -> onRequest(request.client(), request.connection(), request.bytes()));
+            return;
+        }
+        LockCall call = take(waiter);
+        if (call != null && call.read != null) {
+            call.read.run();
+        }
+    }
+
+    private void answerRead(LockCaller caller, LockReads.Answer answer) {
+        LockSession session = table.session(caller.lease().session);
+        if (master != caller.master()) {
+            answers.send(caller, master == null ? LockStatus.NOT_MASTER : LockStatus.OTHER_LEADERSHIP, 0);
+        } else if (session == null || caller.master().lease(session.id()) != caller.lease()) {
+            answers.send(caller, LockStatus.NO_SESSION, 0);
+        } else {
+            answer.write(session, caller);
+        }
+    }
+
+    @Override
+    public void onResult(LockCommand command, LockStatus status, long value) {
+        LockMaster current = master;
+        if (current != null && status == LockStatus.OK) {
+            onDone(current, command, value);
+        }
+        if (current != null
+                && status != LockStatus.OTHER_LEADERSHIP
+                && command instanceof LockCommand.DeleteUnused delete) {
+            current.deleting.remove(delete.instance());
+        }
+        LockCall call = log.waiter() == 0 ? null : take(log.waiter());
+        if (call == null) {
+            return;
+        }
+        if (call.change != null) {
+            call.change.end();
+        }
+        if (call.isGivingUp) {
+            boolean hasGivenUp = status != LockStatus.OTHER_LEADERSHIP;
+            answers.send(call.connection, call.number, hasGivenUp ? LockStatus.LOCKED : status, 0);
+        } else if (command instanceof LockCommand.Acquire acquire) {
+            onAcquired(current, call, acquire, status, value);
+        } else {
+            answers.send(call.connection, call.number, status, value);
+        }
+    }
+
+    /** Updates the state of the master after a command. */
+    private void onDone(LockMaster current, LockCommand command, long value) {
+        switch (command.kind()) {
+            case OPEN_SESSION -> {
+                LockSession session = table.session(value);
+                if (session != null) {
+                    current.onOpened(session, now);
+                }
+            }
+            case CREATE -> {
+                LockCommand.Create create = (LockCommand.Create) command;
+                SessionLease lease = current.lease(create.session());
+                if (lease != null && create.isEphemeral()) {
+                    lease.use(value, table);
+                }
+            }
+            case RELEASE -> {
+                LockCommand.Release release = (LockCommand.Release) command;
+                SessionLease lease = current.lease(release.session());
+                SessionLease.WaitingRequest waiting =
+                        lease == null ? null : lease.takeWaiting(release.handle(), release.instance());
+                if (waiting != null) {
+                    answers.send(waiting.connection(), waiting.call(), LockStatus.NOT_HELD, 0);
+                }
+                LockNode node = table.node(release.instance());
+                if (node != null && node.isEphemeral()) {
+                    current.onUnused();
+                }
+            }
+            case END_DELAY, ADOPT -> current.onUnused();
+            case END_SESSION,
+                    DELETE,
+                    DELETE_UNUSED,
+                    SET_CONTENT,
+                    SET_ACL,
+                    ACQUIRE,
+                    ADD_KEY,
+                    SET_STRETCH,
+                    FENCED,
+                    END_CELL_DELAY -> {}
+        }
+    }
+
+    private void onAcquired(
+            @Nullable LockMaster current, LockCall call, LockCommand.Acquire acquire, LockStatus status, long value) {
+        LockNode node = table.node(acquire.instance());
+        SessionLease lease = current == null ? null : current.lease(acquire.session());
+        boolean isActive = status == LockStatus.OK || status == LockStatus.WAITING;
+        if (isActive && lease != null && lease.isClosed(acquire.handle())) {
+            // This is a late copy of a request. The client does not know that it holds the lock or waits for it.
+            call.isGivingUp = true;
+            submit(call, new LockCommand.Release(lease.session, acquire.handle(), acquire.instance()));
+        } else if (status == LockStatus.OK && node != null) {
+            answers.sendAcquired(call.connection, call.number, value, node, table.fenceVersion(node));
+        } else if (status != LockStatus.WAITING) {
+            if (lease != null && status == LockStatus.LOCKED) {
+                lease.closeHandle(acquire.handle());
+            }
+            answers.send(call.connection, call.number, status, value);
+        } else if (current == null || lease == null) {
+            answers.send(call.connection, call.number, LockStatus.NOT_MASTER, 0);
+        } else {
+            SessionLease.WaitingRequest earlier = lease.takeWaiting(acquire.handle(), acquire.instance());
+            if (earlier != null) {
+                answers.send(earlier.connection(), earlier.call(), LockStatus.WAITING, 0);
+            }
+            lease.waiting.add(new SessionLease.WaitingRequest(acquire, call.connection, call.number, call.untilNanos));
+            current.schedule(lease, now);
+        }
+    }
+
+    @Override
+    public void onGranted(LockNode node, LockHold hold) {
+        SessionLease lease = master == null ? null : master.lease(hold.session());
+        SessionLease.WaitingRequest request = lease == null ? null : lease.takeWaiting(hold.handle(), node.instance());
+        if (request != null) {
+            answers.sendAcquired(
+                    request.connection(), request.call(), node.lock().generation(), node, table.fenceVersion(node));
+        }
+    }
+
+    @Override
+    public void onDelay(LockNode node, LockHold hold) {
+        if (master != null) {
+            master.onDelay(node, hold, now);
+        }
+    }
+
+    @Override
+    public void onChange(LockNode node, Change change) {
+        LockMaster current = master;
+        if (current == null) {
+            return;
+        }
+        current.caches().onChanged(node.path());
+        if (change == Change.DELETED) {
+            current.onUnused();
+        }
+    }
+
+    @Override
+    public void onSessionEnded(LockSession session) {
+        LockMaster current = master;
+        SessionLease lease = current == null ? null : current.lease(session.id());
+        if (current != null && lease != null) {
+            current.onEnded(lease);
+            lease.refuseWaiting(answers, LockStatus.NO_SESSION);
+        }
+    }
+
+    @Override
+    public void onServing(ServingMode mode) {}
+
+    @Override
+    public void onTick(boolean isLeaseValid) {
+        if (master != null) {
+            succession.onTick(now, duties);
+            master.onTick(now, isLeaseValid);
+        } else if (lacksMaster()) {
+            takeOver();
+        }
+    }
+
+    private boolean lacksMaster() {
+        return isLeading && takeover == 0 && succession.hasDuties();
+    }
+
+    @Override
+    public void endOfBatch() {}
+
+    @Override
+    public long deadline() {
+        return master != null ? master.deadline() : lacksMaster() ? 0 : Long.MAX_VALUE;
+    }
+
+    /** Carries out the decisions of the present master. */
+    private final class Duties implements LockMaster.Actions {
+        @Override
+        public void submit(LockCommand command) {
+            LockMaster current = master;
+            if (current != null) {
+                change(current, new LockCall(0, 0, null), command);
+            }
+        }
+
+        @Override
+        public void confirm(SessionLease lease) {
+            LockMaster current = master;
+            long connection = lease.connection;
+            long call = lease.call;
+            long asked = now;
+            await(new LockCall(connection, call, () -> {
+                if (current != null && current == master && lease.call == call && lease.connection == connection) {
+                    answers.sendLease(lease, current.grant(lease, asked));
+                    lease.onAnswered();
+                }
+            }));
+        }
+
+        @Override
+        public void note(Note note) {
+            port.note(note);
+        }
+
+        @Override
+        public void giveUp(SessionLease lease, SessionLease.WaitingRequest request) {
+            LockCall call = new LockCall(request.connection(), request.call(), null);
+            call.isGivingUp = true;
+            lease.closeHandle(request.acquire().handle());
+            LockCommand.Acquire acquire = request.acquire();
+            LockClients.this.submit(call, new LockCommand.Release(lease.session, acquire.handle(), acquire.instance()));
+        }
+    }
+}

@@ -1,0 +1,342 @@
+package synod.service.locks.master;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.Note;
+import synod.service.locks.state.LockCommand;
+import synod.service.locks.state.LockHold;
+import synod.service.locks.state.LockNode;
+import synod.service.locks.state.LockRule;
+import synod.service.locks.state.LockSession;
+import synod.service.locks.state.LockStatus;
+import synod.service.locks.state.LockTable;
+
+/**
+ * The volatile state of the master: leases, events and lock delays. It exists only while this server is the master.
+ *
+ * <p>A lease that the master grants is never shorter than the client believes. The client counts from the time at which it sent
+ * the KeepAlive. The master confirms its leadership before each grant, so a grant never happens after a successor has started.
+ */
+final class LockMaster {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long SCAN_NANOS = 100 * MILLISECOND;
+
+    /** Clocks may differ in speed by this part. */
+    private static final int DRIFT_PART = 100;
+
+    /** A lock delay that ends at some time. */
+    private record Delay(long instance, LockHold hold, long dueNanos) {}
+
+    /** Carries out the decisions of the master. */
+    interface Actions {
+        /** Submits a command of the master itself. */
+        void submit(LockCommand command);
+
+        /** Answers the KeepAlive of a session, after the leadership is confirmed. */
+        void confirm(SessionLease lease);
+
+        /** The client does not want to wait for a lock any longer. */
+        void giveUp(SessionLease lease, SessionLease.WaitingRequest request);
+
+        /** Reports an event to the operator. */
+        void note(Note note);
+    }
+
+    private final LockTable table;
+    private final long epoch;
+    private final Actions actions;
+    private final LeaseStretch stretch;
+    private final FrequentChanges changes;
+    private final CacheInvalidation caches;
+    private final TreeMap<Long, SessionLease> leases = new TreeMap<>();
+    private final List<Delay> delays = new ArrayList<>();
+
+    /** The calls whose changes wait for the caches of clients, and some that do not wait any more. */
+    private final ArrayDeque<LockCall> held = new ArrayDeque<>();
+
+    /** The leases by the time of their next check. So the work of a tick does not grow with the number of sessions. */
+    private final TreeSet<SessionLease> checks =
+            new TreeSet<>(Comparator.<SessionLease>comparingLong(lease -> lease.checkNanos)
+                    .thenComparingLong(lease -> lease.session));
+
+    /** The sessions with new events. */
+    private final List<SessionLease> informed = new ArrayList<>();
+
+    /** The ephemeral nodes whose deletion has begun. Clients cannot open them any more. */
+    final TreeSet<Long> deleting = new TreeSet<>();
+
+    final EarlyReleases releases;
+    final MasterMemory memory;
+
+    private long scanAt;
+
+    /** The number of sessions that have not acknowledged this master. */
+    private int uninformed;
+
+    private boolean isStalled;
+    private boolean isSweepDue = true;
+
+    /**
+     * Takes over. The previous master may have granted a full lease to each session until now.
+     *
+     * @param epoch the leadership of the log
+     * @param maxBytes the limit of the {@link MasterMemory}
+     */
+    LockMaster(LockTable table, long epoch, long now, EarlyReleases releases, long maxBytes, Actions actions) {
+        this.memory = new MasterMemory(maxBytes);
+        this.table = table;
+        this.epoch = epoch;
+        this.releases = releases;
+        this.actions = actions;
+        this.scanAt = now;
+        this.changes = new FrequentChanges(now);
+        this.caches = new CacheInvalidation(this::add, changes);
+        this.stretch = new LeaseStretch(table, now);
+        for (LockSession session : table.sessions()) {
+            SessionLease lease = new SessionLease(session, now, memory);
+            lease.extend(now, table.cell().stretch());
+            lease.add(LockEventKind.FAILED_OVER, Bytes.EMPTY, null);
+            leases.put(session.id(), lease);
+            stretch.count(lease, 1);
+            schedule(lease, now);
+        }
+        this.uninformed = leases.size();
+        for (LockNode node : table.nodes()) {
+            for (LockHold hold : node.lock().holds()) {
+                if (hold.isDelayed()) {
+                    onDelay(node, hold, now);
+                }
+            }
+        }
+    }
+
+    /** Returns the number that all requests to this master must contain. */
+    long epoch() {
+        return epoch;
+    }
+
+    /** Returns true if every session knows this master, so that it serves all requests. */
+    boolean isOpen() {
+        return uninformed == 0;
+    }
+
+    @Nullable
+    SessionLease lease(long session) {
+        return leases.get(session);
+    }
+
+    /** Returns the record of the clients' caches. */
+    CacheInvalidation caches() {
+        return caches;
+    }
+
+    /** Returns the calls whose changes wait for caches. */
+    ArrayDeque<LockCall> held() {
+        while (!held.isEmpty() && held.getFirst().isSubmitted) {
+            held.removeFirst();
+        }
+        return held;
+    }
+
+    /** Returns the leases of all sessions, in ascending order of their ids. */
+    Collection<SessionLease> leases() {
+        return leases.values();
+    }
+
+    /** Sends all waiting calls that the log does not have to the next master. */
+    void resign(LockAnswers answers) {
+        leases.values().forEach(lease -> lease.refuseWaiting(answers, LockStatus.NOT_MASTER));
+        releases.reads().forEach(read -> answers.send(read.connection, read.number, LockStatus.NOT_MASTER, 0));
+        for (LockCall call : held) {
+            if (!call.isSubmitted) {
+                answers.send(call.connection, call.number, LockStatus.NOT_MASTER, 0);
+            }
+        }
+    }
+
+    /** A session was opened. */
+    void onOpened(LockSession session, long now) {
+        SessionLease lease = new SessionLease(session, now, memory);
+        lease.knowsMaster = true;
+        leases.put(session.id(), lease);
+        stretch.count(lease, 1);
+        schedule(lease, now);
+    }
+
+    /** A session has ended. */
+    void onEnded(SessionLease lease) {
+        leases.remove(lease.session);
+        stretch.count(lease, -1);
+        checks.remove(lease);
+        lease.isEnding = true;
+        if (!lease.knowsMaster) {
+            uninformed--;
+        }
+        caches.forget(lease);
+        lease.releaseMemory();
+        isSweepDue = true;
+    }
+
+    /** A lock delay begins. */
+    void onDelay(LockNode node, LockHold hold, long now) {
+        delays.add(new Delay(node.instance(), hold, now + withDrift(hold.delayMillis())));
+    }
+
+    /** Returns the nanoseconds after which a duration has passed on all clocks. */
+    static long withDrift(int millis) {
+        long nanos = millis * MILLISECOND;
+        return nanos + nanos / DRIFT_PART;
+    }
+
+    /** An ephemeral node may have lost its last user. */
+    void onUnused() {
+        isSweepDue = true;
+    }
+
+    /** Adds an event. It leaves with the next answer to a KeepAlive. */
+    private void add(
+            SessionLease lease, LockEventKind kind, Bytes path, CacheInvalidation.@Nullable HeldChange change) {
+        lease.add(kind, path, change);
+        informed.add(lease);
+    }
+
+    /** A KeepAlive has arrived. It replaces an earlier one, because the client has a new connection. */
+    void onKeepAlive(SessionLease lease, long connection, long call, long acknowledged, long now) {
+        boolean knewMaster = lease.knowsMaster;
+        lease.acknowledge(acknowledged, caches::release);
+        if (lease.knowsMaster && !knewMaster) {
+            uninformed--;
+        }
+        lease.connection = connection;
+        lease.call = call;
+        lease.arrivedNanos = now;
+        lease.isConfirming = false;
+        answerIfDue(lease, now);
+    }
+
+    private void answerIfDue(SessionLease lease, long now) {
+        boolean isDue = lease.isUrgent || !lease.events.isEmpty() || now >= lease.answerNanos();
+        if (isDue && lease.connection != 0 && !lease.isConfirming && !lease.isEnding) {
+            lease.isConfirming = true;
+            actions.confirm(lease);
+        }
+    }
+
+    /**
+     * Extends a lease, unless the client ignores its events. Such a client would otherwise delay changes forever.
+     *
+     * @param askedNanos a time at which this server was the master
+     * @return the duration of the lease, counted from the time at which the client sent the KeepAlive
+     */
+    long grant(SessionLease lease, long askedNanos) {
+        if (!lease.isBehind() && !lease.isEnding) {
+            lease.extend(askedNanos, stretch.use(askedNanos));
+            schedule(lease, askedNanos);
+        }
+        return Math.max(0, lease.untilNanos - lease.arrivedNanos);
+    }
+
+    long deadline() {
+        return informed.isEmpty() ? scanAt : 0;
+    }
+
+    /** Ends sessions and lock delays whose time is over. Sessions do not expire while the master cannot answer them. */
+    void onTick(long now, boolean isLeaseValid) {
+        informed.forEach(lease -> answerIfDue(lease, now));
+        informed.clear();
+        if (now < scanAt) {
+            return;
+        }
+        scanAt = now + SCAN_NANOS;
+        releases.flush();
+        if (!isLeaseValid) {
+            isStalled = true;
+            return;
+        }
+        stretch.onTick(now, actions::submit);
+        changes.onTick(now, actions::note);
+        if (isStalled) {
+            isStalled = false;
+            for (SessionLease lease : leases.values()) {
+                // The client does not know of this extension, and still expects its answer at the earlier time.
+                lease.isUrgent = true;
+                lease.extend(now, stretch.use(now));
+            }
+        }
+        while (!checks.isEmpty() && checks.first().checkNanos <= now) {
+            check(checks.first(), now);
+        }
+
+        delays.removeIf(delay -> {
+            boolean isOver = now >= delay.dueNanos();
+            if (isOver) {
+                actions.submit(new LockCommand.EndDelay(
+                        delay.hold().session(), delay.hold().handle(), delay.instance()));
+            }
+            return isOver;
+        });
+        if (isOpen() && isSweepDue) {
+            isSweepDue = false;
+            sweep();
+        }
+    }
+
+    private void check(SessionLease lease, long now) {
+        for (int i = lease.waiting.size() - 1; i >= 0; i--) {
+            if (now >= lease.waiting.get(i).untilNanos()) {
+                actions.giveUp(lease, lease.waiting.remove(i));
+            }
+        }
+        answerIfDue(lease, now);
+        if (now >= lease.untilNanos && !lease.isEnding && (!lease.isConfirming || lease.isBehind())) {
+            expire(lease, now);
+        }
+        schedule(lease, now);
+    }
+
+    /** Plans the next check of a lease: for the answer to its KeepAlive, for its end, or for the time limit of a request. */
+    void schedule(SessionLease lease, long now) {
+        long due = now < lease.answerNanos() ? lease.answerNanos() : lease.untilNanos;
+        for (SessionLease.WaitingRequest request : lease.waiting) {
+            due = Math.min(due, request.untilNanos());
+        }
+        checks.remove(lease);
+        lease.checkNanos = Math.max(due, now + 1);
+        checks.add(lease);
+    }
+
+    /** Ends a silent session. */
+    void expire(SessionLease lease, long now) {
+        if (now < lease.untilNanos) {
+            throw LockRule.LEASE_KEPT.broken(
+                    "session " + lease.session + " has a lease for another " + (lease.untilNanos - now) + " ns");
+        }
+        lease.isEnding = true;
+        actions.submit(new LockCommand.EndSession(lease.session, true));
+    }
+
+    /** Deletes the ephemeral nodes that no client uses. All clients have reported theirs. */
+    private void sweep() {
+        TreeSet<Long> unused = new TreeSet<>();
+        for (LockNode node : table.nodes()) {
+            if (node.isEphemeral() && node.children() == 0 && node.lock().isIdle()) {
+                unused.add(node.instance());
+            }
+        }
+        if (!unused.isEmpty()) {
+            leases.values().forEach(lease -> unused.removeAll(lease.used));
+        }
+        for (long instance : unused) {
+            if (deleting.add(instance)) {
+                actions.submit(new LockCommand.DeleteUnused(instance));
+            }
+        }
+    }
+}

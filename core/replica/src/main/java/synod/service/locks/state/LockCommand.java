@@ -1,0 +1,196 @@
+package synod.service.locks.state;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.service.locks.state.LockHold.Mode;
+
+/** A command that changes the state of the lock service. {@link LockCommandCodec} has the layout. */
+public sealed interface LockCommand {
+    /** An expected generation that matches every generation. */
+    long ANY_GENERATION = -1;
+
+    /** Returns the kind of this command. */
+    Kind kind();
+
+    /** Kinds of commands. */
+    enum Kind {
+        OPEN_SESSION(1),
+        END_SESSION(2),
+        CREATE(3),
+        DELETE(4),
+        DELETE_UNUSED(5),
+        SET_CONTENT(6),
+        SET_ACL(7),
+        ACQUIRE(8),
+        RELEASE(9),
+        END_DELAY(10),
+        ADD_KEY(11),
+        SET_STRETCH(12),
+        FENCED(13),
+        ADOPT(14),
+        END_CELL_DELAY(15);
+
+        /** The number of this kind in the log. */
+        final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+    }
+
+    /** Opens a session. {@link LockSession} describes the arguments. */
+    record OpenSession(long key, boolean isSuper, List<Bytes> principals, Bytes label, int leaseMillis)
+            implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.OPEN_SESSION;
+        }
+    }
+
+    /**
+     * Ends a session and its locks.
+     *
+     * @param hasExpired true if the lease has ended; lock delays then begin. False if the client has closed the session
+     */
+    record EndSession(long session, boolean hasExpired) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.END_SESSION;
+        }
+    }
+
+    /**
+     * Creates a file or a directory.
+     *
+     * @param acl the names of the access lists; null to copy those of the parent
+     */
+    record Create(
+            long session,
+            Bytes path,
+            boolean isDirectory,
+            boolean isEphemeral,
+            Bytes content,
+            @Nullable AclNames acl) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.CREATE;
+        }
+    }
+
+    /** Deletes a node that has no children, and whose lock is free. */
+    record Delete(long session, long instance) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.DELETE;
+        }
+    }
+
+    /** Deletes an ephemeral node that no client has open. Only the master sends this command. */
+    record DeleteUnused(long instance) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.DELETE_UNUSED;
+        }
+    }
+
+    /** Replaces the content of a file if it has the expected generation, or {@link #ANY_GENERATION}. */
+    record SetContent(long session, long instance, Bytes content, long expected) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.SET_CONTENT;
+        }
+    }
+
+    /** Replaces the names of the access lists if they have the expected generation, or {@link #ANY_GENERATION}. */
+    record SetAcl(long session, long instance, AclNames acl, long expected) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.SET_ACL;
+        }
+    }
+
+    /**
+     * Acquires the lock of a node. A client can repeat the command: a handle never holds a lock twice.
+     *
+     * @param mayWait true if the request waits for the lock
+     * @param delayMillis the lock delay, at most {@link LockHold#MAX_DELAY_MILLIS}
+     * @param wantsFence true if the holder needs a fence, see {@link LockFences}
+     */
+    record Acquire(
+            long session, long handle, long instance, Mode mode, boolean mayWait, int delayMillis, boolean wantsFence)
+            implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.ACQUIRE;
+        }
+
+        /** Returns the same command with another way to treat a lock that is not free. */
+        public Acquire withWaiting(boolean wait) {
+            return new Acquire(session, handle, instance, mode, wait, delayMillis, wantsFence);
+        }
+    }
+
+    /** Releases a lock, or removes the request that waits for it. */
+    record Release(long session, long handle, long instance) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.RELEASE;
+        }
+    }
+
+    /** Ends the lock delay of a failed holder. Only the master sends this command. */
+    record EndDelay(long session, long handle, long instance) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.END_DELAY;
+        }
+    }
+
+    /**
+     * Adds a key for sequencers.
+     *
+     * @param session a session of a super user; 0 for the first key, which the master adds
+     */
+    record AddKey(long session, SigningKey key) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.ADD_KEY;
+        }
+    }
+
+    /** Sets {@link CellState#stretch}. Only the master sends this command. */
+    record SetStretch(int factor) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.SET_STRETCH;
+        }
+    }
+
+    /**
+     * Records the ensemble that grants the locks. If the state comes from another one, the cell takes its place. Only the master sends
+     * this command, from feature level 2 on.
+     */
+    record Adopt(long ensemble) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.ADOPT;
+        }
+    }
+
+    /** Ends the {@link CellDelay} with this number. Only the master sends this command. */
+    record EndCellDelay(long number) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.END_CELL_DELAY;
+        }
+    }
+
+    /** Applies a {@link SetContent}, {@link SetAcl} or {@link Delete} only while a lock is held as a sequencer describes. */
+    record Fenced(Sequencer sequencer, LockCommand change) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.FENCED;
+        }
+    }
+}

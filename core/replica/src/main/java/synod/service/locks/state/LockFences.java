@@ -1,0 +1,54 @@
+package synod.service.locks.state;
+
+import synod.kernel.Bytes;
+import synod.kernel.DataRoom;
+
+/** Shows the state of locks to the clients of another service, in the same log entry that changes the lock. */
+public interface LockFences {
+    /** Shows nothing. */
+    LockFences NONE = new LockFences() {
+        @Override
+        public void onChange(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {}
+
+        @Override
+        public int version(Bytes lock) {
+            return -1;
+        }
+    };
+
+    /**
+     * A lock has become exclusively held, or this has ended.
+     *
+     * @param isHeld true if the lock has a new exclusive holder, false if it has none
+     * @param isWanted true if the new holder needs a fence
+     */
+    void onChange(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis);
+
+    /** Returns the version of the fence of a lock, which is odd while the lock is exclusively held; -1 if there is no fence. */
+    int version(Bytes lock);
+
+    /** Returns true if another ensemble takes the writes: this one is a whole mirror, or a fenced source. */
+    default boolean isReadOnly() {
+        return false;
+    }
+
+    /** Returns true if this ensemble is read-only for longer than the pause of a switch. Its nodes are then outdated. */
+    default boolean isReplaced() {
+        return false;
+    }
+
+    /** Marks all fences as free, with versions above those that the origin of restored data can have used. Returns the new zxid. */
+    default long leap(long timeMillis) {
+        return 0;
+    }
+
+    /** Returns the room that the locks share with the other services. */
+    default DataRoom room() {
+        return DataRoom.ANY;
+    }
+
+    /** Returns a number above all instances that an earlier ensemble can have used, if this one has taken its place; else 0. */
+    default long instanceFloor() {
+        return 0;
+    }
+}

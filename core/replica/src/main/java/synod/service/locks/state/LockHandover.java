@@ -1,0 +1,113 @@
+package synod.service.locks.state;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Passes the right to grant locks from one ensemble to another (decision 0053). The two share no log, so the predecessor ends its
+ * sessions, and the successor waits for their leases. Changes need feature level 2, and belong to the command that is being applied.
+ */
+public final class LockHandover {
+    /** Each new beginning raises these upper bits of the zxid. They become the upper bits of all instances. */
+    private static final int TERM_SHIFT = 47;
+
+    /** The time follows the term in an instance. It orders two successors that do not know of each other. */
+    private static final int SECONDS_SHIFT = 14;
+
+    private static final long SECONDS_MASK = (1L << (TERM_SHIFT - SECONDS_SHIFT)) - 1;
+
+    private final LockState state;
+    private final LockFences fences;
+    private final Consumer<LockSession> ended;
+
+    LockHandover(LockState state, LockFences fences, Consumer<LockSession> ended) {
+        this.state = state;
+        this.fences = fences;
+        this.ended = ended;
+    }
+
+    /** Ends all sessions with their locks and waiting requests. The delay of the cell then covers a client that misses this. */
+    public void stop() {
+        delay(endSessions());
+    }
+
+    /** Returns the time for which their clients may still rely on the sessions. */
+    private int endSessions() {
+        int leaseMillis = 0;
+        int delayMillis = 0;
+        for (LockNode node : List.copyOf(state.nodes())) {
+            if (!node.lock().isIdle()) {
+                for (LockHold hold : node.lock().holds()) {
+                    delayMillis = Math.max(delayMillis, hold.delayMillis());
+                }
+                state.put(node.withLock(new NodeLock(node.lock().generation(), List.of(), List.of())));
+            }
+        }
+        for (LockSession session : List.copyOf(state.sessions())) {
+            leaseMillis =
+                    Math.max(leaseMillis, session.leaseMillis() * state.cell().stretch());
+            state.remove(session);
+            state.takeLocked(session.id());
+            ended.accept(session);
+        }
+        return Math.min(leaseMillis, LockSession.MAX_LEASE_MILLIS) + delayMillis;
+    }
+
+    /**
+     * Takes the place of a predecessor. All nodes get new instances, so that later tokens are above those of the predecessor.
+     *
+     * @param zxid the zxid of this ensemble, after its leap
+     * @param delayMillis the time for which clients of the predecessor may still rely on it
+     */
+    public void start(long zxid, long timeMillis, int delayMillis) {
+        int ownMillis = endSessions();
+        long floor = (zxid >>> TERM_SHIFT << TERM_SHIFT) | ((timeMillis / 1_000 & SECONDS_MASK) << SECONDS_SHIFT);
+        for (LockNode node : List.copyOf(state.nodes())) {
+            state.remove(node);
+            state.put(node.withInstance(state.nextInstance(floor)));
+        }
+        // Sessions that began after a stop have neither locks nor caches.
+        delay(hasHappened() ? delayMillis : Math.max(ownMillis, delayMillis));
+    }
+
+    /** Restored data lack the later sessions and grants of their origin, so the delay is the longest one. */
+    LockStatus adopt(long ensemble, long timeMillis) {
+        if (state.ensemble != 0 && state.ensemble != ensemble) {
+            start(fences.leap(timeMillis), timeMillis, CellDelay.MAX_MILLIS);
+        }
+        state.ensemble = ensemble;
+        return LockStatus.OK;
+    }
+
+    /** Returns the ensemble of the last {@link LockCommand.Adopt}; 0 if there was none. */
+    public long ensemble() {
+        return state.ensemble;
+    }
+
+    /** See {@link LockFences#isReplaced}. */
+    public boolean isReplaced() {
+        return fences.isReplaced();
+    }
+
+    /** Begins a delay of the cell. It is not shorter than the running one. */
+    public void delay(int millis) {
+        CellDelay before = state.delay;
+        state.delay = new CellDelay(before.number() + 1, Math.max(before.millis(), millis));
+    }
+
+    /** Returns the present delay of the cell. After {@link #stop}, no former client relies on the cell for longer. */
+    public CellDelay delay() {
+        return state.delay;
+    }
+
+    /** Returns true if the cell was ever stopped or started. Otherwise it may have clients that its delay does not cover. */
+    public boolean hasHappened() {
+        return state.delay.number() > 0;
+    }
+
+    /** Returns an even version that no fence of a predecessor has reached, also none that this ensemble has never seen; else 0. */
+    public int firstFenceVersion() {
+        LockNode oldest = state.nodes().iterator().next();
+        return (int) (oldest.instance() >>> TERM_SHIFT << (TERM_SHIFT - Integer.SIZE));
+    }
+}

@@ -1,0 +1,59 @@
+package synod.service.locks.state;
+
+import java.util.List;
+import synod.kernel.Bytes;
+
+/**
+ * The session of a client. The master knows its lease.
+ *
+ * @param id a number that no other session has had
+ * @param key a random number that a client must present to continue the session
+ * @param isSuper true if the client may do everything
+ * @param principals the identities that the client has proved, in the form in which access lists contain them
+ * @param label the host and the process of the client, for operators
+ * @param leaseMillis the duration of the lease, between {@link #MIN_LEASE_MILLIS} and {@link #MAX_LEASE_MILLIS}
+ */
+public record LockSession(long id, long key, boolean isSuper, List<Bytes> principals, Bytes label, int leaseMillis) {
+    /** The shortest lease. A change of the master takes about this long. */
+    public static final int MIN_LEASE_MILLIS = 1_000;
+
+    /** The lease of a client that has no special needs. */
+    public static final int DEFAULT_LEASE_MILLIS = 12_000;
+
+    /** The longest lease. */
+    public static final int MAX_LEASE_MILLIS = 60_000;
+
+    /** The highest factor by which a busy master lengthens leases. The default lease then is the longest one. */
+    public static final int MAX_STRETCH = MAX_LEASE_MILLIS / DEFAULT_LEASE_MILLIS;
+
+    /** The maximum number of open sessions. */
+    public static final int MAX_SESSIONS = 100_000;
+
+    /** The longest label. */
+    public static final int MAX_LABEL_BYTES = 256;
+
+    private static final Bytes ADDRESS = Bytes.wrap(new byte[] {'i', 'p', ':'});
+
+    /** Copies the list. */
+    public LockSession {
+        principals = List.copyOf(principals);
+    }
+
+    /**
+     * Returns the principal whose quota this session uses: its certificate or password, and without those its address. The result
+     * is empty for a super user, who has no quota of its own.
+     */
+    public Bytes owner() {
+        if (isSuper || principals.isEmpty()) {
+            return Bytes.EMPTY;
+        }
+        for (Bytes principal : principals) {
+            if (!principal
+                    .slice(0, Math.min(principal.length(), ADDRESS.length()))
+                    .equals(ADDRESS)) {
+                return principal;
+            }
+        }
+        return principals.get(0);
+    }
+}

@@ -1,0 +1,153 @@
+package synod.service.locks.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.tree.Hash64;
+
+/**
+ * The layout of sessions and nodes in snapshots. Strings and contents have their length in front.
+ *
+ * <pre>
+ * session = id:8  key:8  is super:1  count:4  principal*  label  lease:4
+ * node    = instance:8  path  is directory:1  flags:1  (owner)  read  write  change  acl generation:8
+ *           content generation:8  checksum:8  children:4  lock generation:8  count:4  hold*  count:4  waiter*
+ * flags   = 1 if the node is ephemeral, plus 2 if it has an owner
+ * hold    = session:8  handle:8  mode:1  delay:4  is delayed:1  has fence:1  since:8
+ * </pre>
+ *
+ * <p>The digest of the state is the sum of the hashes of these bytes, so their order does not matter. The content of a file is
+ * not among them, because the checksum represents it.
+ */
+public final class LockStateCodec {
+    private static final int HOLD_BYTES = 31;
+    private static final int EPHEMERAL = 1;
+    private static final int OWNED = 2;
+
+    private LockStateCodec() {}
+
+    static void writeSession(ByteWriter out, LockSession session) {
+        out.writeLong(session.id());
+        out.writeLong(session.key());
+        out.writeBoolean(session.isSuper());
+        LockCommandCodec.writeStrings(out, session.principals());
+        out.writeSized(session.label());
+        out.writeInt(session.leaseMillis());
+    }
+
+    static LockSession readSession(ByteReader in) throws MalformedBytesException {
+        return new LockSession(
+                in.readLong(),
+                in.readLong(),
+                in.readBoolean(),
+                LockCommandCodec.readStrings(in),
+                LockCommandCodec.readString(in),
+                in.readInt());
+    }
+
+    /** Writes a node without its content. */
+    public static void writeNode(ByteWriter out, LockNode node) {
+        out.writeLong(node.instance());
+        out.writeSized(node.path());
+        out.writeBoolean(node.isDirectory());
+        boolean isOwned = node.owner().length() > 0;
+        out.writeByte((node.isEphemeral() ? EPHEMERAL : 0) | (isOwned ? OWNED : 0));
+        if (isOwned) {
+            out.writeSized(node.owner());
+        }
+        LockCommandCodec.writeAcl(out, node.acl());
+        out.writeLong(node.aclGeneration());
+        out.writeLong(node.contentGeneration());
+        out.writeLong(node.checksum());
+        out.writeInt(node.children());
+        out.writeLong(node.lock().generation());
+        writeHolds(out, node.lock().holds());
+        writeHolds(out, node.lock().waiters());
+    }
+
+    /** Reads a node that is followed by its content. */
+    public static LockNode readNode(ByteReader in) throws MalformedBytesException {
+        LockNode node = readNodeWithoutContent(in);
+        return new LockNode(
+                node.instance(),
+                node.path(),
+                node.isDirectory(),
+                node.isEphemeral(),
+                node.owner(),
+                node.acl(),
+                node.aclGeneration(),
+                LockCommandCodec.readString(in),
+                node.contentGeneration(),
+                node.checksum(),
+                node.children(),
+                node.lock());
+    }
+
+    /** Reads a node. The content of the result is empty. */
+    public static LockNode readNodeWithoutContent(ByteReader in) throws MalformedBytesException {
+        long instance = in.readLong();
+        Bytes path = LockCommandCodec.readString(in);
+        boolean isDirectory = in.readBoolean();
+        int flags = in.readByte();
+        if ((flags & ~(EPHEMERAL | OWNED)) != 0) {
+            throw new MalformedBytesException("node " + instance + " has the flags " + flags);
+        }
+        Bytes owner = (flags & OWNED) == 0 ? Bytes.EMPTY : LockCommandCodec.readString(in);
+        AclNames acl = LockCommandCodec.readAcl(in);
+        long aclGeneration = in.readLong();
+        long contentGeneration = in.readLong();
+        long checksum = in.readLong();
+        int children = in.readInt();
+        NodeLock lock = new NodeLock(in.readLong(), readHolds(in), readHolds(in));
+        return new LockNode(
+                instance,
+                path,
+                isDirectory,
+                (flags & EPHEMERAL) != 0,
+                owner,
+                acl,
+                aclGeneration,
+                Bytes.EMPTY,
+                contentGeneration,
+                checksum,
+                children,
+                lock);
+    }
+
+    private static void writeHolds(ByteWriter out, List<LockHold> holds) {
+        out.writeInt(holds.size());
+        for (LockHold hold : holds) {
+            out.writeLong(hold.session());
+            out.writeLong(hold.handle());
+            LockCommandCodec.writeMode(out, hold.mode());
+            out.writeInt(hold.delayMillis());
+            out.writeBoolean(hold.isDelayed());
+            out.writeBoolean(hold.hasFence());
+            out.writeLong(hold.sinceMillis());
+        }
+    }
+
+    private static List<LockHold> readHolds(ByteReader in) throws MalformedBytesException {
+        int count = in.readCount(HOLD_BYTES);
+        List<LockHold> holds = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            holds.add(new LockHold(
+                    in.readLong(),
+                    in.readLong(),
+                    LockCommandCodec.readMode(in),
+                    in.readInt(),
+                    in.readBoolean(),
+                    in.readBoolean(),
+                    in.readLong()));
+        }
+        return holds;
+    }
+
+    /** Returns the part of the digest that belongs to the written bytes. */
+    static long hash(ByteWriter out) {
+        return Hash64.fold(Hash64.SEED, out.array(), 0, out.length());
+    }
+}

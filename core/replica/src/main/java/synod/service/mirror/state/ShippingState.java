@@ -1,0 +1,256 @@
+package synod.service.mirror.state;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.tree.Hash64;
+import synod.tree.Paths;
+import synod.tree.Request;
+
+/** The replicated state of log shipping. It is empty, and adds nothing to snapshots and digests, until the first command. */
+public final class ShippingState {
+    private static final Bytes SOME_COUNTER = Paths.of("0000000000");
+
+    final TreeMap<String, Subscriber> subscribers = new TreeMap<>();
+    final TreeMap<String, SourceFence> fences = new TreeMap<>();
+    final TreeMap<String, MirrorState> mirrors = new TreeMap<>();
+    Lineage earlier = Lineage.EMPTY;
+    int formation;
+    long number;
+    long entryMillis;
+    long logGeneration;
+    long leapZxid;
+    long apachePasswordsEndMillis;
+    boolean isUsed;
+
+    // Derived from the other fields by refresh().
+    private long hash;
+    private @Nullable MirrorState whole;
+    private List<Bytes> partRoots = List.of();
+    private List<SourceFence> closed = List.of();
+    private boolean isFrozen;
+    private boolean isPaused;
+
+    /** Returns the position of this ensemble, given its zxid; none if it has no formation yet. */
+    public Position position(long zxid) {
+        return formation == 0 ? Position.NONE : new Position(formation, zxid, number);
+    }
+
+    /** Returns the formations before the present one. */
+    public Lineage earlier() {
+        return earlier;
+    }
+
+    /** Returns a random number that changes whenever the change log begins again; 0 while there is no change log. */
+    public long logGeneration() {
+        return logGeneration;
+    }
+
+    /** Returns the first zxid after the last promotion; 0 if there was none. */
+    public long leapZxid() {
+        return leapZxid;
+    }
+
+    /** Returns true if sessions from Apache ZooKeeper may still use their old passwords, which any client can compute. */
+    public boolean acceptsApachePasswords(long timeMillis) {
+        return timeMillis < apachePasswordsEndMillis;
+    }
+
+    /** Returns the mirror that this whole ensemble is, or null. */
+    public @Nullable MirrorState whole() {
+        return whole;
+    }
+
+    /** Returns true if this ensemble creates no zxids: it is a whole mirror, or it is fenced. */
+    public boolean isFrozen() {
+        return isFrozen;
+    }
+
+    /** Returns true after the first command. */
+    public boolean isUsed() {
+        return isUsed;
+    }
+
+    /** Returns the subscribers by their ids. */
+    public SortedMap<String, Subscriber> subscribers() {
+        return Collections.unmodifiableSortedMap(subscribers);
+    }
+
+    /** Returns the last fence of each successor. */
+    public SortedMap<String, SourceFence> fences() {
+        return Collections.unmodifiableSortedMap(fences);
+    }
+
+    /** Returns the fences that pause or refuse writes. */
+    public List<SourceFence> activeFences() {
+        return closed;
+    }
+
+    /** Returns the mirrors in this ensemble by their names. */
+    public SortedMap<String, MirrorState> mirrors() {
+        return Collections.unmodifiableSortedMap(mirrors);
+    }
+
+    /** Returns true if this ensemble takes no writes, and neither begins nor ends sessions. */
+    public boolean isReadOnly() {
+        return isFrozen || isPaused;
+    }
+
+    /** Returns the clients that this ensemble accepts. */
+    public MirrorConfig.Serve serve() {
+        if (whole != null) {
+            // During a promotion, writers look for the new ensemble. They must wait for it instead of getting an error.
+            boolean isSteady = whole.phase == MirrorPhase.FOLLOWING || whole.phase == MirrorPhase.COMPARING;
+            return isSteady && !whole.applied.isNone() ? whole.config.serve() : MirrorConfig.Serve.NONE;
+        }
+        return isReadOnly() ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.ALL;
+    }
+
+    /** Returns the mirrors that follow their sources and write to a subtree that the test accepts. */
+    public List<MirrorState> mirrorsOf(Predicate<Bytes> subtree) {
+        return mirrors.isEmpty()
+                ? List.of()
+                : mirrors.values().stream()
+                        .filter(mirror -> !mirror.phase.isWritable()
+                                && mirror.config.roots().stream().anyMatch(subtree))
+                        .toList();
+    }
+
+    /** Returns true if a path belongs to a part that follows its source. */
+    public boolean isInPart(Bytes path) {
+        for (int i = 0; i < partRoots.size(); i++) {
+            if (Paths.contains(partRoots.get(i), path)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns true if a client must not make this write, because it touches a mirrored or fenced path. */
+    public boolean refuses(Request request) {
+        if (isReadOnly() || (partRoots.isEmpty() && closed.isEmpty())) {
+            return isReadOnly();
+        }
+        return switch (request.kind()) {
+            case CREATE -> {
+                Request.Create create = (Request.Create) request;
+                // An ephemeral znode cannot become the parent of a mirrored subtree.
+                yield isClosed(nameOf(create))
+                        || (create.mode().isEphemeral()
+                                && partRoots.stream().anyMatch(root -> Paths.contains(create.path(), root)));
+            }
+            case DELETE -> isClosed(((Request.Delete) request).path());
+            case SET_DATA -> isClosed(((Request.SetData) request).path());
+            case SET_ACL -> isClosed(((Request.SetAcl) request).path());
+            case CHECK -> false;
+            case MULTI -> ((Request.Multi) request).parts().stream().anyMatch(this::refuses);
+        };
+    }
+
+    /** A sequential name is not known yet, but it is a sibling of its prefix. */
+    private static Bytes nameOf(Request.Create create) {
+        if (!create.mode().isSequential()) {
+            return create.path();
+        }
+        ByteWriter name = new ByteWriter(create.path().length() + SOME_COUNTER.length());
+        name.write(create.path());
+        name.write(SOME_COUNTER);
+        return name.toBytes();
+    }
+
+    /** Returns true if this ensemble must not change the znode at a path. */
+    public boolean isClosed(Bytes path) {
+        return isReadOnly()
+                || isInPart(path)
+                || closed.stream()
+                        .map(SourceFence::filter)
+                        .anyMatch(filter -> filter.covers(path) && filter.selects(path));
+    }
+
+    /** Returns 64 bits that depend on the state; 0 if it is empty. */
+    public long digest() {
+        return hash + number;
+    }
+
+    /**
+     * Ends the formation, because a new ensemble begins with a backup of this state. The old ensemble may have used the next
+     * zxids for other changes. A whole mirror has no changes of its own, and keeps its place.
+     */
+    public void onRestored(long zxid) {
+        if (isUsed && whole == null) {
+            earlier = earlier.with(position(zxid));
+            formation = 0;
+            logGeneration = 0;
+            subscribers.clear();
+            refresh();
+        }
+    }
+
+    void refresh() {
+        isUsed = true;
+        List<MirrorState> following = mirrorsOf(root -> true);
+        whole = following.stream()
+                .filter(mirror -> mirror.config.filter().isWhole())
+                .findFirst()
+                .orElse(null);
+        partRoots = whole != null
+                ? List.of()
+                : following.stream()
+                        .flatMap(mirror -> mirror.config.roots().stream())
+                        .toList();
+        closed = fences.values().stream()
+                .filter(fence -> fence.state() != SourceFence.State.OPEN)
+                .toList();
+        isFrozen = whole != null || hasWholeFence(SourceFence.State.FENCED);
+        isPaused = hasWholeFence(SourceFence.State.PAUSED);
+        ByteWriter out = new ByteWriter(512);
+        write(out);
+        hash = Hash64.fold(Hash64.SEED, out.array(), 0, out.length());
+    }
+
+    private boolean hasWholeFence(SourceFence.State state) {
+        return closed.stream().anyMatch(fence -> fence.filter().isWhole() && fence.state() == state);
+    }
+
+    /** Writes the fields that only commands change. */
+    void write(ByteWriter out) {
+        earlier.write(out);
+        out.writeInt(formation);
+        out.writeLong(logGeneration);
+        out.writeLong(leapZxid);
+        out.writeLong(apachePasswordsEndMillis);
+        out.writeList(List.copyOf(subscribers.values()), Subscriber::write);
+        out.writeList(List.copyOf(fences.values()), SourceFence::write);
+        out.writeList(List.copyOf(mirrors.values()), MirrorState::write);
+    }
+
+    void read(ByteReader in) throws MalformedBytesException {
+        earlier = Lineage.read(in);
+        formation = in.readInt();
+        logGeneration = in.readLong();
+        leapZxid = in.readLong();
+        apachePasswordsEndMillis = in.readLong();
+        in.readList(Subscriber::read).forEach(subscriber -> subscribers.put(subscriber.id(), subscriber));
+        in.readList(SourceFence::read).forEach(fence -> fences.put(fence.successor(), fence));
+        in.readList(MirrorState::read).forEach(mirror -> mirrors.put(mirror.config.name(), mirror));
+        refresh();
+    }
+
+    /** Returns the memory of the copies that are not complete yet. */
+    public long copyBytes() {
+        long bytes = 0;
+        if (!mirrors.isEmpty()) {
+            for (MirrorState mirror : mirrors.values()) {
+                bytes += mirror.copy == null ? 0 : mirror.copy.bytes;
+            }
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,13 @@
+/**
+ * The replicated state of log shipping: the history of this ensemble, the mirrors that follow it, and the sources that it follows.
+ * It is a part of the ZooKeeper service, so one command changes znodes and position together. Snapshots contain all of it.
+ *
+ * <p>The values that a source sends to its mirrors are here too: positions, entries of the change log, and chunks of the tree.
+ * All are immutable, and their readers check every field. {@code docs/protocols/log-shipping.md} explains the protocol.
+ *
+ * <p>The tasks in {@code synod.service.mirror.tasks} read this state, and change it only with a {@code ShippingCommand}.
+ */
+@NullMarked
+package synod.service.mirror.state;
+
+import org.jspecify.annotations.NullMarked;

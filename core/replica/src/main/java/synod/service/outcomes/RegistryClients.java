@@ -1,0 +1,104 @@
+package synod.service.outcomes;
+
+import java.util.List;
+import java.util.function.LongSupplier;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.registry.RegistryCommand;
+import synod.registry.RegistryRequest;
+import synod.replica.log.ClientSide;
+import synod.replica.log.CommandLog;
+import synod.replica.log.ServingMode;
+import synod.service.outcomes.state.OutcomeRegistry;
+import synod.service.zookeeper.ServiceCalls;
+import synod.service.zookeeper.tree.AccessControl;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Znode;
+import synod.tree.Acl;
+import synod.tree.ErrorCode;
+import synod.tree.Identity;
+import synod.tree.Paths;
+
+/** Checks the requests for the outcome registry, submits them, and returns the results. It has no connections of its own. */
+final class RegistryClients implements ClientSide, ServiceCalls.Served {
+    private final OutcomeRegistry state;
+    private final CommandLog log;
+    private final Znode realm = new Znode();
+
+    RegistryClients(OutcomeRegistry state, CommandLog log) {
+        this.state = state;
+        this.log = log;
+    }
+
+    @Override
+    public void serve(ServiceCalls calls, Tree tree, LongSupplier ensemble) {
+        calls.register(RegistryRequest.SERVICE, (caller, body) -> {
+            ErrorCode refusal = refusal(tree, caller.identities(), body);
+            if (refusal == ErrorCode.OK) {
+                OutcomeRegistry.write(log.begin(), caller.xid(), caller.session(), ensemble.getAsLong(), body);
+                log.submit(caller.connection());
+            }
+            return refusal;
+        });
+        state.setResults((xid, reply) -> {
+            if (log.waiter() != 0) {
+                calls.answer(log.waiter(), xid, reply.encode());
+            }
+        });
+    }
+
+    private ErrorCode refusal(Tree tree, List<Identity> identities, Bytes body) {
+        RegistryRequest request;
+        try {
+            request = RegistryRequest.decode(body);
+        } catch (MalformedBytesException e) {
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        if (!tree.find(Paths.of(RegistryRequest.path(request.realm())), realm)) {
+            return ErrorCode.NO_NODE;
+        }
+        return AccessControl.allows(realm.acl(), permission(request.command()), identities)
+                ? ErrorCode.OK
+                : ErrorCode.NO_AUTH;
+    }
+
+    private static int permission(RegistryCommand command) {
+        if (command instanceof RegistryCommand.Abort || command instanceof RegistryCommand.Forget) {
+            return Acl.ADMIN;
+        }
+        return command instanceof RegistryCommand.Read ? Acl.READ : Acl.WRITE;
+    }
+
+    @Override
+    public void onConnected(long connection, Bytes address, List<Identity> proved) {
+        throw new IllegalStateException("the outcome registry has no port of its own");
+    }
+
+    @Override
+    public void onGone(long connection) {}
+
+    @Override
+    public void onRequest(long connection, Bytes request) {
+        throw new IllegalStateException("the outcome registry has no port of its own");
+    }
+
+    @Override
+    public void advance(long now, long wallMillis) {}
+
+    @Override
+    public void onReadable(long waiter) {}
+
+    @Override
+    public void onServing(ServingMode mode) {}
+
+    @Override
+    public void onLeading(boolean isLeading) {}
+
+    @Override
+    public void onTick(boolean isLeaseValid) {}
+
+    @Override
+    public long deadline() {
+        return Long.MAX_VALUE;
+    }
+}

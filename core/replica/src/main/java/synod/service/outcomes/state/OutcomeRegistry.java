@@ -1,0 +1,193 @@
+package synod.service.outcomes.state;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.DataRoom;
+import synod.kernel.FeatureLevel;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.SectionLoader;
+import synod.kernel.SnapshotSection;
+import synod.kernel.StateMachine;
+import synod.kernel.Turn;
+import synod.registry.RegistryCommand;
+import synod.registry.RegistryLimits;
+import synod.registry.RegistryReply;
+import synod.registry.RegistryRequest;
+import synod.registry.RegistryRule;
+
+/**
+ * The state machine of the outcome registry.
+ *
+ * <pre>
+ * command = xid:4  session:8  ensemble:8  length:4  request:length, see {@link RegistryRequest}
+ * </pre>
+ */
+public final class OutcomeRegistry implements StateMachine {
+    /** Receives the result of each command of the log. */
+    public interface Results {
+        /** Takes a result, with the xid of the client's request. */
+        void onResult(int xid, RegistryReply reply);
+    }
+
+    /** An entry, branch or epoch with texts of usual lengths. Another value needs a new feature level. */
+    private static final int ITEM_BYTES = 320;
+
+    private final TreeMap<String, RealmState> realms = new TreeMap<>();
+    private final RegistryLimits limits;
+    private final LongPredicate isSessionOpen;
+    private final Supplier<DataRoom> room;
+    private BooleanSupplier isReadOnly = () -> false;
+    private Results results = (xid, reply) -> {};
+
+    /** False if a log feeds this registry, and no command of it is being applied. */
+    private boolean mayExecute = true;
+
+    private long digest;
+    private int items;
+
+    /** @param isSessionOpen reads the replicated table of sessions */
+    public OutcomeRegistry(RegistryLimits limits, LongPredicate isSessionOpen) {
+        this(limits, isSessionOpen, () -> DataRoom.ANY);
+    }
+
+    /** Creates a registry that shares its memory with other services. */
+    public OutcomeRegistry(RegistryLimits limits, LongPredicate isSessionOpen, Supplier<DataRoom> room) {
+        this.room = room;
+        this.limits = limits;
+        this.isSessionOpen = isSessionOpen;
+    }
+
+    /** Registers the receiver of results. From now on the registry executes only commands of the log (R8). */
+    public void setResults(Results receiver) {
+        results = receiver;
+        mayExecute = false;
+    }
+
+    /** Writes the command for a request that {@link RegistryRequest#decode} has accepted. */
+    public static void write(ByteWriter out, int xid, long session, long ensemble, Bytes request) {
+        out.writeInt(xid);
+        out.writeLong(session);
+        out.writeLong(ensemble);
+        out.writeSized(request);
+    }
+
+    @Override
+    public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
+        int xid = command.readInt();
+        long session = command.readLong();
+        long ensemble = command.readLong();
+        RegistryRequest request = RegistryRequest.decode(command.readSized());
+        if (turn.featureLevel() >= FeatureLevel.SECOND && isReadOnly.getAsBoolean()) {
+            // A successor may have the copy already. The connection of the sender was closed when the writes stopped.
+            return;
+        }
+        mayExecute = true;
+        RegistryReply reply = execute(request, session, ensemble, turn.timeMillis());
+        mayExecute = false;
+        results.onResult(xid, reply);
+    }
+
+    /**
+     * Executes a request on a registry without a log.
+     *
+     * @param session the session of the sender
+     * @param ensemble the random id of the ensemble
+     */
+    public RegistryReply execute(RegistryRequest request, long session, long ensemble, long timeMillis) {
+        RegistryRule.READ_THROUGH_LOG.check(mayExecute, request.command());
+        RealmState realm = realms.get(request.realm());
+        if (realm == null
+                && request.command() instanceof RegistryCommand.Open open
+                && realms.size() < limits.realms()) {
+            realm = new RealmState(request.realm(), open.nonce());
+            add(realm);
+        }
+        if (realm == null) {
+            // A realm without room answers like an empty one, and keeps nothing.
+            return new RealmCommands(new RealmState(request.realm(), 0), limits, 0, ensemble, timeMillis)
+                    .execute(request.command(), session, isSessionOpen);
+        }
+        int allItems = room.get().admitsData() ? limits.items() : itemsWhenFull();
+        digest -= realm.digest();
+        items -= realm.items();
+        RegistryReply reply = new RealmCommands(realm, limits, allItems - items, ensemble, timeMillis)
+                .execute(request.command(), session, isSessionOpen);
+        digest += realm.digest();
+        items += realm.items();
+        return reply;
+    }
+
+    /** Managers must still start while the data is full, because only they can finish the entries. */
+    private int itemsWhenFull() {
+        return Math.min(limits.items(), items + (room.get().hasReserve() ? limits.epochs() : 0));
+    }
+
+    /** Returns an estimate of the heap that the registry needs. */
+    public long dataBytes() {
+        return (long) ITEM_BYTES * items;
+    }
+
+    void add(RealmState realm) {
+        realms.put(realm.name, realm);
+        digest += realm.digest();
+        items += realm.items();
+    }
+
+    Collection<RealmState> realms() {
+        return realms.values();
+    }
+
+    void replace(List<RealmState> others) {
+        realms.clear();
+        digest = 0;
+        items = 0;
+        others.forEach(this::add);
+    }
+
+    /**
+     * Returns the part of this registry in a switch of the sites.
+     *
+     * @param readOnly reads the replicated state; while it returns true, commands have no effect
+     */
+    public RegistryHandover handover(BooleanSupplier readOnly) {
+        isReadOnly = readOnly;
+        return new RegistryCopies(this, limits);
+    }
+
+    /** Returns the number of entries and of running managers. The ensemble must keep its registry while there are any. */
+    public long inUse() {
+        return realms.values().stream()
+                .mapToLong(realm -> realm.entries().size()
+                        + realm.epochs().stream()
+                                .filter(epoch -> isSessionOpen.test(epoch.session()))
+                                .count())
+                .sum();
+    }
+
+    @Override
+    public boolean isUnused() {
+        return realms.isEmpty();
+    }
+
+    @Override
+    public long digest() {
+        return digest;
+    }
+
+    @Override
+    public SnapshotSection snapshot() {
+        return new RegistrySection(realms.values(), digest);
+    }
+
+    /** Returns a loader that fills this registry, which must be empty. */
+    public SectionLoader<OutcomeRegistry> loader() {
+        return new RegistrySection.Loader(this);
+    }
+}

@@ -1,0 +1,51 @@
+package synod.service.zookeeper;
+
+/** The limits of memory at which a server refuses a request of a ZooKeeper client, or closes its connection. */
+public enum ClientLimit {
+    /** The replicated data is full. */
+    DATA(
+            "refused a write that adds data",
+            "the data",
+            "Delete znodes, or raise -Xmx or synod.memory.dataMiB on all voters"),
+    /** There are too many sessions. */
+    SESSIONS("refused a new session", "sessions", "Raise -Xmx or synod.memory.dataMiB on all voters"),
+    /** The watches of this server are full, or a connection has its share. */
+    WATCHES("refused a watch", "watches", "Raise -Xmx or synod.memory.watchesMiB"),
+    /** One reply would be too long. */
+    REPLY_LENGTH("refused a read whose reply is too long", "one reply", "Read less at once, or raise -Xmx"),
+    /** A client has left too much unread. */
+    UNREAD_REPLIES(
+            "closed a connection that does not read",
+            "unread replies and watch events",
+            "Check the client, or raise -Xmx"),
+    /** The entries of the scheme {@code auth} in a write stand for too many identities. */
+    ACL_LENGTH(
+            "refused a write whose ACLs are too long",
+            "the ACLs of one write",
+            "Use fewer entries of the scheme auth, or raise -Xmx"),
+    /** An ACL has too many entries. */
+    ACL_ENTRIES(
+            "refused a write whose ACL is too long", "the entries of an ACL", "Let several clients share an identity"),
+    /** A multi or a multiRead has too many parts for the number of its caller's identities. */
+    PARTS("refused a request with too many parts", "its parts times the identities of the client", "Split the request"),
+    /** A connection has too many or too long identities. */
+    IDENTITIES("refused a login", "identities", "Use fewer logins on a connection, or shorter user names");
+
+    private final String reaction;
+    private final String subject;
+    private final String advice;
+
+    ClientLimit(String reaction, String subject, String advice) {
+        this.reaction = reaction;
+        this.subject = subject;
+        this.advice = advice;
+    }
+
+    /** Returns the text for the log. */
+    public String text(String address, long limit) {
+        String bytes = limit >= 10 << 20 ? (limit >> 20) + " MiB" : (limit >> 10) + " KiB";
+        String size = this == ACL_ENTRIES || this == PARTS ? Long.toString(limit) : bytes;
+        return reaction + ", of the client at " + address + ": the limit for " + subject + " is " + size + ". "
+                + advice;
+    }
+}

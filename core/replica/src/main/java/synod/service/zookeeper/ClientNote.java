@@ -1,0 +1,175 @@
+package synod.service.zookeeper;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.Note;
+import synod.replica.log.CloseReason;
+import synod.service.zookeeper.tree.SoftLimit;
+import synod.tree.Identity;
+import synod.tree.Reply;
+import synod.tree.Request;
+
+/** Facts about the clients of a server and their sessions. */
+public sealed interface ClientNote extends Note {
+    /** One constant for each record, so that a switch without a default covers every note. */
+    enum Kind {
+        SESSION_SILENT,
+        SESSION_EXPIRED,
+        SESSION_CLOSED,
+        SOFT_LIMIT_PASSED,
+        CONNECTION_ENDED,
+        CLIENT_MALFORMED,
+        CLIENT_AHEAD,
+        ENSEMBLE_NAMED,
+        AUDITED,
+        EPHEMERALS_ENDED,
+        LIMIT_REACHED,
+        DATA_LEVEL
+    }
+
+    /** Returns the constant of this record. */
+    Kind kind();
+
+    /**
+     * This server ends a session because its client was silent. It leads, or the session is its own.
+     *
+     * @param silentMillis the minimum time since the client was last heard
+     */
+    record SessionSilent(long session, int timeoutMillis, long silentMillis) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.SESSION_SILENT;
+        }
+    }
+
+    /** A session has expired, by an entry of the log from this time, in milliseconds since 1970. */
+    record SessionExpired(long session, long atMillis) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.SESSION_EXPIRED;
+        }
+    }
+
+    /** A client has closed its session, by an entry of the log from this time, in milliseconds since 1970. */
+    record SessionClosed(long session, long atMillis) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.SESSION_CLOSED;
+        }
+    }
+
+    /** A subtree has grown while it was above a soft limit of its quota. */
+    record SoftLimitPassed(SoftLimit limit) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.SOFT_LIMIT_PASSED;
+        }
+    }
+
+    /**
+     * A connection that served a session is closed.
+     *
+     * @param reason why this server closed it; null if the client or the network did
+     */
+    record ConnectionEnded(long session, @Nullable CloseReason reason) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.CONNECTION_ENDED;
+        }
+    }
+
+    /** A client has sent bytes that are not of the protocol. */
+    record ClientMalformed(long connection, String reason) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.CLIENT_MALFORMED;
+        }
+    }
+
+    /**
+     * A client was refused because it has seen a later state than this server has.
+     *
+     * @param address of the client, a literal without a port
+     * @param seenZxid the last zxid that the client has seen
+     * @param zxid the last zxid that this server has applied
+     */
+    record ClientAhead(Bytes address, long seenZxid, long zxid) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.CLIENT_AHEAD;
+        }
+    }
+
+    /**
+     * A write of a client of this server was applied or refused. Reported only if {@link ClientRules#isAudited}.
+     *
+     * @param session the session of the client
+     * @param identities the identities of the client, with its address first
+     * @param request valid during the call only
+     */
+    record Audited(long session, List<Identity> identities, Request request, Reply reply) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.AUDITED;
+        }
+    }
+
+    /**
+     * A session has ended and its ephemeral znodes were deleted. Every server reports this, if {@link
+     * ClientRules#isAudited}.
+     *
+     * @param atMillis the time of the entry in the log, in milliseconds since 1970
+     * @param paths the deleted znodes
+     */
+    record EphemeralsEnded(long session, long atMillis, List<Bytes> paths) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.EPHEMERALS_ENDED;
+        }
+    }
+
+    /** A client has named the ensemble that it looks for, with the scheme {@code ensemble}. */
+    record EnsembleNamed(Outcome outcome) implements ClientNote {
+        /** The result of the comparison with the names of this ensemble. */
+        public enum Outcome {
+            /** This ensemble has the name. */
+            RIGHT,
+            /** This ensemble has other names. */
+            WRONG,
+            /** The client gave no name, or this ensemble has none. */
+            MISSING
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.ENSEMBLE_NAMED;
+        }
+    }
+
+    /** A request was refused, or a connection closed, at a limit with this value. The address is that of the client. */
+    record LimitReached(ClientLimit limit, Bytes address, long value) implements ClientNote {
+        @Override
+        public Kind kind() {
+            return Kind.LIMIT_REACHED;
+        }
+    }
+
+    /** The replicated data has crossed a threshold of its limit. */
+    record DataLevel(Level level, long usedBytes, long limitBytes) implements ClientNote {
+        /** The ranges between the thresholds, in ascending order. */
+        public enum Level {
+            /** There is enough room. */
+            NORMAL,
+            /** The limit is near. */
+            HIGH,
+            /** Writes that add data are refused. */
+            FULL
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.DATA_LEVEL;
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package synod.service.zookeeper.tree;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
+import synod.tree.Acl;
+import synod.tree.Paths;
+import synod.tree.Request;
+import synod.tree.Txn;
+
+/**
+ * The tree with all transactions that are prepared and not applied yet. The leader of a protocol that orders
+ * transactions prepares requests against it. A protocol that orders requests leaves it empty. A multi is prepared on a
+ * fork, which is discarded if a part fails.
+ */
+public final class OutstandingChanges {
+    private final Tree tree;
+    private final @Nullable OutstandingChanges base;
+
+    /** The parts of the multi that is prepared on this fork; empty if this is no fork. */
+    final List<Request> multi;
+
+    private final TreeMap<Bytes, Node> nodes = new TreeMap<>(BytesComparator.BY_BYTES);
+    /** The changes in order, so that confirming one costs no more than adding it. */
+    private final ArrayDeque<Put> puts = new ArrayDeque<>();
+
+    /** Creates an empty list of changes for {@code tree}. */
+    public OutstandingChanges(Tree tree) {
+        this(tree, null, List.of());
+    }
+
+    private OutstandingChanges(Tree tree, @Nullable OutstandingChanges base, List<Request> multi) {
+        this.multi = multi;
+        this.tree = tree;
+        this.base = base;
+    }
+
+    /** Returns a layer above this one. Changes in the layer do not affect this one. */
+    OutstandingChanges fork(List<Request> parts) {
+        return new OutstandingChanges(tree, this, parts);
+    }
+
+    /** Returns true if there are no outstanding changes. */
+    public boolean isEmpty() {
+        return nodes.isEmpty() && (base == null || base.isEmpty());
+    }
+
+    /** Adds a transaction that was prepared against this object. */
+    public void push(Txn txn) {
+        switch (txn.kind()) {
+            case CREATE -> pushCreate((Txn.Create) txn);
+            case DELETE -> pushDelete(txn.zxid(), ((Txn.Delete) txn).path());
+            case SET_DATA -> {
+                Txn.SetData set = (Txn.SetData) txn;
+                put(set.zxid(), set.path(), required(set.path()).withData(set.version(), set.data()));
+            }
+            case SET_ACL -> {
+                Txn.SetAcl set = (Txn.SetAcl) txn;
+                put(set.zxid(), set.path(), required(set.path()).withAcl(set.acl(), set.aversion()));
+            }
+            case MULTI -> ((Txn.Multi) txn).parts().forEach(this::push);
+            case CLOSE_SESSION -> {
+                for (Bytes path : ((Txn.CloseSession) txn).paths()) {
+                    pushDelete(txn.zxid(), path);
+                }
+            }
+            case CONFIGURE -> {
+                Bytes data = ((Txn.Configure) txn).data();
+                put(txn.zxid(), Paths.CONFIG, required(Paths.CONFIG).withData(-1, data));
+            }
+            case CHECK, FAILED, MULTI_FAILED -> {
+                // These change no znode.
+            }
+        }
+    }
+
+    private void pushCreate(Txn.Create create) {
+        Bytes parent = Paths.parent(create.path());
+        Node before = required(parent);
+        put(create.zxid(), parent, before.withChildren(before.children + 1, create.parentCreates()));
+        put(
+                create.zxid(),
+                create.path(),
+                new Node(true, 0, 0, 0, 0, create.lifetime(), create.acl(), length(create.data()), 0));
+    }
+
+    private void pushDelete(long zxid, Bytes path) {
+        Bytes parent = Paths.parent(path);
+        Node before = required(parent);
+        put(zxid, parent, before.withChildren(before.children - 1, before.creates));
+        put(zxid, path, Node.ABSENT);
+    }
+
+    /** Removes the transaction with this zxid and all earlier ones, because the tree has applied them. */
+    public void confirm(long zxid) {
+        while (!puts.isEmpty() && puts.getFirst().zxid <= zxid) {
+            Bytes path = puts.removeFirst().path;
+            Node node = nodes.get(path);
+            if (node != null && node.zxid <= zxid) {
+                nodes.remove(path);
+            }
+        }
+    }
+
+    /** Removes all changes, because they will never be applied. */
+    public void drop() {
+        nodes.clear();
+        puts.clear();
+    }
+
+    /** Returns the future znode at this path, or null if it does not differ from the tree. */
+    @Nullable
+    Node node(Bytes path) {
+        Node node = nodes.get(path);
+        return node != null || base == null ? node : base.node(path);
+    }
+
+    /** Returns the ephemerals that a session will own, in ascending order of their paths. */
+    List<Bytes> ephemerals(long session) {
+        List<Bytes> applied = tree.ephemerals(session, Bytes.EMPTY);
+        if (isEmpty()) {
+            return applied;
+        }
+        Map<Bytes, Boolean> paths = new TreeMap<>(BytesComparator.BY_BYTES);
+        for (Bytes path : applied) {
+            paths.put(path, true);
+        }
+        collectEphemerals(session, paths);
+        return List.copyOf(paths.keySet());
+    }
+
+    private void collectEphemerals(long session, Map<Bytes, Boolean> paths) {
+        if (base != null) {
+            base.collectEphemerals(session, paths);
+        }
+        for (Map.Entry<Bytes, Node> entry : nodes.entrySet()) {
+            if (entry.getValue().exists && entry.getValue().owner == session) {
+                paths.put(entry.getKey(), true);
+            } else {
+                paths.remove(entry.getKey());
+            }
+        }
+    }
+
+    private Node required(Bytes path) {
+        Node node = node(path);
+        if (node == null) {
+            node = RequestValidator.nodeOf(tree, tree.walk, path);
+        }
+        if (node == null) {
+            throw new InvariantViolationException(
+                    "an outstanding change refers to a missing znode: " + Znode.text(path));
+        }
+        return node;
+    }
+
+    private void put(long zxid, Bytes path, Node node) {
+        nodes.put(path, node.at(zxid));
+        puts.addLast(new Put(zxid, path));
+    }
+
+    private static int length(@Nullable Bytes data) {
+        return data == null ? 0 : data.length();
+    }
+
+    private record Put(long zxid, Bytes path) {}
+
+    /** The properties of a znode that the checks need, with the zxid of the change. */
+    record Node(
+            boolean exists,
+            int version,
+            int aversion,
+            int children,
+            int creates,
+            long owner,
+            List<Acl> acl,
+            int dataLength,
+            long zxid) {
+        static final Node ABSENT = new Node(false, 0, 0, 0, 0, 0, Acl.OPEN, 0, 0);
+
+        Node at(long newZxid) {
+            return new Node(exists, version, aversion, children, creates, owner, acl, dataLength, newZxid);
+        }
+
+        Node withData(int newVersion, @Nullable Bytes data) {
+            return new Node(exists, newVersion, aversion, children, creates, owner, acl, length(data), zxid);
+        }
+
+        Node withAcl(List<Acl> newAcl, int newAversion) {
+            return new Node(exists, version, newAversion, children, creates, owner, newAcl, dataLength, zxid);
+        }
+
+        Node withChildren(int newChildren, int newCreates) {
+            return new Node(exists, version, aversion, newChildren, newCreates, owner, acl, dataLength, zxid);
+        }
+    }
+}

@@ -1,0 +1,325 @@
+package synod.service.zookeeper.tree;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.tree.Acl;
+import synod.tree.CreateMode;
+import synod.tree.ErrorCode;
+import synod.tree.Lifetime;
+import synod.tree.Paths;
+import synod.tree.Request;
+
+/**
+ * Checks requests in the order of the protocol. If a request is allowed, the fields contain its resolved values, for
+ * the transaction or for the tree. Checks without outstanding changes allocate nothing.
+ */
+final class RequestValidator {
+    private static final int SEQUENCE_DIGITS = 10;
+
+    private final Tree tree;
+    private final PathCursor walk;
+    private final Quotas quotas;
+
+    // Resolved values of the last allowed request.
+    /** The path to create, with its counter. */
+    Bytes path = Paths.ROOT;
+    /** The access list to store. */
+    List<Acl> fixedAcl = Acl.OPEN;
+    /** The new version of the data or of the access list. */
+    int newVersion;
+    /** The new value of the parent's counter of created children. */
+    int newCreates;
+
+    // Properties of the last znode that was checked.
+    private int version;
+    private int aversion;
+    private int children;
+    private int dataLength;
+    private int creates;
+    private long owner;
+    private List<Acl> acl = Acl.OPEN;
+
+    RequestValidator(Tree tree, PathCursor walk, Quotas quotas) {
+        this.tree = tree;
+        this.walk = walk;
+        this.quotas = quotas;
+    }
+
+    /**
+     * Checks a create. If there are no outstanding changes and the result is {@link ErrorCode#OK}, the path cursor is
+     * at the parent afterwards, and its child is the place of the new znode.
+     */
+    ErrorCode create(Request.Create request, Caller caller, OutstandingChanges pending) {
+        if (request.mode().isEphemeral() && caller.session() == Caller.NO_SESSION) {
+            return ErrorCode.EPHEMERAL_ON_LOCAL_SESSION;
+        }
+        Bytes wanted = request.path();
+        if (!Paths.hasSlashAndNoNul(wanted)) {
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        List<Acl> fixed = AccessControl.fix(request.acl(), caller.identities());
+        if (fixed == null) {
+            return ErrorCode.INVALID_ACL;
+        }
+        if (!lookAtParent(wanted, pending)) {
+            return ErrorCode.NO_NODE;
+        }
+        if (!AccessControl.allows(acl, Acl.CREATE, caller.identities())) {
+            return ErrorCode.NO_AUTH;
+        }
+        Bytes full = request.mode().isSequential() ? completed(wanted, creates) : wanted;
+        if (!Paths.isValid(full)) {
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        ErrorCode refusal = checkNew(full, request, caller, pending);
+        if (refusal != ErrorCode.OK) {
+            return refusal;
+        }
+        if (full.length() == 1 || isThere(full, pending)) {
+            return ErrorCode.NODE_EXISTS;
+        }
+        if (Lifetime.isSession(owner)) {
+            return ErrorCode.NO_CHILDREN_FOR_EPHEMERALS;
+        }
+        if (caller.isBounded() && quotas.forbids(full, 1, length(request.data()))) {
+            return ErrorCode.QUOTA_EXCEEDED;
+        }
+        path = full;
+        fixedAcl = fixed;
+        newCreates = creates + 1;
+        return ErrorCode.OK;
+    }
+
+    /** Checks a new znode against the rules for fences, limits and guards. */
+    private ErrorCode checkNew(Bytes full, Request.Create request, Caller caller, OutstandingChanges pending) {
+        if (FencePaths.isForbidden(full, caller)) {
+            return ErrorCode.NO_AUTH;
+        }
+        if (request.mode().isEphemeral() && full.equals(Paths.SYNOD)) {
+            // It could not have the fences as children.
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        if (LimitPaths.contains(full)) {
+            return checkLimit(full, request, caller);
+        }
+        return Guards.contains(full) ? Guards.checkNew(full, request, caller) : tree.guards.check(full, pending.multi);
+    }
+
+    /** Checks a new limit. It must stay until the super user deletes it. */
+    private static ErrorCode checkLimit(Bytes full, Request.Create request, Caller caller) {
+        return request.mode() == CreateMode.PERSISTENT
+                ? LimitPaths.check(full, request.data(), caller)
+                : ErrorCode.BAD_ARGUMENTS;
+    }
+
+    /** Checks a change of a znode against the rules for fences, limits and guards. */
+    private ErrorCode checkChange(Bytes wanted, Caller caller, OutstandingChanges pending) {
+        boolean needsSuper = LimitPaths.contains(wanted) || Guards.contains(wanted);
+        if (FencePaths.isForbidden(wanted, caller) || (needsSuper && !AccessControl.isSuper(caller.identities()))) {
+            return ErrorCode.NO_AUTH;
+        }
+        return tree.guards.check(wanted, pending.multi);
+    }
+
+    /**
+     * Checks a delete. If there are no outstanding changes and the result is OK, the path cursor is at the parent
+     * afterwards, and its child is the znode.
+     */
+    ErrorCode delete(Request.Delete request, Caller caller, OutstandingChanges pending) {
+        Bytes wanted = request.path();
+        if (!Paths.hasSlashAndNoNul(wanted) || Paths.isReserved(wanted)) {
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        if (!lookAtParent(wanted, pending)) {
+            return ErrorCode.NO_NODE;
+        }
+        if (!AccessControl.allows(acl, Acl.DELETE, caller.identities())) {
+            return ErrorCode.NO_AUTH;
+        }
+        ErrorCode refusal = checkChange(wanted, caller, pending);
+        if (refusal != ErrorCode.OK) {
+            return refusal;
+        }
+        // The parent of "//x" is the root too, but a znode must have only one path.
+        if (Paths.lastSlash(wanted) == 1 || !lookAtChild(wanted, pending)) {
+            return ErrorCode.NO_NODE;
+        }
+        if (isOther(request.version(), version)) {
+            return ErrorCode.BAD_VERSION;
+        }
+        return children > 0 ? ErrorCode.NOT_EMPTY : ErrorCode.OK;
+    }
+
+    /**
+     * Checks a setData. Without outstanding changes and with the result OK, the path cursor is at the znode afterwards.
+     * This is also true for the following checks.
+     */
+    ErrorCode setData(Request.SetData request, Caller caller, OutstandingChanges pending) {
+        ErrorCode code = reach(request.path(), Acl.WRITE, caller, pending);
+        if (code == ErrorCode.OK) {
+            code = checkChange(request.path(), caller, pending);
+        }
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        if (Guards.contains(request.path())) {
+            // A multi with a delete and a create replaces a guard.
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        if (LimitPaths.contains(request.path())) {
+            ErrorCode refusal = LimitPaths.check(request.path(), request.data(), caller);
+            if (refusal != ErrorCode.OK) {
+                return refusal;
+            }
+        }
+        if (caller.isBounded() && quotas.forbids(request.path(), 0, length(request.data()) - dataLength)) {
+            return ErrorCode.QUOTA_EXCEEDED;
+        }
+        newVersion = version + 1;
+        return isOther(request.version(), version) ? ErrorCode.BAD_VERSION : ErrorCode.OK;
+    }
+
+    private static int length(@Nullable Bytes data) {
+        return data == null ? 0 : data.length();
+    }
+
+    ErrorCode setAcl(Request.SetAcl request, Caller caller, OutstandingChanges pending) {
+        if (!Paths.isValid(request.path())) {
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        List<Acl> fixed = AccessControl.fix(request.acl(), caller.identities());
+        if (fixed == null) {
+            return ErrorCode.INVALID_ACL;
+        }
+        ErrorCode code = reach(request.path(), Acl.ADMIN, caller, pending);
+        if (code == ErrorCode.OK) {
+            code = checkChange(request.path(), caller, pending);
+        }
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        fixedAcl = fixed;
+        newVersion = aversion + 1;
+        return isOther(request.version(), aversion) ? ErrorCode.BAD_VERSION : ErrorCode.OK;
+    }
+
+    ErrorCode check(Request.Check request, Caller caller, OutstandingChanges pending) {
+        ErrorCode code = reach(request.path(), Acl.READ, caller, pending);
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        return isOther(request.version(), version) ? ErrorCode.BAD_VERSION : ErrorCode.OK;
+    }
+
+    private ErrorCode reach(Bytes wanted, int permission, Caller caller, OutstandingChanges pending) {
+        if (!Paths.isValid(wanted)) {
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        if (!look(wanted, pending)) {
+            return ErrorCode.NO_NODE;
+        }
+        return AccessControl.allows(acl, permission, caller.identities()) ? ErrorCode.OK : ErrorCode.NO_AUTH;
+    }
+
+    private static boolean isOther(int wanted, int actual) {
+        return wanted != -1 && wanted != actual;
+    }
+
+    private boolean look(Bytes wanted, OutstandingChanges pending) {
+        if (!pending.isEmpty()) {
+            OutstandingChanges.Node node = pending.node(wanted);
+            if (node != null) {
+                return show(node);
+            }
+        }
+        return walk.to(wanted) && show(walk.record(), walk.childCount());
+    }
+
+    private boolean lookAtParent(Bytes child, OutstandingChanges pending) {
+        if (!pending.isEmpty()) {
+            return look(Paths.parent(child), pending);
+        }
+        return walk.toParent(child) && show(walk.record(), walk.childCount());
+    }
+
+    private boolean lookAtChild(Bytes child, OutstandingChanges pending) {
+        if (!pending.isEmpty()) {
+            return look(child, pending);
+        }
+        if (!walk.toChild(child)) {
+            return false;
+        }
+        Object entry = walk.child.entry();
+        return show(Page.record(entry), entry instanceof Directory directory ? directory.count() : 0);
+    }
+
+    private boolean isThere(Bytes child, OutstandingChanges pending) {
+        if (pending.isEmpty()) {
+            return walk.toChild(child);
+        }
+        OutstandingChanges.Node node = pending.node(child);
+        return node != null ? node.exists() : walk.to(child);
+    }
+
+    private boolean show(byte[] record, int childCount) {
+        version = ZnodeRecord.version(record);
+        aversion = ZnodeRecord.aversion(record);
+        creates = ZnodeRecord.creates(record);
+        owner = ZnodeRecord.owner(record);
+        acl = tree.acl(record);
+        children = childCount;
+        dataLength = ZnodeRecord.dataLength(record);
+        return true;
+    }
+
+    private boolean show(OutstandingChanges.Node node) {
+        version = node.version();
+        aversion = node.aversion();
+        creates = node.creates();
+        owner = node.owner();
+        acl = node.acl();
+        children = node.children();
+        dataLength = node.dataLength();
+        return node.exists();
+    }
+
+    /** Appends the counter to the path: at least ten characters, with leading zeros and an optional minus sign. */
+    static Bytes completed(Bytes wanted, int counter) {
+        long magnitude = Math.abs((long) counter);
+        int digits = 1;
+        for (long rest = magnitude / 10; rest > 0; rest /= 10) {
+            digits++;
+        }
+        int sign = counter < 0 ? 1 : 0;
+        int width = Math.max(SEQUENCE_DIGITS, sign + digits);
+        byte[] full = new byte[wanted.length() + width];
+        System.arraycopy(wanted.array(), wanted.offset(), full, 0, wanted.length());
+        for (int at = full.length - 1; at >= wanted.length() + sign; at--) {
+            full[at] = (byte) ('0' + magnitude % 10);
+            magnitude /= 10;
+        }
+        if (sign == 1) {
+            full[wanted.length()] = '-';
+        }
+        return Bytes.wrap(full);
+    }
+
+    /** Returns the current znode, as the base for outstanding changes; null if there is none. */
+    static OutstandingChanges.@Nullable Node nodeOf(Tree tree, PathCursor walk, Bytes path) {
+        if (!walk.to(path)) {
+            return null;
+        }
+        byte[] record = walk.record();
+        return new OutstandingChanges.Node(
+                true,
+                ZnodeRecord.version(record),
+                ZnodeRecord.aversion(record),
+                walk.childCount(),
+                ZnodeRecord.creates(record),
+                ZnodeRecord.owner(record),
+                tree.acl(record),
+                ZnodeRecord.dataLength(record),
+                0);
+    }
+}

@@ -1,0 +1,138 @@
+package synod.service.zookeeper.tree;
+
+import java.util.ArrayList;
+import java.util.List;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.tree.ErrorCode;
+import synod.tree.Reply;
+import synod.tree.Txn;
+
+/**
+ * Applies the transactions of a ZooKeeper leader. ZooKeeper writes a snapshot while the tree changes, so the snapshot can
+ * contain later transactions already. Applying all transactions after its position again gives the right tree: a change
+ * that does not fit has no effect, except on the counters of the parent.
+ */
+public final class TransactionReplay {
+    private final Tree tree;
+    private final PathCursor walk;
+    private final ZnodeRecord.Figures scratch = new ZnodeRecord.Figures();
+    private final Znode node = new Znode();
+    private long misfits;
+
+    /** Creates a replay for a tree without a running snapshot. */
+    public TransactionReplay(Tree tree) {
+        this.tree = tree;
+        this.walk = new PathCursor(tree.root);
+    }
+
+    /**
+     * Returns the number of changes that did not fit. It must not grow any more after the last transaction that the
+     * snapshot can contain.
+     */
+    public long misfits() {
+        return misfits;
+    }
+
+    /** Applies a transaction with a higher zxid than the one before. */
+    public Reply apply(Txn txn, Changes changes) {
+        tree.begin(txn.zxid(), txn.timeMillis());
+        return applyPart(txn, changes);
+    }
+
+    private Reply applyPart(Txn txn, Changes changes) {
+        return switch (txn.kind()) {
+            case CREATE -> create((Txn.Create) txn, changes);
+            case DELETE -> delete((Txn.Delete) txn, changes);
+            case SET_DATA -> walk.to(((Txn.SetData) txn).path()) ? tree.applyPart(txn, changes) : misfit();
+            case SET_ACL -> walk.to(((Txn.SetAcl) txn).path()) ? tree.applyPart(txn, changes) : misfit();
+            case MULTI -> {
+                List<Reply> results = new ArrayList<>();
+                for (Txn part : ((Txn.Multi) txn).parts()) {
+                    results.add(applyPart(part, changes));
+                }
+                yield new Reply.Multi(results);
+            }
+            case CLOSE_SESSION -> closeSession((Txn.CloseSession) txn, changes);
+            case CHECK, CONFIGURE, FAILED, MULTI_FAILED -> tree.applyPart(txn, changes);
+        };
+    }
+
+    private Reply create(Txn.Create create, Changes changes) {
+        if (!walk.toParent(create.path())) {
+            return misfit();
+        }
+        int known = ZnodeRecord.creates(walk.record());
+        int creates = create.parentCreates() < 0 ? known + 1 : Math.max(known, create.parentCreates());
+        if (walk.toChild(create.path())) {
+            touchParent(create.zxid(), creates);
+            return misfit();
+        }
+        Txn.Create fitting = new Txn.Create(
+                create.zxid(),
+                create.timeMillis(),
+                create.path(),
+                create.data(),
+                create.acl(),
+                create.lifetime(),
+                creates,
+                create.withStat());
+        return tree.applyPart(fitting, changes);
+    }
+
+    private Reply delete(Txn.Delete delete, Changes changes) {
+        if (!walk.toParent(delete.path())) {
+            return misfit();
+        }
+        if (!walk.toChild(delete.path())) {
+            touchParent(delete.zxid(), ZnodeRecord.creates(walk.record()));
+            return misfit();
+        }
+        if (tree.find(delete.path(), node) && node.numChildren() > 0) {
+            // The snapshot contains a later znode with this path. Its children will be created again, too.
+            misfits++;
+            deleteChildren(delete, changes);
+        }
+        return tree.applyPart(delete, changes);
+    }
+
+    private void deleteChildren(Txn.Delete parent, Changes changes) {
+        List<Bytes> children = new ArrayList<>();
+        tree.find(parent.path(), node);
+        node.children((array, offset, length) -> children.add(child(parent.path(), array, offset, length)));
+        for (Bytes child : children) {
+            delete(new Txn.Delete(parent.zxid(), parent.timeMillis(), child), changes);
+        }
+    }
+
+    private static Bytes child(Bytes parent, byte[] name, int offset, int length) {
+        ByteWriter path = new ByteWriter(parent.length() + 1 + length);
+        path.write(parent);
+        path.writeByte('/');
+        path.write(name, offset, length);
+        return path.toBytes();
+    }
+
+    /** Deletes the listed ephemerals, then all others of the session, as ZooKeeper does. */
+    private Reply closeSession(Txn.CloseSession close, Changes changes) {
+        for (Bytes path : close.paths()) {
+            delete(new Txn.Delete(close.zxid(), close.timeMillis(), path), changes);
+        }
+        for (Bytes path : tree.ephemerals(close.session(), Bytes.EMPTY)) {
+            delete(new Txn.Delete(close.zxid(), close.timeMillis(), path), changes);
+        }
+        return new Reply.SessionClosed(close.paths().size());
+    }
+
+    /** Updates the parent at which {@code walk} stands, as if the change had fitted. */
+    private void touchParent(long zxid, int creates) {
+        byte[] record = walk.record();
+        long pzxid = Math.max(ZnodeRecord.pzxid(record), zxid);
+        walk.replaceRecord(ZnodeRecord.withChild(record, pzxid, creates, scratch));
+    }
+
+    private Reply misfit() {
+        misfits++;
+        return Reply.Failed.of(ErrorCode.RUNTIME_INCONSISTENCY);
+    }
+}

@@ -1,0 +1,111 @@
+package synod.service.zookeeper.tree;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.tree.Acl;
+import synod.tree.ErrorCode;
+import synod.tree.Identity;
+import synod.tree.Paths;
+import synod.tree.Request;
+import synod.tree.Txn;
+
+/** Judges writes by the memory that they can add to a tree. */
+public final class TreeGrowth {
+    private final Tree tree;
+    private final OutstandingChanges nothingPending;
+    private final Znode found = new Znode();
+
+    public TreeGrowth(Tree tree) {
+        this.tree = tree;
+        this.nothingPending = new OutstandingChanges(tree);
+    }
+
+    /** Returns true if a write, or a part of it, needs more memory than it replaces. Deletes in the same multi do not count. */
+    public boolean adds(Request request) {
+        return switch (request.kind()) {
+            case CREATE -> true;
+            case DELETE, CHECK -> false;
+            case SET_DATA -> {
+                Request.SetData set = (Request.SetData) request;
+                int length = set.data() == null ? 0 : set.data().length();
+                // The list of members can differ between servers, and does not count.
+                yield !set.path().equals(Paths.CONFIG) && tree.find(set.path(), found) && length > found.dataLength();
+            }
+            // The old list may stay for other znodes, so only a list that exists is free.
+            case SET_ACL -> !tree.acls.contains(((Request.SetAcl) request).acl());
+            case MULTI -> ((Request.Multi) request).parts().stream().anyMatch(this::adds);
+        };
+    }
+
+    /**
+     * Returns the transaction of a write that fails whatever the size of the data is, or null. Clients create znodes that may exist,
+     * and rely on that error.
+     */
+    public @Nullable Txn failure(Request request, Caller caller, long zxid, long timeMillis) {
+        Txn prepared = tree.prepare(nothingPending, request, caller, zxid, timeMillis);
+        return prepared.kind() == Txn.Kind.FAILED || prepared.kind() == Txn.Kind.MULTI_FAILED ? prepared : null;
+    }
+
+    /** Returns the transaction that refuses a write for which {@link #adds} is true. */
+    public Txn refusal(Request request, long zxid, long timeMillis) {
+        if (request instanceof Request.Multi multi) {
+            int index = 0;
+            while (!adds(multi.parts().get(index))) {
+                index++;
+            }
+            return new Txn.MultiFailed(zxid, timeMillis, index, multi.parts().size(), ErrorCode.QUOTA_EXCEEDED);
+        }
+        return new Txn.Failed(zxid, timeMillis, ErrorCode.QUOTA_EXCEEDED);
+    }
+
+    /**
+     * Returns the memory that the entries of the scheme {@code auth} in a write can need. Each stands for all identities of the
+     * caller, so it can be far more than the length of the request.
+     */
+    public static long ofAuthEntries(Request request, List<Identity> identities) {
+        long entries = authEntries(request);
+        long each = 0;
+        for (int i = 0; entries > 0 && i < identities.size(); i++) {
+            each += TreeMemory.ofEntry(
+                    identities.get(i).scheme(), identities.get(i).id());
+        }
+        return entries * each;
+    }
+
+    /** Returns the number of entries of the longest ACL in a write. An entry of the scheme {@code auth} counts for each identity. */
+    public static long longestAcl(Request request, int identities) {
+        return switch (request.kind()) {
+            case CREATE -> length(((Request.Create) request).acl(), identities);
+            case SET_ACL -> length(((Request.SetAcl) request).acl(), identities);
+            case SET_DATA, DELETE, CHECK -> 0;
+            case MULTI -> {
+                List<Request> parts = ((Request.Multi) request).parts();
+                long longest = 0;
+                for (int i = 0; i < parts.size(); i++) {
+                    longest = Math.max(longest, longestAcl(parts.get(i), identities));
+                }
+                yield longest;
+            }
+        };
+    }
+
+    private static long length(List<Acl> acl, int identities) {
+        return acl.size() + (long) AccessControl.countAuth(acl) * (identities - 1);
+    }
+
+    private static long authEntries(Request request) {
+        return switch (request.kind()) {
+            case CREATE -> AccessControl.countAuth(((Request.Create) request).acl());
+            case SET_ACL -> AccessControl.countAuth(((Request.SetAcl) request).acl());
+            case SET_DATA, DELETE, CHECK -> 0;
+            case MULTI -> {
+                List<Request> parts = ((Request.Multi) request).parts();
+                long sum = 0;
+                for (int i = 0; i < parts.size(); i++) {
+                    sum += authEntries(parts.get(i));
+                }
+                yield sum;
+            }
+        };
+    }
+}

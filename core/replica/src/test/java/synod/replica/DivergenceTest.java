@@ -1,0 +1,52 @@
+package synod.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Turn;
+import synod.replica.log.LogNote;
+import synod.replica.log.LogSettings;
+import synod.service.locks.master.LockService;
+import synod.service.locks.state.LockCommand;
+import synod.service.locks.state.LockCommandCodec;
+import synod.service.locks.state.LockTable;
+
+/** A state that was damaged in the memory of one server (Paxos Made Live 6.2; acceptance test 11). */
+class DivergenceTest {
+    private record AnyTurn(long slot, long timeMillis, long leadership, int featureLevel) implements Turn {}
+
+    private static LockTable locks(Ensemble.Node node) {
+        return LockService.table(node.replica().clientSide(LockService.ID));
+    }
+
+    @Test
+    void nextComparisonFindsWrongLockStateAndServerRebuildsIt() throws MalformedBytesException {
+        Ensemble ensemble = Ensemble.of(1, 2, 3);
+        ensemble.runUntilServing();
+        TestClient client = TestClient.connect(ensemble, ensemble.leader(), 4_000);
+        for (int i = 0; i < 200; i++) {
+            client.create("/before" + i, "", 0);
+        }
+        Ensemble.Node victim = ensemble.follower();
+        ByteWriter stray = new ByteWriter(64);
+        LockCommandCodec.write(stray, 1, new LockCommand.OpenSession(7, false, List.of(), Bytes.EMPTY, 1_000));
+        locks(victim).apply(new AnyTurn(1, 0, 1, 1), new ByteReader(stray.toBytes()));
+        victim.hasWrongState = true;
+
+        for (int i = 0; i < LogSettings.TINY.digestSlots(); i++) {
+            client.create("/after" + i, "", 0);
+        }
+        ensemble.runUntil("the server discards its state", () -> !victim.hasWrongState);
+
+        ensemble.runUntil(
+                "it has the state of the others",
+                () -> victim.status().digest() == ensemble.leader().status().digest());
+        assertThat(victim.notes).hasAtLeastOneElementOfType(LogNote.Diverged.class);
+        assertThat(locks(victim).sessions()).isEmpty();
+    }
+}

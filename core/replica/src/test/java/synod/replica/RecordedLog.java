@@ -1,0 +1,224 @@
+package synod.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
+import synod.journal.DiskFile;
+import synod.journal.Journal;
+import synod.journal.JournalSettings;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.SessionRules;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.tree.CreateMode;
+import synod.wire.zookeeper.OpCode;
+
+/** Runs an ensemble with all kinds of commands, and writes the journal of one server for {@link ReplayTest}. */
+final class RecordedLog {
+    private static final int TIMEOUT = 1_000;
+    private static final int OPERATIONS = 250;
+    private static final JournalSettings SEGMENTS = new JournalSettings(16 * 1024, 4096, 64 * 1024, 1);
+
+    private static final ClientLimits LIMITS = ClientLimits.NONE.with(12_000, ClientLimits.UNLIMITED);
+
+    /** Servers with different settings write different commands for the same request. */
+    private static final List<UnaryOperator<ZooKeeperSettings>> SETTINGS = List.of(
+            settings -> settings,
+            settings -> settings.withRules(new ClientRules(null, "SHA-1", true, true, false, false, List.of())),
+            settings -> settings.withSessions(new SessionRules(true, true, SessionRules.NEVER, 40)));
+
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final Ensemble ensemble;
+
+    private RecordedLog() {
+        Iterator<UnaryOperator<ZooKeeperSettings>> next = SETTINGS.iterator();
+        ensemble = new Ensemble(
+                ReplayTest.VOTERS, settings -> next.next().apply(settings).withLimits(LIMITS));
+        ensemble.keepsJournals = true;
+    }
+
+    /** Replaces the journal in a folder. */
+    static void write(Path folder) throws IOException {
+        RecordedLog log = new RecordedLog();
+        log.run();
+        Files.createDirectories(folder);
+        try (DirectoryStream<Path> old = Files.newDirectoryStream(folder)) {
+            for (Path file : old) {
+                Files.delete(file);
+            }
+        }
+        MemoryDisk disk = log.journal();
+        for (String name : disk.list()) {
+            try (DiskFile file = disk.open(name)) {
+                ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
+                file.read(0, bytes);
+                Files.write(
+                        folder.resolve(name + ReplayTest.BASE64),
+                        Base64.getMimeEncoder(100, new byte[] {'\n'}).encode(bytes.array()));
+            }
+        }
+    }
+
+    /** Copies the records of the first server to a new journal, which has no spare files and no old content. */
+    private MemoryDisk journal() {
+        Ensemble.Node node = ensemble.node(ReplayTest.SELF.value());
+        String digest = Long.toHexString(node.replica().stateDigest());
+        node.crash();
+        MemoryDisk copy = new MemoryDisk();
+        try (Journal journal =
+                Journal.open(copy, SEGMENTS, (position, entry) -> {}).journal()) {
+            Journal.open(node.disk, JournalSettings.tiny(), (position, entry) -> journal.append(entry));
+        }
+        // The replay must have the state that the server had.
+        assertThat(ReplayTest.replay(copy)).last().asString().endsWith(digest);
+        return copy;
+    }
+
+    private void run() {
+        ensemble.runUntilServing();
+        TestClient first = connect(1);
+        TestClient second = connect(2);
+        TestClient third = connect(3);
+        second.auth("digest", "user:secret");
+        second.createOwn("/own");
+        for (String path : List.of("/r", "/zookeeper/quota/r")) {
+            first.create(path, "", 0);
+        }
+        first.create("/zookeeper/quota/r/zookeeper_limits", "count=9,bytes=-1=;countHardLimit=9", 0);
+        first.create("/zookeeper/quota/r/zookeeper_stats", "count=1,bytes=0", 0);
+        third.create("/ephemeral", "", 1);
+        List<TestClient> clients = List.of(first, second, third);
+        for (int i = 0; i < OPERATIONS; i++) {
+            TestClient client = clients.get(random.nextInt(clients.size()));
+            int type = type();
+            client.call(type, body(type));
+        }
+        expireZnodes(first);
+        fillData(first);
+
+        // A session moves to another server, one is closed, and one expires.
+        first.disconnect();
+        TestClient moved = TestClient.resume(ensemble, ensemble.node(2), TIMEOUT, first.session, first.password);
+        assertThat(moved.create("/moved", "", 0).error()).isZero();
+        second.call(OpCode.CLOSE_SESSION, new ByteWriter(1));
+        third.disconnect();
+        ensemble.run(2 * TIMEOUT);
+
+        Ensemble.Node leader = ensemble.leader();
+        leader.crash();
+        ensemble.run(TIMEOUT);
+        leader.start();
+        ensemble.runUntilServing();
+        connect(1).create("/end", "", 0);
+        ensemble.run(TIMEOUT);
+    }
+
+    private TestClient connect(int server) {
+        return TestClient.connect(ensemble, ensemble.node(server), TIMEOUT);
+    }
+
+    /** Records the exact size from which writes are refused. */
+    private void fillData(TestClient client) {
+        int count = 0;
+        while (client.create("/full" + count, "z".repeat(200), count % 2).error() == 0) {
+            count++;
+        }
+        for (int i = 0; i < count; i++) {
+            client.call(OpCode.DELETE, versioned("/full" + i, -1));
+        }
+    }
+
+    private void expireZnodes(TestClient client) {
+        client.call(OpCode.CREATE_CONTAINER, TestClient.createBody("/c", "", CreateMode.CONTAINER.flag()));
+        client.create("/c/child", "", 0);
+        client.call(OpCode.DELETE, versioned("/c/child", -1));
+        ByteWriter body = TestClient.createBody("/ttl", "", CreateMode.PERSISTENT_WITH_TTL.flag());
+        body.writeLong(100);
+        client.call(OpCode.CREATE_TTL, body);
+        ensemble.runUntil(
+                "expired",
+                () -> client.get("/c", false).error() != 0
+                        && client.get("/ttl", false).error() != 0);
+    }
+
+    // ---- random writes; many of them fail
+
+    private int type() {
+        int[] types = {OpCode.CREATE, OpCode.CREATE, OpCode.SET_DATA, OpCode.DELETE, OpCode.SET_ACL, OpCode.MULTI};
+        return types[random.nextInt(types.length)];
+    }
+
+    private ByteWriter body(int type) {
+        return switch (type) {
+            case OpCode.CREATE -> TestClient.createBody(path(), "x".repeat(random.nextInt(9)), random.nextInt(4));
+            case OpCode.SET_DATA -> TestClient.setBody(path(), "y".repeat(random.nextInt(9)), version());
+            case OpCode.DELETE, OpCode.CHECK -> versioned(path(), version());
+            case OpCode.SET_ACL -> setAcl(path());
+            default -> multi();
+        };
+    }
+
+    private String path() {
+        String path = "/r/" + (char) ('a' + random.nextInt(4));
+        return random.nextBoolean() ? path : path + "/" + (char) ('a' + random.nextInt(3));
+    }
+
+    private int version() {
+        return random.nextInt(4) - 1;
+    }
+
+    private ByteWriter multi() {
+        ByteWriter body = new ByteWriter(256);
+        for (int i = 1 + random.nextInt(3); i > 0; i--) {
+            int type = random.nextInt(4) == 0 ? OpCode.CHECK : type();
+            if (type != OpCode.MULTI && type != OpCode.SET_ACL) {
+                header(body, type, false);
+                ByteWriter part = body(type);
+                body.write(part.array(), 0, part.length());
+            }
+        }
+        header(body, -1, true);
+        return body;
+    }
+
+    private static void header(ByteWriter body, int type, boolean isLast) {
+        body.writeInt(type);
+        body.writeBoolean(isLast);
+        body.writeInt(-1);
+    }
+
+    /** Returns the body of a delete or a check. */
+    private static ByteWriter versioned(String path, int version) {
+        ByteWriter body = new ByteWriter(64);
+        body.writeSized(utf8(path));
+        body.writeInt(version);
+        return body;
+    }
+
+    private ByteWriter setAcl(String path) {
+        ByteWriter body = new ByteWriter(64);
+        body.writeSized(utf8(path));
+        body.writeInt(1);
+        body.writeInt(random.nextInt(3) == 0 ? 1 : 31);
+        body.writeSized(utf8("world"));
+        body.writeSized(utf8("anyone"));
+        body.writeInt(version());
+        return body;
+    }
+
+    private static Bytes utf8(String text) {
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package synod.service.flow;
+
+import org.jspecify.annotations.NullMarked;

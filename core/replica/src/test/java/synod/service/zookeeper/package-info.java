@@ -1,0 +1,4 @@
+@NullMarked
+package synod.service.zookeeper;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,541 @@
+package synod.sim.multipaxos;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.Effects;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.multipaxos.ChosenMembership;
+import synod.multipaxos.ConsensusNote;
+import synod.multipaxos.Damage;
+import synod.multipaxos.DiskReplacedException;
+import synod.multipaxos.Event;
+import synod.multipaxos.Message;
+import synod.multipaxos.MultiPaxos;
+import synod.multipaxos.PaxosSettings;
+import synod.multipaxos.Record;
+import synod.multipaxos.Restored;
+import synod.multipaxos.Value;
+import synod.paxos.Ballot;
+import synod.replica.wire.peer.ValueCodec;
+
+/**
+ * Node with the core of the log only. Its journal is a list in memory, and its state machine is a digest of the
+ * delivered values. It is much faster than a whole server, so the rules of the log are tested with many more seeds.
+ */
+final class LogNode extends ClusterNode implements Effects<Message, Record, Value> {
+    private static final long FETCH_NANOS = 50_000_000;
+    private static final int MAX_HELD = 100_000;
+
+    /** Message that waits for the journal. */
+    private record Held(long position, NodeId to, Message message) {}
+
+    /** State after a slot. The membership is null until it changes for the first time. */
+    record State(long slot, long digest, @Nullable ChosenMembership membership) {
+        static final State EMPTY = new State(0, 0, null);
+    }
+
+    /** A disk that was taken out of this machine. */
+    private record SpareDisk(int number, List<Record> journal, State snapshot, boolean isBlank, Damage damage) {}
+
+    private final PaxosSettings settings;
+    private final int snapshotSlots;
+    private final ReadChecker reads;
+
+    // On disk.
+    private final List<Record> journal = new ArrayList<>();
+    private State snapshot = State.EMPTY;
+    private boolean isBlank = true;
+    private boolean mayBeDamaged;
+    private boolean wasDamaged;
+    private Damage damage = Damage.NONE;
+    private int diskNumber;
+    private int lastDiskNumber;
+    private @Nullable SpareDisk spare;
+
+    /** True if the core has refused the disk. The operator then starts it with an empty one. */
+    private boolean isDiskRefused;
+
+    // In memory.
+    private @Nullable MultiPaxos core;
+    private final List<Record> unsynced = new ArrayList<>();
+    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private boolean isSyncing;
+    private long persisted;
+    private long durable;
+    private State state = State.EMPTY;
+    private boolean isSaving;
+    private boolean isFetching;
+
+    /** True if this node could vote when it last wrote a record. */
+    private boolean isVoting = true;
+
+    /** @param snapshotSlots number of delivered slots between two snapshots */
+    LogNode(
+            LogCluster cluster,
+            int number,
+            NodeClock clock,
+            PaxosSettings settings,
+            int snapshotSlots,
+            ReadChecker reads) {
+        super(cluster, number, clock);
+        this.settings = settings;
+        this.snapshotSlots = snapshotSlots;
+        this.reads = reads;
+    }
+
+    MultiPaxos core() {
+        if (core == null) {
+            throw new IllegalStateException("n" + number + " is down");
+        }
+        return core;
+    }
+
+    State state() {
+        return state;
+    }
+
+    /** Returns a number that is different for each disk of this machine. */
+    int diskNumber() {
+        return diskNumber;
+    }
+
+    boolean isLeaseValid() {
+        return core != null && core.isLeaseValid(nowNanos());
+    }
+
+    // Start and end.
+
+    @Override
+    void restore() {
+        VoteLedger.Restored found = new VoteLedger.Restored(snapshot.slot);
+        for (Record entry : journal) {
+            switch (entry.kind()) {
+                case PROMISED -> found.promised(((Record.Promised) entry).ballot());
+                case ACCEPTED -> {
+                    Record.Accepted accepted = (Record.Accepted) entry;
+                    if (!(accepted.value() instanceof Value.Damaged)) {
+                        found.accepted(accepted.slot(), accepted.ballot());
+                    }
+                }
+                case IDENTIFIED ->
+                    found.identified(((Record.Identified) entry).identity().generations());
+                case CHOSEN_UP_TO -> {
+                    // A hint, not a promise.
+                }
+            }
+        }
+        cluster.ledger().restored(number, found, wasDamaged);
+        wasDamaged = false;
+        state = snapshot;
+        Restored restored = new Restored(
+                cluster.configuredMembership(this, isBlank),
+                snapshot.slot,
+                snapshot.membership,
+                recordsAfter(snapshot.slot),
+                damage,
+                isBlank,
+                cluster.coin(this));
+        core = MultiPaxos.restore(id, settings, restored, nowNanos());
+        persisted = 0;
+        durable = 0;
+        isSaving = false;
+        isFetching = false;
+    }
+
+    private List<Record> recordsAfter(long snapshotSlot) {
+        List<Record> recordsAfter = new ArrayList<>();
+        for (Record entry : journal) {
+            if (!(entry instanceof Record.Accepted accepted) || accepted.slot() > snapshotSlot) {
+                recordsAfter.add(entry);
+            }
+        }
+        return recordsAfter;
+    }
+
+    @Override
+    void onEnded(boolean isPowerLoss) {
+        core = null;
+        held.clear();
+        isSyncing = false;
+        // After a power loss, only a part of the unsynced records remains. A killed process loses none.
+        int survivors = isPowerLoss ? cluster.diskRandom().nextInt(unsynced.size() + 1) : unsynced.size();
+        for (Record entry : unsynced.subList(0, survivors)) {
+            store(entry);
+        }
+        unsynced.clear();
+        if (isDiskRefused) {
+            isDiskRefused = false;
+            eraseDisk();
+        }
+    }
+
+    private void store(Record entry) {
+        isBlank = false;
+        journal.add(entry);
+        VoteLedger ledger = cluster.ledger();
+        switch (entry.kind()) {
+            case PROMISED -> ledger.promised(number, ((Record.Promised) entry).ballot());
+            case ACCEPTED -> {
+                Record.Accepted accepted = (Record.Accepted) entry;
+                ledger.accepted(
+                        number, accepted.slot(), accepted.ballot(), ValueCodec.encode(accepted.value()), isVoting);
+            }
+            case IDENTIFIED ->
+                ledger.identified(number, ((Record.Identified) entry).identity().generations());
+            case CHOSEN_UP_TO -> cluster.memberships().onStored(this, ((Record.ChosenUpTo) entry).slot());
+        }
+    }
+
+    // Turns.
+
+    @Override
+    void begin(long now) {}
+
+    @Override
+    void decide(long now) {
+        if (core().deadline() <= nowNanos()) {
+            step(new Event.Tick(cluster.coin(this)));
+        }
+    }
+
+    @Override
+    void end(long now) {
+        flush();
+        boolean isDue = state.slot - snapshot.slot >= snapshotSlots && !isSaving && !isFetching;
+        if (isDue) {
+            save();
+        }
+    }
+
+    @Override
+    long deadline() {
+        return core().deadline();
+    }
+
+    void step(Event event) {
+        try {
+            core().step(nowNanos(), event, this);
+        } catch (DiskReplacedException e) {
+            if (!mayBeDamaged) {
+                throw new LogViolationException("MC9: n" + number + " refuses its only disk");
+            }
+            cluster.note(this, "refuses its disk");
+            isDiskRefused = true;
+            int ended = incarnation() + 1;
+            cluster.queue().at(cluster.queue().now() + FETCH_NANOS, () -> {
+                if (incarnation() == ended) {
+                    start();
+                }
+            });
+            throw new NodeCrashException();
+        }
+    }
+
+    @Override
+    void receive(int from, Object message) {
+        if (cluster.trace().isEnabled()) {
+            cluster.trace().line("n" + number, "from n" + from + ": " + message);
+        }
+        input(() -> step(new Event.Received(NodeId.of(from), (Message) message)));
+    }
+
+    @Override
+    void linkUp(NodeId peer) {
+        step(new Event.LinkUp(peer));
+    }
+
+    @Override
+    void linkDown(NodeId peer) {
+        step(new Event.LinkDown(peer));
+    }
+
+    @Override
+    void handOver() {
+        step(new Event.Transfer(null));
+    }
+
+    @Override
+    void check() {
+        cluster.applied(this, state.slot, state.slot, state.digest);
+        reads.checkLeases(this);
+        cluster.memberships().check(this);
+        if (core().chosenUpTo() != state.slot) {
+            throw new LogViolationException("n" + number + " reports slots up to " + core().chosenUpTo()
+                    + " as delivered, but has delivered slots up to " + state.slot);
+        }
+        if (held.size() > MAX_HELD) {
+            throw new LogViolationException("n" + number + " has " + held.size() + " waiting messages");
+        }
+    }
+
+    // Effects.
+
+    @Override
+    public void persist(Record entry) {
+        beforeEffect();
+        isVoting = !cluster.changesMembership() || core().isVoting();
+        unsynced.add(entry);
+        persisted++;
+        long slot = entry instanceof Record.Accepted accepted ? accepted.slot() : 0;
+        cluster.trace().mix(number, slot);
+    }
+
+    @Override
+    public void send(NodeId to, Message message) {
+        beforeEffect();
+        cluster.memberships().onSent(this, to, message);
+        if (durable >= persisted) {
+            dispatch(to, message);
+        } else {
+            held.add(new Held(persisted, to, message));
+        }
+    }
+
+    @Override
+    public void sendAhead(NodeId to, Message message) {
+        beforeEffect();
+        cluster.memberships().onSent(this, to, message);
+        dispatch(to, message);
+    }
+
+    private void dispatch(NodeId to, Message message) {
+        if (message instanceof Message.Promise promise) {
+            cluster.ledger().onPromiseSent(number, promise.ballot());
+        } else if (message instanceof Message.Accepted accepted) {
+            cluster.ledger().onAcceptedSent(number, accepted.ballot(), accepted.firstSlot(), accepted.lastSlot());
+        }
+        if (to.equals(id)) {
+            input(() -> step(new Event.Received(id, message)));
+        } else {
+            cluster.trace().mix(number << 8 | to.value(), 0);
+            cluster.network().send(number, to.value(), message);
+        }
+    }
+
+    @Override
+    public void deliver(long slot, Value value) {
+        if (slot != state.slot + 1) {
+            throw new LogViolationException("n" + number + " delivers slot " + slot + " after slot " + state.slot);
+        }
+        Bytes bytes = ValueCodec.encode(value);
+        state = new State(slot, 31 * state.digest + bytes.hashCode(), core().chosenMembership());
+        cluster.applied(this, state.slot, state.slot, state.digest);
+        reads.delivered(slot);
+    }
+
+    /**
+     * LEASE: while a leader may answer reads alone, no quorum promises a higher ballot. The quorum of an earlier membership
+     * does not count, because it can choose nothing new.
+     */
+    private void requireNoLeaseBelow(Ballot ballot) {
+        for (ClusterNode node : cluster.nodes()) {
+            LogNode other = (LogNode) node;
+            if (other != this
+                    && other.isLeaseValid()
+                    && other.membershipSlot() <= membershipSlot()
+                    && other.core().ballot().isBelow(ballot)) {
+                throw new LogViolationException(
+                        "LEASE: n" + number + " has the promises of a quorum for " + ballot + " while n" + other.number
+                                + " has a valid lease under " + other.core().ballot());
+            }
+        }
+    }
+
+    private long membershipSlot() {
+        ChosenMembership membership = core().chosenMembership();
+        return membership == null ? 0 : membership.slot();
+    }
+
+    @Override
+    public void note(Note note) {
+        if (note instanceof ConsensusNote consensus) {
+            check(consensus);
+        }
+        if (cluster.trace().isEnabled() && !(note instanceof ConsensusNote.Ignored)) {
+            cluster.trace().line("n" + number, note.toString());
+        }
+    }
+
+    private void check(ConsensusNote note) {
+        switch (note.kind()) {
+            case ELECTED -> cluster.ledger().elected(number, ((ConsensusNote.Elected) note).ballot());
+            case LEADER_CHANGED -> {
+                ConsensusNote.LeaderChanged changed = (ConsensusNote.LeaderChanged) note;
+                if (id.equals(changed.leader())) {
+                    requireNoLeaseBelow(changed.ballot());
+                }
+            }
+            case READ_READY -> {
+                ConsensusNote.ReadReady ready = (ConsensusNote.ReadReady) note;
+                reads.ready(this, ready.token(), ready.slot());
+            }
+            case NEEDS_SNAPSHOT -> fetch(((ConsensusNote.NeedsSnapshot) note).from());
+            case MEMBERSHIP_COMPLETE -> {
+                long slot = ((ConsensusNote.MembershipComplete) note).slot();
+                cluster.memberships().onComplete(this, slot);
+                cluster.onMembershipComplete(slot, core().membership());
+            }
+            case RECOVERED -> cluster.memberships().onRecovered(this, ((ConsensusNote.Recovered) note).generation());
+            case PROMISES_LOST, VALUE_LOST ->
+                throw new LogViolationException("n" + number + " stops although a quorum has intact copies: " + note);
+            case CAMPAIGNING,
+                    STEPPED_DOWN,
+                    SEED_REJECTED,
+                    QUORUM_LOST,
+                    QUORUM_REGAINED,
+                    IGNORED,
+                    READ_REFUSED,
+                    PROPOSAL_DROPPED,
+                    TRANSFER_FAILED,
+                    SLOT_REPAIRED,
+                    ENSEMBLE_FORMED,
+                    RECOVERING,
+                    MEMBERSHIP_CHANGED,
+                    MEMBERSHIP_CHANGE_REFUSED -> {}
+        }
+    }
+
+    // Disk.
+
+    private void flush() {
+        if (isSyncing || unsynced.isEmpty()) {
+            return;
+        }
+        isSyncing = true;
+        int count = unsynced.size();
+        later(cluster.queue().now() + cluster.fsyncNanos(this), () -> {
+            if (cluster.failsFsync(this)) {
+                end(true);
+                return;
+            }
+            for (Record entry : unsynced.subList(0, count)) {
+                store(entry);
+            }
+            unsynced.subList(0, count).clear();
+            durable += count;
+            isSyncing = false;
+            input(this::release);
+            flush();
+        });
+    }
+
+    private void release() {
+        while (!held.isEmpty() && held.peek().position <= durable) {
+            Held next = held.remove();
+            dispatch(next.to, next.message);
+        }
+    }
+
+    /** Saves a snapshot of the state, and removes the records that it replaces. */
+    private void save() {
+        isSaving = true;
+        State saved = state;
+        core().standingRecords().forEach(this::persist);
+        flush();
+        long needed = persisted;
+        later(cluster.queue().now() + 2 * cluster.fsyncNanos(this), () -> saveWhenDurable(saved, needed));
+    }
+
+    private void saveWhenDurable(State saved, long needed) {
+        if (durable < needed) {
+            later(cluster.queue().now() + FETCH_NANOS, () -> saveWhenDurable(saved, needed));
+            return;
+        }
+        install(saved);
+        isSaving = false;
+        input(() -> step(new Event.SnapshotSaved(saved.slot)));
+    }
+
+    private void install(State newer) {
+        cluster.ledger().snapshot(number, newer.slot);
+        cluster.memberships().onStored(this, newer.slot);
+        snapshot = newer;
+        List<Record> recordsAfter = recordsAfter(newer.slot);
+        journal.clear();
+        journal.addAll(recordsAfter);
+    }
+
+    /** Fetches the snapshot of another node, and restarts with it. */
+    private void fetch(NodeId from) {
+        if (isFetching) {
+            return;
+        }
+        isFetching = true;
+        later(cluster.queue().now() + FETCH_NANOS, () -> {
+            isFetching = false;
+            LogNode other = (LogNode) cluster.nodes().get(from.value() - 1);
+            boolean isReachable = other.isUp() && !cluster.network().isCut(from.value(), number);
+            if (isReachable && other.snapshot.slot > state.slot) {
+                cluster.note(this, "has fetched a snapshot of slot " + other.snapshot.slot);
+                for (Record entry : unsynced) {
+                    store(entry);
+                }
+                unsynced.clear();
+                install(other.snapshot);
+                cluster.restart(this);
+            }
+        });
+    }
+
+    @Override
+    boolean isDamageable() {
+        return mayBeDamaged;
+    }
+
+    @Override
+    void mayBeDamaged(boolean on) {
+        mayBeDamaged = on;
+    }
+
+    /** Loses the value of an accepted slot, or a whole record. */
+    @Override
+    @Nullable
+    String damage() {
+        if (journal.isEmpty()) {
+            return null;
+        }
+        wasDamaged = true;
+        int place = cluster.diskRandom().nextInt(journal.size());
+        Record entry = journal.get(place);
+        if (entry instanceof Record.Accepted accepted && cluster.diskRandom().nextBoolean()) {
+            journal.set(place, new Record.Accepted(accepted.ballot(), accepted.slot(), Value.DAMAGED));
+            damage = damage == Damage.NONE ? Damage.VALUES : damage;
+            return "the value of slot " + accepted.slot();
+        }
+        journal.remove(place);
+        damage = Damage.RECORDS;
+        return entry.toString();
+    }
+
+    /** Takes the disk out. A machine with a bad disk may get its previous disk back instead of an empty one. */
+    @Override
+    void loseDisk() {
+        SpareDisk previous = spare;
+        spare = new SpareDisk(diskNumber, List.copyOf(journal), snapshot, isBlank, damage);
+        eraseDisk();
+        if (previous != null
+                && mayBeDamaged
+                && cluster.changesMembership()
+                && cluster.diskRandom().nextBoolean()) {
+            cluster.note(this, "gets its previous disk back");
+            diskNumber = previous.number;
+            journal.addAll(previous.journal);
+            snapshot = previous.snapshot;
+            isBlank = previous.isBlank;
+            damage = previous.damage;
+        }
+    }
+
+    private void eraseDisk() {
+        diskNumber = ++lastDiskNumber;
+        journal.clear();
+        snapshot = State.EMPTY;
+        isBlank = true;
+        damage = Damage.NONE;
+        wasDamaged = true;
+    }
+}

@@ -1,0 +1,581 @@
+package synod.sim.world;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import synod.check.History;
+import synod.check.Linearizability;
+import synod.check.SessionGuarantees;
+import synod.check.Verdict;
+import synod.journal.JournalSettings;
+import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.multipaxos.ConsensusNote;
+import synod.replica.Replica;
+import synod.replica.ReplicaSettings;
+import synod.replica.Status;
+import synod.replica.snapshot.SnapshotNote;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ReadMode;
+import synod.service.zookeeper.SessionRules;
+import synod.sim.disk.CrashStyle;
+
+/** Simulated ensemble with its clients, network and faults. The settings and the seed determine the whole run. */
+final class World {
+    static final Bytes ADDRESS = Bytes.wrap("127.0.0.1".getBytes(StandardCharsets.US_ASCII));
+
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long SECOND = 1_000 * MILLISECOND;
+    private static final long LINEARIZABILITY_STEPS = 20_000_000;
+
+    /** Seeds a separate random stream for local sessions, so that this option does not change the rest of a run. */
+    private static final long LOCAL_SESSIONS = 0x10ca1L;
+
+    private static final String WATERMARK_FILE = "journal-watermark";
+
+    /** Number of kept changes. It is so small that watchers sometimes miss events and must read again. */
+    private static final int KEPT_CHANGES = 40;
+
+    private final WorldSettings settings;
+    private final long seed;
+    private final @Nullable Consumer<String> trace;
+    final WorldVariant variant;
+
+    /** The first members. */
+    private final Membership membership;
+
+    private final SplittableRandom faultsRandom;
+    private final SplittableRandom diskRandom;
+    private final SplittableRandom clientRandom;
+    private final Timeline timeline;
+    private final WorldChecker checker = new WorldChecker(this);
+    private final History history = new History();
+    private final int voters;
+    private final ReadMode reads;
+    private final List<SimNode> nodes = new ArrayList<>();
+    private final List<SimClient> clients = new ArrayList<>();
+    private final TreeMap<String, Integer> effects = new TreeMap<>();
+    private final TreeMap<NodeId, Long> fetched = new TreeMap<>();
+    private final SimNetwork network;
+    private final boolean mayLoseDisks;
+    private final boolean localSessions;
+    private FaultPlan plan;
+    /** True in the first phase, in which faults occur. */
+    private boolean hasFaults = true;
+
+    private long connections;
+    private long operations;
+    private long fingerprint;
+    private @Nullable String failure;
+
+    World(WorldSettings settings, long seed, @Nullable Consumer<String> trace, WorldVariant variant) {
+        this(settings, seed, trace, variant, new Timeline());
+    }
+
+    /** Creates one of several ensembles that share their time. */
+    World(
+            WorldSettings settings,
+            long seed,
+            @Nullable Consumer<String> trace,
+            WorldVariant variant,
+            Timeline timeline) {
+        this.timeline = timeline;
+        this.settings = settings;
+        this.seed = seed;
+        this.trace = trace;
+        this.variant = variant;
+        SplittableRandom root = new SplittableRandom(seed);
+        SplittableRandom networkRandom = root.split();
+        this.faultsRandom = root.split();
+        this.diskRandom = root.split();
+        this.clientRandom = root.split();
+        SplittableRandom nodesRandom = root.split();
+        this.voters = settings.nodes() > 0 ? settings.nodes() : new int[] {1, 3, 3, 3, 5, 5}[root.nextInt(6)];
+        int observers = settings.nodes() > 0 ? 0 : Math.max(0, root.nextInt(6) - 3);
+        int count = voters + observers;
+        this.reads = List.of(ReadMode.LOCAL, ReadMode.LEASE, ReadMode.QUORUM).get(root.nextInt(3));
+        this.plan = settings.faults() ? FaultPlan.draw(faultsRandom, voters) : FaultPlan.none();
+        this.mayLoseDisks = plan.badDisks() > 0;
+        SplittableRandom sessionsRandom = new SplittableRandom(seed ^ LOCAL_SESSIONS);
+        this.localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0;
+        SessionRules sessions =
+                new SessionRules(localSessions, sessionsRandom.nextInt(4) > 0, SessionRules.NEVER, KEPT_CHANGES);
+        this.network = new SimNetwork(this, networkRandom, count);
+        membership = configuration(voters, observers);
+        for (int i = 1; i <= count; i++) {
+            NodeId id = NodeId.of(i);
+            checker.add(id);
+            ReplicaSettings its = settings.tiny()
+                    ? ReplicaSettings.tiny(id, membership).withTinyLog()
+                    : ReplicaSettings.defaults(id, membership, 2_000);
+            nodes.add(new SimNode(
+                    this,
+                    id,
+                    its.withZooKeeper(its.zookeeper().withReads(reads).withSessions(sessions)),
+                    nodesRandom.split(),
+                    i <= plan.badDisks()));
+        }
+        for (int i = 0; i < settings.clients(); i++) {
+            clients.add(new SimClient(this, i, clientRandom.split(), history));
+        }
+    }
+
+    /** Returns the members. The voters have the lowest numbers, and the observers follow. */
+    private static Membership configuration(int voters, int observers) {
+        int[] numbers = IntStream.rangeClosed(1, voters).toArray();
+        List<NodeId> watching = IntStream.rangeClosed(voters + 1, voters + observers)
+                .mapToObj(NodeId::of)
+                .toList();
+        Membership majority = Membership.ofVoters(numbers);
+        return new Membership(majority.voters(), watching, majority.quorums());
+    }
+
+    // ---- for the nodes, clients and checkers
+
+    boolean isVoter(NodeId node) {
+        return node.value() <= voters;
+    }
+
+    /** Returns the first members. */
+    Membership membership() {
+        return membership;
+    }
+
+    int voters() {
+        return voters;
+    }
+
+    /** Returns true if all reads are linearizable, not only those after a sync. */
+    boolean areReadsLinearizable() {
+        return reads != ReadMode.LOCAL;
+    }
+
+    WorldSettings settings() {
+        return settings;
+    }
+
+    JournalSettings journalSettings() {
+        return new JournalSettings(1 << 20, 1 << 16, 1 << 22, 1);
+    }
+
+    FaultPlan plan() {
+        return plan;
+    }
+
+    Timeline timeline() {
+        return timeline;
+    }
+
+    long now() {
+        return timeline.now();
+    }
+
+    SimNetwork network() {
+        return network;
+    }
+
+    WorldChecker checker() {
+        return checker;
+    }
+
+    List<SimClient> clients() {
+        return clients;
+    }
+
+    List<SimNode> nodes() {
+        return nodes;
+    }
+
+    SimNode node(NodeId id) {
+        return nodes.get(id.value() - 1);
+    }
+
+    long nextConnection() {
+        return ++connections;
+    }
+
+    void onOperation() {
+        operations++;
+    }
+
+    void count(String effect) {
+        effects.merge(effect, 1, Integer::sum);
+    }
+
+    int countOf(String effect) {
+        return effects.getOrDefault(effect, 0);
+    }
+
+    /** Adds two numbers and the current time to the fingerprint. Texts stay out of it, so that they can be reworded. */
+    void mix(long one, long other) {
+        fingerprint = (fingerprint ^ one ^ (now() << 1)) * 0x9E3779B97F4A7C15L + other;
+    }
+
+    void trace(@Nullable NodeId node, String what) {
+        if (trace != null) {
+            trace.accept(String.format(
+                    java.util.Locale.ROOT, "%12.6f %-3s %s", now() / 1e9, node == null ? "" : node.toString(), what));
+        }
+    }
+
+    void onNote(SimNode node, Note note) {
+        if (note instanceof ConsensusNote.Ignored ignored) {
+            if (ignored.reason() == ConsensusNote.IgnoreReason.LOG_FULL) {
+                count(LeaderLosses.NO_ROOM);
+            }
+            return;
+        }
+        trace(node.id, note.toString());
+        variant.onNote(node, note);
+        if (note instanceof ConsensusNote ofLog) {
+            onConsensusNote(node, ofLog);
+        } else if (note instanceof ClientNote.SessionExpired) {
+            count("session expired");
+            checker.onExpired(node.id, 2_000);
+        } else if (note instanceof SnapshotNote.SnapshotFetched snapshot) {
+            count("snapshot fetched");
+            fetched.merge(node.id, snapshot.slot(), Math::max);
+        }
+    }
+
+    private void onConsensusNote(SimNode node, ConsensusNote note) {
+        switch (note.kind()) {
+            case ELECTED -> {
+                if (!isVoter(node.id) && !variant.changesMembers()) {
+                    throw new ViolationException(node + " leads, but is not a voter");
+                }
+                count("election");
+                checker.onElected(node.id);
+            }
+            case STEPPED_DOWN -> checker.onSteppedDown(node.id);
+            case RECOVERED -> count("recovered from a lost disk");
+            case SLOT_REPAIRED -> count("slot repaired");
+            case CAMPAIGNING,
+                    LEADER_CHANGED,
+                    SEED_REJECTED,
+                    QUORUM_LOST,
+                    QUORUM_REGAINED,
+                    IGNORED,
+                    READ_READY,
+                    READ_REFUSED,
+                    NEEDS_SNAPSHOT,
+                    PROPOSAL_DROPPED,
+                    TRANSFER_FAILED,
+                    VALUE_LOST,
+                    ENSEMBLE_FORMED,
+                    RECOVERING,
+                    PROMISES_LOST,
+                    MEMBERSHIP_CHANGED,
+                    MEMBERSHIP_COMPLETE,
+                    MEMBERSHIP_CHANGE_REFUSED -> {
+                // The trace is sufficient.
+            }
+        }
+    }
+
+    /** Returns the slot of the newest snapshot that this node fetched from another one, or 0. */
+    long fetchedSlot(NodeId node) {
+        return fetched.getOrDefault(node, 0L);
+    }
+
+    /** Returns the slot of the newest snapshot that any node fetched from another one, or 0. */
+    long fetchedSlot() {
+        return fetched.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    }
+
+    // ---- random decisions
+
+    long drawFsyncNanos() {
+        long nanos = (long) (plan.fsyncNanos() * (0.5 + diskRandom.nextDouble()));
+        if (plan.slowDiskPerMille() > 0 && diskRandom.nextInt(1_000) < plan.slowDiskPerMille()) {
+            count("slow fsync");
+            return nanos * 100;
+        }
+        return nanos;
+    }
+
+    boolean drawFailedFsync() {
+        boolean fails = hasFaults
+                && plan.failedFsyncPerMillion() > 0
+                && diskRandom.nextInt(1_000_000) < plan.failedFsyncPerMillion();
+        if (fails) {
+            count("failed fsync");
+        }
+        return fails;
+    }
+
+    CrashStyle drawCrashStyle() {
+        if (!hasFaults || faultsRandom.nextInt(1_000) >= plan.powerLossPerMille()) {
+            return CrashStyle.KEPT;
+        }
+        CrashStyle[] styles = CrashStyle.values();
+        return styles[faultsRandom.nextInt(styles.length)];
+    }
+
+    boolean pausesInsideTurn() {
+        boolean pauses = hasFaults && plan.pauseMeanNanos() > 0 && faultsRandom.nextInt(20_000) == 0;
+        if (pauses) {
+            count("pause inside a batch");
+        }
+        return pauses;
+    }
+
+    long drawClientDelay() {
+        return 50_000 + clientRandom.nextLong(MILLISECOND);
+    }
+
+    void planRestart(SimNode node) {
+        timeline.after(faultsRandom.nextLong(50 * MILLISECOND, 4 * SECOND), () -> {
+            if (!node.isUp() && !node.isDead()) {
+                if (hasFaults && node.mayLoseDisk() && faultsRandom.nextInt(1_000) < plan.reformatPerMille()) {
+                    count("disk lost");
+                    node.reformat();
+                }
+                node.start();
+            }
+        });
+    }
+
+    /** Handles a node that refuses to start with its data. This is correct only if its disk may lose data. */
+    void onCannotStart(SimNode node, RuntimeException reason) {
+        if (!node.mayLoseDisk()) {
+            throw new ViolationException(node + " cannot start, but its disk has no faults: " + reason.getMessage());
+        }
+        count("unusable data at start");
+        node.reformat();
+        planRestart(node);
+    }
+
+    // ---- the run
+
+    WorldResult run() {
+        trace(null, voters + " voters, " + (nodes.size() - voters) + " observers, " + plan);
+        try {
+            if (nodes.size() > voters) {
+                count("observer");
+            }
+            count("reads " + reads);
+            if (localSessions) {
+                count("local sessions");
+            }
+            nodes.forEach(SimNode::start);
+            clients.forEach(SimClient::start);
+            form();
+            variant.onFormed(this);
+            planFaults();
+            runUntil(now() + settings.safetyNanos());
+            int badDisks = plan.badDisks();
+            endFaults();
+            variant.onHealed(this);
+            new HealthyPhase(this, badDisks, faultsRandom).run();
+            check("linearizability", Linearizability.check(history, LINEARIZABILITY_STEPS));
+            check("session guarantees", SessionGuarantees.check(history));
+        } catch (ViolationException | InvariantViolationException broken) {
+            failure = String.valueOf(broken.getMessage());
+        } catch (RuntimeException unexpected) {
+            failure = unexpected + " at "
+                    + List.of(unexpected.getStackTrace()).stream().limit(6).toList();
+        }
+        if (failure != null) {
+            trace(null, "FAILURE: " + failure);
+        }
+        return result();
+    }
+
+    WorldResult result() {
+        SortedMap<String, Integer> counted = new TreeMap<>(effects);
+        return new WorldResult(seed, failure, now(), timeline.events(), operations, counted, fingerprint);
+    }
+
+    void endFaults() {
+        hasFaults = false;
+        plan = FaultPlan.none();
+        network.heal();
+    }
+
+    void runUntil(long end) {
+        while (timeline.step(end)) {
+            // The condition runs the events.
+        }
+    }
+
+    /** Forms the ensemble without faults. A new ensemble needs all its voters once, so it need not tolerate faults here. */
+    void form() {
+        long end = now() + 60 * SECOND;
+        FaultPlan drawn = plan;
+        plan = FaultPlan.none();
+        while (!nodes.stream().allMatch(this::isReady)) {
+            if (now() >= end) {
+                throw new ViolationException("the ensemble was not formed within a minute");
+            }
+            runUntil(now() + 10 * MILLISECOND);
+        }
+        plan = drawn;
+        nodes.forEach(SimNode::applyDiskFaults);
+        trace(null, "the ensemble is formed");
+    }
+
+    /** Returns the status of a node, or null if it is down. */
+    static @Nullable Status status(SimNode node) {
+        Replica replica = node.replica();
+        return replica == null ? null : replica.status();
+    }
+
+    private boolean isReady(SimNode node) {
+        Status status = status(node);
+        return status != null && (isVoter(node.id) ? status.voting() : status.serving());
+    }
+
+    void planFaults() {
+        if (!settings.faults()) {
+            return;
+        }
+        plan(plan.crashMeanNanos(), this::crash);
+        plan(plan.pauseMeanNanos(), this::pause);
+        plan(plan.partitionMeanNanos(), this::partition);
+        if (plan.wallJumps()) {
+            plan(10 * SECOND, this::jumpWall);
+        }
+        if (plan.badDisks() > 0) {
+            plan(5 * SECOND, this::damageDisk);
+        }
+        if (plan.fullDisks()) {
+            plan(15 * SECOND, this::fillDisk);
+        }
+    }
+
+    private void plan(long meanNanos, Runnable fault) {
+        if (meanNanos > 0) {
+            long wait = (long) (-Math.log(1 - faultsRandom.nextDouble()) * meanNanos);
+            timeline.after(Math.max(MILLISECOND, wait), () -> {
+                if (hasFaults) {
+                    fault.run();
+                    plan(meanNanos, fault);
+                }
+            });
+        }
+    }
+
+    private SimNode any() {
+        return nodes.get(faultsRandom.nextInt(nodes.size()));
+    }
+
+    private void crash() {
+        SimNode node = any();
+        if (node.isUp()) {
+            // Crash the node at one of its next effects, so that any two effects can be separated.
+            node.crashAfter(1 + faultsRandom.nextInt(40));
+            if (faultsRandom.nextInt(4) == 0) {
+                node.crashHere();
+            }
+        }
+    }
+
+    private void pause() {
+        SimNode node = any();
+        long nanos = faultsRandom.nextLong(plan.longestPauseNanos());
+        count("pause");
+        trace(node.id, "pauses for " + nanos / MILLISECOND + " ms");
+        node.pause(nanos);
+    }
+
+    private void partition() {
+        if (nodes.size() == 1) {
+            return;
+        }
+        long group = 0;
+        while (group == 0 || Long.bitCount(group) == nodes.size()) {
+            group = (faultsRandom.nextLong() & ((1L << nodes.size()) - 1)) << 1;
+        }
+        if (faultsRandom.nextInt(3) == 0) {
+            group = 1L << any().id.value();
+        }
+        boolean isOneWay = plan.asymmetric() && faultsRandom.nextBoolean();
+        count(isOneWay ? "one-way partition" : "partition");
+        trace(null, (isOneWay ? "one-way partition from nodes " : "partition of nodes ") + members(group));
+        network.partition(group, isOneWay, plan.silentCuts());
+        timeline.after(faultsRandom.nextLong(50 * MILLISECOND, 8 * SECOND), () -> {
+            if (hasFaults) {
+                trace(null, "the partition ends");
+                network.heal();
+            }
+        });
+    }
+
+    private String members(long group) {
+        return nodes.stream()
+                .filter(node -> (group & (1L << node.id.value())) != 0)
+                .toList()
+                .toString();
+    }
+
+    private void jumpWall() {
+        count("wall clock jumped");
+        any().jumpWall(faultsRandom.nextLong(-86_400_000L, 86_400_001L));
+    }
+
+    private void damageDisk() {
+        SimNode node = nodes.get(faultsRandom.nextInt(plan.badDisks()));
+        // If the disk also loses writes, the watermark may be the only proof that the last record existed, or that
+        // record
+        // the only proof that the watermark is old. No journal can notice the loss of both.
+        boolean losesWrites =
+                plan.diskFaults().misdirected() + plan.diskFaults().vanished() > 0;
+        boolean isNewest = faultsRandom.nextInt(3) == 0 && !losesWrites;
+        String spared = losesWrites ? WATERMARK_FILE : "";
+        String file = isNewest ? node.disk().loseNewest() : node.disk().rotExcept(spared);
+        if (file != null) {
+            count(isNewest ? "synced sectors lost" : "bit rot");
+            trace(node.id, isNewest ? "loses the last synced data of " + file : "has a flipped bit in " + file);
+            // A node reads its journal when it starts, so a restart finds the damage.
+            if (faultsRandom.nextBoolean()) {
+                node.crashHere();
+                leader().ifPresent(SimNode::crashHere);
+            }
+        }
+    }
+
+    /** Returns true if some disks of this run may lose durable data. */
+    boolean mayLoseDisks() {
+        return mayLoseDisks;
+    }
+
+    /** Sometimes forces an election, because a voter that forgot its promises does harm then. */
+    void onDiskReplaced() {
+        if (hasFaults && faultsRandom.nextBoolean()) {
+            leader().ifPresent(SimNode::crashHere);
+        }
+    }
+
+    private Optional<SimNode> leader() {
+        return nodes.stream()
+                .filter(node ->
+                        node.replica() != null && node.replica().status().role() == Status.Role.LEADER)
+                .findFirst();
+    }
+
+    private void fillDisk() {
+        SimNode node = any();
+        count("disk full");
+        trace(node.id, "has a full disk");
+        node.disk().capacity(0);
+        timeline.after(
+                faultsRandom.nextLong(SECOND, 6 * SECOND), () -> node.disk().capacity(Long.MAX_VALUE));
+    }
+
+    private static void check(String what, Verdict verdict) {
+        if (!verdict.isGood()) {
+            throw new ViolationException(what + ": " + verdict);
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package synod.sim.world;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalRecord;
+import synod.kernel.Bytes;
+import synod.kernel.LongMap;
+import synod.kernel.NodeId;
+import synod.multipaxos.Message;
+import synod.replica.NodeStorage;
+import synod.replica.Replica;
+import synod.replica.wire.peer.PeerMessage;
+import synod.replica.wire.peer.RecordCodec;
+
+/**
+ * Checks the records, messages, states and replies of all nodes. It shares no code with the decisions of the nodes. Each rule is
+ * checked at the event that could break it.
+ */
+final class WorldChecker {
+    private static final int TURNS_PER_SESSION_CHECK = 64;
+
+    /** Durable records of one disk, derived from the persisted records and the fsyncs. */
+    private static final class Durable {
+        private final ArrayDeque<JournalRecord> pending = new ArrayDeque<>();
+        private final LongMap<JournalRecord> accepted = new LongMap<>();
+        private long firstPending;
+        private long promisedRound;
+        private int promisedNode;
+        private long persistedRound;
+        private int persistedNode;
+        private long snapshotSlot;
+
+        void take(JournalRecord entry) {
+            if (entry.kind() == RecordCodec.ACCEPTED) {
+                accepted.put(entry.slot(), entry);
+                promise(entry);
+            } else if (entry.kind() == RecordCodec.PROMISED) {
+                promise(entry);
+            }
+        }
+
+        private void promise(JournalRecord entry) {
+            if (isAbove(entry.round(), entry.node(), promisedRound, promisedNode)) {
+                promisedRound = entry.round();
+                promisedNode = entry.node();
+            }
+        }
+    }
+
+    /** State of the checks for one node. */
+    private static final class Watched {
+        private final PromiseLedger promises;
+        private Durable disk = new Durable();
+
+        /** Last applied slot in this incarnation. */
+        private long applied;
+
+        private @Nullable ResourceChecker resources;
+
+        Watched(NodeId node) {
+            promises = new PromiseLedger(node);
+        }
+    }
+
+    private final World world;
+    private final List<Watched> nodes = new ArrayList<>();
+
+    /** Digest of the state after each slot, from the first node that applied it. */
+    private final LongMap<Long> digests = new LongMap<>();
+
+    /** Accepted value for each slot and ballot, from the first node that accepted it. */
+    private final Map<String, Bytes> bodies = new HashMap<>();
+
+    private long quorumCheckedTo;
+    private long turns;
+
+    /** Time of the election of each current leader. */
+    private final TreeMap<NodeId, Long> electedAt = new TreeMap<>();
+
+    WorldChecker(World world) {
+        this.world = world;
+    }
+
+    /** Adds a node. Call this in the order of the node numbers, from 1. */
+    void add(NodeId node) {
+        nodes.add(new Watched(node));
+    }
+
+    // ---- records
+
+    void onStarted(SimNode node, NodeStorage opened) {
+        if (!node.mayLoseDisk() && !opened.damagedSnapshots().isEmpty()) {
+            world.variant.onDamagedSnapshots(node, opened.damagedSnapshots().toString());
+        }
+        // Records without an fsync may have survived. All records that the journal found are durable now.
+        onForced(node, opened.journal().lastPosition());
+        Durable disk = disk(node);
+        disk.pending.clear();
+        disk.firstPending = opened.journal().lastPosition() + 1;
+        disk.persistedRound = disk.promisedRound;
+        disk.persistedNode = disk.promisedNode;
+        ledgerOf(node).onStarted();
+        Watched watched = watched(node);
+        Replica replica = node.replica();
+        if (replica != null) {
+            watched.applied = Math.min(watched.applied, replica.status().appliedSlot());
+            watched.resources = new ResourceChecker(replica);
+        }
+    }
+
+    void onEnded(SimNode node) {
+        electedAt.remove(node.id);
+    }
+
+    void onDiskLost(SimNode node) {
+        watched(node).disk = new Durable();
+    }
+
+    /** Checks that promised ballots only rise, and that a ballot has only one value per slot. */
+    void onPersist(SimNode node, JournalRecord entry) {
+        Durable disk = disk(node);
+        disk.pending.addLast(entry);
+        if (entry.kind() == RecordCodec.PROMISED) {
+            if (isAbove(disk.persistedRound, disk.persistedNode, entry.round(), entry.node()) && !node.mayLoseDisk()) {
+                throw new ViolationException(node + " promises ballot " + entry.round() + "." + entry.node() + " after "
+                        + disk.persistedRound + "." + disk.persistedNode);
+            }
+            disk.persistedRound = entry.round();
+            disk.persistedNode = entry.node();
+        }
+        if (entry.kind() == RecordCodec.ACCEPTED) {
+            String key = entry.slot() + "@" + entry.round() + "." + entry.node();
+            Bytes before = bodies.putIfAbsent(key, entry.body());
+            if (before != null && !before.equals(entry.body())) {
+                throw new ViolationException("two values in slot " + entry.slot() + " under ballot " + entry.round()
+                        + "." + entry.node() + ", the second at " + node);
+            }
+        }
+    }
+
+    void onForced(SimNode node, long position) {
+        Durable disk = disk(node);
+        while (disk.firstPending <= position) {
+            disk.firstPending++;
+            JournalRecord entry = disk.pending.pollFirst();
+            if (entry != null) {
+                disk.take(entry);
+                ledgerOf(node).onDurable(entry);
+            }
+        }
+    }
+
+    void onSnapshotSaved(SimNode node, long slot) {
+        disk(node).snapshotSlot = Math.max(disk(node).snapshotSlot, slot);
+        ledgerOf(node).onSnapshotSaved(slot);
+    }
+
+    // ---- messages
+
+    /** Checks that promises and acknowledgements are durable before they are sent, and that they keep earlier promises. */
+    void onSend(SimNode node, PeerMessage message) {
+        if (!(message instanceof PeerMessage.Paxos paxos)) {
+            return;
+        }
+        ledgerOf(node).onSend(paxos.message());
+        Durable disk = disk(node);
+        if (paxos.message() instanceof Message.Promise promise) {
+            if (isAbove(promise.ballot().round(), promise.ballot().node(), disk.promisedRound, disk.promisedNode)) {
+                throw new ViolationException(node + " sends a promise for " + promise.ballot()
+                        + ", but its highest durable promise is " + disk.promisedRound + "." + disk.promisedNode);
+            }
+        } else if (paxos.message() instanceof Message.Accepted accepted && !node.mayLoseDisk()) {
+            for (long slot = accepted.firstSlot(); slot <= accepted.lastSlot(); slot++) {
+                JournalRecord entry = disk.accepted.find(slot);
+                boolean isThere = entry != null
+                        && !isAbove(accepted.ballot().round(), accepted.ballot().node(), entry.round(), entry.node());
+                if (!isThere && slot > disk.snapshotSlot && slot > world.fetchedSlot(node.id)) {
+                    throw new ViolationException(node + " acknowledges slot " + slot + " under " + accepted.ballot()
+                            + " before it is durable");
+                }
+            }
+        }
+    }
+
+    // ---- states and replies
+
+    /** Checks that all nodes have the same state after the same slot, and that the applied slot never decreases. */
+    void onTurn(SimNode node, Replica replica) {
+        turns++;
+        long slot = replica.appliedSlot();
+        Watched watched = watched(node);
+        Objects.requireNonNull(watched.resources).onTurn(node, replica);
+        long before = watched.applied;
+        if (slot < before) {
+            throw new ViolationException(node + " goes back from applied slot " + before + " to " + slot);
+        }
+        if (slot > before) {
+            watched.applied = slot;
+            long digest = replica.stateDigest();
+            Long first = digests.find(slot);
+            if (first == null) {
+                digests.put(slot, digest);
+            } else if (first != digest) {
+                throw new ViolationException(
+                        "after slot " + slot + " the state of " + node + " differs from that of others");
+            }
+            world.mix(node.id.value() * 31L + slot, digest);
+        }
+        if (turns % TURNS_PER_SESSION_CHECK == 0) {
+            checkEphemerals(node, replica);
+        }
+        world.variant.onTurn(node, replica);
+    }
+
+    /** Checks that a majority of the disks has all applied slots when a node replies to a client. */
+    void onReply(SimNode node, Replica replica) {
+        long slot = replica.appliedSlot();
+        if (world.mayLoseDisks() || world.variant.changesMembers()) {
+            // Chosen values may be lost from some disks. The simulation of the log checks the quorums of changing
+            // members.
+            return;
+        }
+        for (long next = quorumCheckedTo + 1; next <= slot; next++) {
+            int copies = 0;
+            for (Watched voter : nodes.subList(0, world.voters())) {
+                Durable disk = voter.disk;
+                if (disk.accepted.find(next) != null || disk.snapshotSlot >= next) {
+                    copies++;
+                }
+            }
+            if (copies * 2 <= world.voters() && next > world.fetchedSlot()) {
+                throw new ViolationException(node + " replies to a client after slot " + next + ", which is only on "
+                        + copies + " of " + world.voters() + " disks");
+            }
+        }
+        quorumCheckedTo = Math.max(quorumCheckedTo, slot);
+    }
+
+    private void checkEphemerals(SimNode node, Replica replica) {
+        for (long owner : replica.tree().ephemeralOwners()) {
+            if (!replica.sessions().contains(owner) && world.variant.needsSession(replica, owner)) {
+                throw new ViolationException(node + " has an ephemeral znode of session " + Long.toHexString(owner)
+                        + ", which does not exist");
+            }
+        }
+    }
+
+    // ---- sessions
+
+    void onElected(NodeId leader) {
+        electedAt.put(leader, world.now());
+    }
+
+    void onSteppedDown(NodeId leader) {
+        electedAt.remove(leader);
+    }
+
+    /** Checks that a new leader expires no session before the shortest timeout has passed since its election. */
+    void onExpired(NodeId node, int minTimeoutMillis) {
+        Long since = electedAt.get(node);
+        if (since != null && world.now() - since < minTimeoutMillis * 900_000L) {
+            throw new ViolationException(node + " expires a session " + (world.now() - since) / 1_000_000
+                    + " ms after its election, which is less than the shortest timeout");
+        }
+    }
+
+    void onSessionRefused(long session) {
+        world.trace(null, "session " + Long.toHexString(session) + " has ended");
+    }
+
+    private Watched watched(SimNode node) {
+        return nodes.get(node.id.value() - 1);
+    }
+
+    private PromiseLedger ledgerOf(SimNode node) {
+        return watched(node).promises;
+    }
+
+    private Durable disk(SimNode node) {
+        return watched(node).disk;
+    }
+
+    private static boolean isAbove(long round, int node, long otherRound, int otherNode) {
+        return round != otherRound ? round > otherRound : node > otherNode;
+    }
+}

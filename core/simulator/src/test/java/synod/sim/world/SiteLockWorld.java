@@ -1,0 +1,179 @@
+package synod.sim.world;
+
+import static synod.sim.world.Sites.SECOND;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.service.locks.state.Sequencer;
+import synod.service.mirror.state.MirrorPhase;
+import synod.service.mirror.state.PathFilter;
+import synod.service.mirror.state.ShippingCommand;
+import synod.service.mirror.tasks.MirrorSettings;
+import synod.service.mirror.tasks.MirrorTasks;
+import synod.sim.disk.DiskFaults;
+
+/**
+ * Two sites whose clients want the same lock, while an operator switches back and forth under faults. Sometimes the active site is lost
+ * in the end. Two clients must never believe at the same time that they hold the lock, each holder must have a higher token, and no site
+ * may accept the fenced write of a former holder.
+ */
+public final class SiteLockWorld implements LockHolder.Checker {
+    private static final PathFilter WHOLE = PathFilter.whole(true);
+    private static final int HOLDERS_OF_SITE = 2;
+    private static final int SWITCHES = 3;
+
+    private final Sites sites;
+    private final SplittableRandom random;
+    private final List<LockHolder> holders = new ArrayList<>();
+    private final List<GuardedZnode> znodes = new ArrayList<>();
+    private final FencedResource resource = new FencedResource();
+    private Site active;
+    private Site standby;
+    private @Nullable Sequencer newest;
+    private long acquisitions;
+
+    /** All acquisitions up to this one are known to have ended. */
+    private long ended;
+
+    private SiteLockWorld(Sites sites, int nodes) {
+        this.sites = sites;
+        this.random = sites.random.split();
+        WorldSettings settings = new WorldSettings(nodes, 0, 0, 0, 0, nodes > 1, true);
+        this.active = sites.add(settings, MirrorSettings.TINY);
+        this.standby = sites.add(settings, MirrorSettings.TINY);
+    }
+
+    /** Runs the world of a seed. Each fourth one has ensembles with faults, and the others have single servers. */
+    public static WorldResult run(long seed, @Nullable Consumer<String> trace) {
+        Sites sites = new Sites(seed, trace);
+        try {
+            new SiteLockWorld(sites, seed % 4 == 0 ? 3 : 1).run();
+            return sites.result(seed, null);
+        } catch (ViolationException broken) {
+            return sites.result(seed, String.valueOf(broken.getMessage()));
+        } catch (RuntimeException unexpected) {
+            return sites.result(seed, unexpected + " at " + List.of(unexpected.getStackTrace()));
+        }
+    }
+
+    private void run() {
+        sites.all.forEach(site -> site.world.nodes().forEach(node -> node.disk().faults(DiskFaults.NONE)));
+        startClients(active);
+        sites.run(2 * SECOND);
+        follow();
+        startClients(standby);
+        sites.all.forEach(site -> site.world.planFaults());
+        for (int i = 0; i < SWITCHES; i++) {
+            sites.run(random.nextLong(10 * SECOND));
+            if (i == SWITCHES - 1) {
+                sites.all.forEach(Site::heal);
+            }
+            repeat("a switch", () -> {
+                operate((tasks, then) -> tasks.promote(active.name, then));
+                return standby.isIn(MirrorPhase.FINISHED, active);
+            });
+            swap();
+            follow();
+        }
+        awaitHolder();
+        if (random.nextInt(3) == 0) {
+            loseActiveSite();
+            awaitHolder();
+        }
+    }
+
+    private void startClients(Site site) {
+        GuardedZnode znode = new GuardedZnode(site.world, random.split());
+        znodes.add(znode);
+        znode.run();
+        for (int i = 0; i < HOLDERS_OF_SITE; i++) {
+            LockHolder holder = new LockHolder(this, site.world, random.split());
+            holders.add(holder);
+            holder.connect();
+        }
+    }
+
+    /** Sends a request to the standby site. It can get lost. */
+    private void operate(BiConsumer<MirrorTasks, Consumer<@Nullable String>> request) {
+        standby.leader().node.input(replica -> request.accept(replica.mirrors(), refusal -> {}));
+    }
+
+    /** Repeats an attempt each second. Faults can prevent it for long, so they end after some attempts. */
+    private void repeat(String what, BooleanSupplier attempt) {
+        long patience = sites.now() + 30 * SECOND;
+        sites.await(what, () -> {
+            if (sites.now() > patience) {
+                sites.all.forEach(Site::heal);
+            }
+            sites.run(SECOND);
+            return attempt.getAsBoolean();
+        });
+    }
+
+    private void follow() {
+        ShippingCommand add = new ShippingCommand.Configure(active.config(WHOLE, "/", 0, false), true);
+        repeat(standby + " follows", () -> {
+            if (!standby.isIn(MirrorPhase.FOLLOWING, active)) {
+                operate((tasks, then) -> tasks.submit(add, then));
+                return false;
+            }
+            return !Objects.requireNonNull(standby.mirrorOf(active)).applied().isNone();
+        });
+    }
+
+    private void swap() {
+        Site former = active;
+        active = standby;
+        standby = former;
+    }
+
+    /** The mirror misses the last grants. */
+    private void loseActiveSite() {
+        sites.awaitEqual(active, standby);
+        sites.line.cut(server -> true);
+        sites.run(random.nextLong(SECOND, 10 * SECOND));
+        active.world.nodes().forEach(SimNode::die);
+        sites.checker.onLossAccepted(standby);
+        long applied =
+                Objects.requireNonNull(standby.mirrorOf(active)).applied().zxid();
+        standby.operate((tasks, then) -> tasks.promoteWithLoss(active.name, applied, true, then));
+        swap();
+        sites.run(100 * SECOND);
+    }
+
+    private void awaitHolder() {
+        long before = acquisitions;
+        sites.await("a client of " + active + " gets the lock", () -> acquisitions > before + 1);
+    }
+
+    @Override
+    public long onHeld(LockHolder holder, Sequencer sequencer) {
+        active.world.count("lock acquired");
+        if (holders.stream().anyMatch(other -> other != holder && other.believesToHold())) {
+            throw new ViolationException("a client gets the lock while another holds it, or during the lock delay");
+        }
+        if (newest != null && !newest.isOlderThan(sequencer)) {
+            throw new ViolationException("a new holder has " + sequencer + " after " + newest);
+        }
+        newest = sequencer;
+        ended = acquisitions;
+        return ++acquisitions;
+    }
+
+    @Override
+    public void onReleased(long acquisition) {
+        ended = Math.max(ended, acquisition);
+    }
+
+    @Override
+    public void write(long acquisition, Sequencer sequencer, int fence) {
+        znodes.forEach(znode -> znode.write(acquisition, fence, acquisition <= ended));
+        active.world.count(resource.write(acquisition, sequencer) ? "fenced write accepted" : "fenced write refused");
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package synod.replica.admission;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package synod.replica.zookeeper;
-
-import org.jspecify.annotations.NullMarked;

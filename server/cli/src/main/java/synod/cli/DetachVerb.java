@@ -1,0 +1,71 @@
+package synod.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import synod.server.DetachCommand;
+import synod.server.files.FolderOwner;
+
+/** Implements {@code synod detach}, which turns a stopped voter into a single server. */
+@Command(
+        name = "detach",
+        description = "Recovers the data of one voter after a majority of the disks is lost.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "Turns a stopped voter into a single server with the data on its disk. Writes",
+            "that only the other servers have are lost. Without --accept-loss the command",
+            "changes nothing. It describes the possible loss and prints the CODE.",
+            "",
+            "Then remove the server. lines from its zoo.cfg and start it. To build a new",
+            "ensemble, make a backup and seed every voter with it: see",
+            "docs/operate/backup.md, \"Most disks are lost\".",
+            "",
+            "Exit codes: 0 success, 1 nothing was changed, 2 invalid command line.",
+            "",
+            "Examples:",
+            "  synod detach --data-dir /var/lib/synod",
+            "  synod detach --data-dir /var/lib/synod --accept-loss 5f0c91ab"
+        })
+final class DetachVerb implements Callable<Integer> {
+    // Picocli sets these before call().
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "dataDir of the server.")
+    @SuppressWarnings("NullAway.Init")
+    private Path dataDirectory;
+
+    @Option(names = "--data-log-dir", paramLabel = "DIR", description = "dataLogDir of the server, if it has one.")
+    private @Nullable Path journalDirectory;
+
+    @Option(
+            names = "--accept-loss",
+            paramLabel = "CODE",
+            description = "Confirms the loss that the command has described.")
+    private @Nullable String code;
+
+    @Override
+    public Integer call() {
+        Path journal = journalDirectory == null ? dataDirectory : journalDirectory;
+        try {
+            spec.commandLine().getOut().println(DetachCommand.detach(dataDirectory, journal, code));
+            FolderOwner.restore(dataDirectory.resolve("synod"));
+            FolderOwner.restore(journal.resolve("synod"));
+            return ExitCode.OK;
+        } catch (IOException e) {
+            spec.commandLine().getErr().println("synod: give the new files to the user of the server with chown: " + e);
+            return ExitCode.SOFTWARE;
+        } catch (DetachCommand.DetachmentException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return ExitCode.SOFTWARE;
+        }
+    }
+}

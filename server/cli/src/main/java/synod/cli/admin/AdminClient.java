@@ -1,0 +1,232 @@
+package synod.cli.admin;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import synod.cli.shell.JsonText;
+import synod.feature.backup.BackupName;
+import synod.feature.backup.BackupWriter;
+import synod.feature.backup.TransferException;
+import synod.kernel.Bytes;
+import synod.server.security.Tls;
+
+/** Client for the HTTP commands of one server. */
+final class AdminClient {
+    static final String DEFAULT_ADDRESS = "127.0.0.1:8080";
+
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** The server writes a new snapshot before it answers. */
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(30);
+
+    /** The checks of {@code /doctor} wait for silent peers. */
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final int PIECE_BYTES = 1 << 20;
+
+    private final HttpClient http;
+    private final String scheme;
+    private final String address;
+    private final @Nullable String authorization;
+
+    /** The last answer. */
+    private String body = "";
+
+    /**
+     * @param scheme the start of the URL, unless the address has its own
+     * @param address host and port of the server's HTTP port
+     * @param authorization the header {@code Authorization}, or null
+     */
+    AdminClient(HttpClient http, String scheme, String address, @Nullable String authorization) {
+        this.http = http;
+        this.scheme = address.contains("://") ? "" : scheme;
+        this.address = address;
+        this.authorization = authorization;
+    }
+
+    /**
+     * Runs a command and returns the fields of its answer.
+     *
+     * @throws AdminException if the server does not answer, or refuses the command
+     */
+    Map<String, @Nullable Object> run(String command) throws InterruptedException {
+        return run(command, Map.of());
+    }
+
+    /** Runs a command with arguments, see {@link #run(String)}. */
+    Map<String, @Nullable Object> run(String command, Map<String, String> arguments) throws InterruptedException {
+        return run(command, arguments, TIMEOUT);
+    }
+
+    /** Runs a command that may take longer, see {@link #run(String)}. */
+    Map<String, @Nullable Object> run(String command, Map<String, String> arguments, Duration timeout)
+            throws InterruptedException {
+        HttpResponse<String> response = get(uri(command + query(arguments)), timeout);
+        body = response.body();
+        return fields(response, command);
+    }
+
+    /** Returns the fields of a route below {@code /api/v1}. Several threads may call it. Fails as {@link #run(String)} does. */
+    Map<String, @Nullable Object> api(String route, Map<String, String> arguments) throws InterruptedException {
+        return fields(get(uri("").resolve("/api/v1/" + route + query(arguments)), TIMEOUT), route);
+    }
+
+    private static String query(Map<String, String> arguments) {
+        StringBuilder query = new StringBuilder();
+        arguments.forEach((name, value) -> query.append(query.indexOf("?") < 0 ? '?' : '&')
+                .append(name)
+                .append('=')
+                .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
+        return query.toString();
+    }
+
+    /** Returns the fields of a JSON page outside the commands. Fails as {@link #run(String)} does. */
+    Map<String, @Nullable Object> page(String path) throws InterruptedException {
+        return fields(get(uri("").resolve(path), PAGE_TIMEOUT), path);
+    }
+
+    /** Returns the page {@code /metrics}. Fails as {@link #run(String)} does. */
+    String metrics() throws InterruptedException {
+        HttpResponse<String> response = get(uri("").resolve("/metrics"), TIMEOUT);
+        if (response.statusCode() != 200) {
+            String reason = response.statusCode() == 401 ? reason(401) : "status " + response.statusCode();
+            throw new AdminException(AdminException.FAILED, "no metrics from " + address + ": " + reason);
+        }
+        return response.body();
+    }
+
+    private HttpResponse<String> get(URI uri, Duration timeout) throws InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(timeout);
+        if (authorization != null) {
+            request.header("Authorization", authorization);
+        }
+        try {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw failure("no answer", e);
+        }
+    }
+
+    private AdminException failure(String what, IOException cause) {
+        boolean isSecure = (scheme + address).startsWith("https://");
+        String advice;
+        if (Tls.isTlsFailure(cause)) {
+            advice = Tls.reason(cause)
+                    + "). Check that the port uses TLS, that --tls-trust has the issuer of its certificate,"
+                    + " and that the certificate names this host. With admin.needClientAuth, add --tls-key";
+        } else if (cause instanceof ConnectException || cause instanceof HttpTimeoutException) {
+            advice = cause
+                    + "). Name the port with --admin HOST:PORT. The server's zoo.cfg sets it with admin.serverPort";
+        } else {
+            advice = cause + "). Check that this is the admin.serverPort of a running server. "
+                    + (isSecure ? "With admin.needClientAuth, add --tls-key" : "If it uses TLS, add --tls-trust FILE");
+        }
+        return new AdminException(
+                AdminException.NOT_CONNECTED, what + " from the HTTP port " + address + " (" + advice, cause);
+    }
+
+    /**
+     * Saves a backup.
+     *
+     * @param target the file, or a folder for a new file
+     * @return the file
+     */
+    Path download(Path target) throws InterruptedException, TransferException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri("snapshot")).timeout(SNAPSHOT_TIMEOUT);
+        if (authorization != null) {
+            request.header("Authorization", authorization);
+        }
+        try {
+            HttpResponse<InputStream> response = http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+            try (InputStream body = response.body()) {
+                if (response.statusCode() != 200) {
+                    throw new AdminException(
+                            AdminException.FAILED, "the server refused: " + reason(response.statusCode()));
+                }
+                Path file = Files.isDirectory(target)
+                        ? target.resolve(name(response).toString())
+                        : target;
+                save(
+                        body,
+                        file,
+                        response.headers().firstValueAsLong("snapshot_size").orElse(-1));
+                return file;
+            }
+        } catch (IOException e) {
+            throw failure("no backup", e);
+        }
+    }
+
+    private static void save(InputStream body, Path file, long length) throws IOException, TransferException {
+        try (BackupWriter writer = BackupWriter.open(file)) {
+            byte[] piece = new byte[PIECE_BYTES];
+            for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
+                writer.write(Bytes.wrap(piece, 0, count));
+            }
+            writer.commit(length);
+        }
+    }
+
+    private static BackupName name(HttpResponse<?> response) {
+        String zxid = response.headers().firstValue("last_zxid").orElse("0x0");
+        String ensemble = response.headers().firstValue("synod_ensemble").orElse("0");
+        return new BackupName(
+                Long.parseUnsignedLong(ensemble, 16),
+                Long.parseUnsignedLong(zxid.substring(2), 16),
+                System.currentTimeMillis());
+    }
+
+    private static String reason(int status) {
+        return switch (status) {
+            case 401 -> "a login is missing or wrong. Create one with synod token, and name it with --auth-file";
+            case 403 -> "the login does not have the role operator, see synod token --help";
+            case 429 -> "the last backup was too recent, see admin.rateLimiterIntervalInMS";
+            case 503 -> "admin.snapshot.enabled is false";
+            default -> "it cannot take a snapshot now (status " + status + "). See its log, or ask another server";
+        };
+    }
+
+    /** Runs a command and returns its answer as it was sent. */
+    String json(String command) throws InterruptedException {
+        run(command);
+        return body.strip();
+    }
+
+    private URI uri(String command) {
+        try {
+            return URI.create(scheme + address + "/commands/" + command);
+        } catch (IllegalArgumentException e) {
+            throw new AdminException(AdminException.USAGE, "--admin must be HOST:PORT, not " + address);
+        }
+    }
+
+    private Map<String, @Nullable Object> fields(HttpResponse<String> response, String command) {
+        if (response.statusCode() == 404) {
+            throw new AdminException(
+                    AdminException.FAILED, "the server at " + address + " does not know the command " + command);
+        }
+        try {
+            Map<String, @Nullable Object> fields = JsonText.parse(response.body());
+            Object error = fields.get("error");
+            if (response.statusCode() != 200 || error != null) {
+                String advice = response.statusCode() == 401 ? "; " + reason(401) : "";
+                throw new AdminException(AdminException.FAILED, "the server refused: " + error + advice);
+            }
+            return fields;
+        } catch (IllegalArgumentException e) {
+            throw new AdminException(AdminException.FAILED, address + " is not the HTTP port of a Synod server");
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package synod.cli.admin;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import synod.server.http.AdminRole;
+import synod.server.http.LoginLinks;
+
+/** Implements {@code synod login}, which prints a link to the web console. */
+@Command(
+        name = "login",
+        description = "Prints a link that logs a browser in to the web console.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "Run it on the machine of the server, as the owner of its data folder. The link",
+            "works once, within 15 minutes. The login lasts 8 hours. It uses a token, so a",
+            "new link with the same name ends it, and so does",
+            "synod token delete NAME@console.",
+            "",
+            "To see other servers in the console, they need this token too: copy the file",
+            "admin-tokens to them, or log in with a token that all servers have.",
+            "",
+            "Exit codes: 0 success, 1 the file cannot be written, 2 invalid command line.",
+            "",
+            "Examples:",
+            "  synod login --data-dir /var/lib/synod",
+            "  synod login ada --role viewer --data-dir data --admin https://db1:8080"
+        })
+public final class LoginVerb implements Callable<Integer> {
+    /** The end of the names of these tokens. It keeps a link from replacing the token of a script. */
+    public static final String SUFFIX = "@console";
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NAME",
+            defaultValue = "${sys:user.name}",
+            description = "Your name, for the audit log. The token is NAME" + SUFFIX + ".")
+    private String name = "";
+
+    @Option(
+            names = "--role",
+            defaultValue = "admin",
+            paramLabel = "ROLE",
+            description = "viewer, operator or admin (${DEFAULT-VALUE}).")
+    private String role = "";
+
+    @Option(
+            names = "--admin",
+            paramLabel = "HOST:PORT",
+            defaultValue = AdminClient.DEFAULT_ADDRESS,
+            description = "HTTP port of this server, as the browser reaches it (${DEFAULT-VALUE}).")
+    private String address = "";
+
+    @Mixin
+    private final TokenVerb.Location location = new TokenVerb.Location();
+
+    // Picocli sets it before call().
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        try {
+            AdminRole given = AdminRole.of(role);
+            if (given == null) {
+                throw new IllegalArgumentException(
+                        "--role must be one of " + Arrays.toString(AdminRole.values()) + ", not " + role);
+            }
+            Path file = location.path();
+            String console = (address.contains("://") ? address : "http://" + address).replaceFirst("/+$", "");
+            spec.commandLine()
+                    .getOut()
+                    .println(new LoginLinks(file).create(console, name + SUFFIX, given, Instant.now()));
+            return ExitCode.OK;
+        } catch (IllegalArgumentException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return ExitCode.USAGE;
+        } catch (IOException e) {
+            spec.commandLine()
+                    .getErr()
+                    .println("synod: cannot write the token: " + e + ". Run this as the user of the server");
+            return ExitCode.SOFTWARE;
+        }
+    }
+}

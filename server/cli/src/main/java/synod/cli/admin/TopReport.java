@@ -1,0 +1,213 @@
+package synod.cli.admin;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+import synod.cli.shell.JsonText;
+import synod.feature.console.JsonObject;
+
+/**
+ * The state of all servers at one moment, and the sum of their tables.
+ *
+ * @param hiddenShare the share of the load before the last rows that has no path, or one that the caller may not see
+ */
+record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row> rows, double hiddenShare) {
+    /** A row can be among the first of all servers without being among the first of each. */
+    private static final int MIN_ASKED = 100;
+
+    /**
+     * The answers of one server.
+     *
+     * @param error the reason why they are empty; null if they are not
+     */
+    record Member(
+            int id,
+            AnswerFields now,
+            AnswerFields table,
+            @Nullable String error) {
+        /** Returns the free space of the fullest disk in bytes; -1 if it is unknown. */
+        long freeBytes() {
+            return now.object("storage").objects("disks").stream()
+                    .mapToLong(disk -> disk.number("freeBytes"))
+                    .min()
+                    .orElse(-1);
+        }
+    }
+
+    /**
+     * One line of the table, with rates per second.
+     *
+     * @param address the client of a session; null in other tables
+     * @param shareError the true share is within this distance in 95 % of the cases
+     */
+    record Row(
+            String name,
+            @Nullable String address,
+            double ops,
+            double bytes,
+            double writes,
+            double events,
+            double share,
+            double shareError) {
+        Row plus(Row other) {
+            return new Row(
+                    name,
+                    address,
+                    ops + other.ops,
+                    bytes + other.bytes,
+                    writes + other.writes,
+                    events + other.events,
+                    share + other.share,
+                    Math.hypot(shareError, other.shareError));
+        }
+    }
+
+    /**
+     * Asks one server, and through it all others.
+     *
+     * @throws AdminException if that server does not answer
+     */
+    static TopReport fetch(AdminClient client, TopQuery query, int limit) throws InterruptedException {
+        AnswerFields table = ask(client, null, query, limit);
+        AnswerFields first = table.object("now");
+        int self = (int) first.object("server").number("id");
+        Set<Integer> ids = new TreeSet<>(List.of(self));
+        first.object("ensemble").texts("ids").forEach(id -> ids.add(Integer.valueOf(id)));
+        List<Callable<Member>> requests = ids.stream()
+                .<Callable<Member>>map(id -> () -> member(client, id, id == self ? table : null, query, limit))
+                .toList();
+        // A dead server must not delay the others.
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            List<Member> members = new ArrayList<>();
+            for (Future<Member> answer : threads.invokeAll(requests)) {
+                members.add(answer.get());
+            }
+            return of(first.number("timeMillis"), query, members, limit);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    /** Asks for the table and the figures of a server in one request, because each request costs the server a connection. */
+    private static AnswerFields ask(AdminClient client, @Nullable Integer member, TopQuery query, int limit)
+            throws InterruptedException {
+        Map<String, String> arguments = new TreeMap<>(Map.of("now", "true", "by", query.by(), "order", query.order()));
+        arguments.put("match", query.filter());
+        arguments.put("window", Integer.toString(query.window()));
+        arguments.put("depth", Integer.toString(query.depth()));
+        arguments.put("limit", Integer.toString(Math.max(MIN_ASKED, limit)));
+        if (member != null) {
+            arguments.put("member", member.toString());
+        }
+        return new AnswerFields(client.api("top", arguments));
+    }
+
+    private static Member member(AdminClient client, int id, @Nullable AnswerFields known, TopQuery query, int limit)
+            throws InterruptedException {
+        try {
+            AnswerFields table = known != null ? known : ask(client, id, query, limit);
+            return new Member(id, table.object("now"), table, null);
+        } catch (AdminException e) {
+            AnswerFields none = new AnswerFields(Map.of());
+            return new Member(id, none, none, String.valueOf(e.getMessage()).replaceFirst("^the server refused: ", ""));
+        }
+    }
+
+    /** Sums the tables of the members. */
+    static TopReport of(long timeMillis, TopQuery query, List<Member> members, int limit) {
+        ToDoubleFunction<Member> load = member -> member.table.object("total").decimal("ops")
+                + (query.by().equals("watches") ? member.table.object("total").decimal("events") : 0);
+        double total = members.stream().mapToDouble(load).sum();
+        Map<String, Row> rows = new TreeMap<>();
+        double hidden = 0;
+        for (Member member : members) {
+            double weight = total == 0 ? 0 : load.applyAsDouble(member) / total;
+            hidden += weight * member.table.decimal("hiddenShare");
+            for (AnswerFields row : member.table.objects("rows")) {
+                rows.merge(
+                        row.text("name"),
+                        new Row(
+                                row.text("name"),
+                                row.has("address") ? row.text("address") : null,
+                                row.decimal("ops"),
+                                row.decimal("bytes"),
+                                row.decimal("writes"),
+                                row.decimal("events"),
+                                weight * row.decimal("share"),
+                                weight * row.decimal("shareError")),
+                        Row::plus);
+            }
+        }
+        ToDoubleFunction<Row> key = switch (query.order()) {
+            case "bytes" -> Row::bytes;
+            case "writes" -> Row::writes;
+            default -> Row::share;
+        };
+        Comparator<Row> order =
+                Comparator.comparingDouble(key).thenComparingDouble(Row::share).reversed();
+        return new TopReport(
+                timeMillis,
+                query,
+                members,
+                rows.values().stream().sorted(order).limit(limit).toList(),
+                hidden);
+    }
+
+    /** Returns the line of {@code --json}. Scripts rely on its fields, see {@code docs/reference/http-api.md}. */
+    String json() {
+        JsonObject all = JsonObject.of("timeMillis", timeMillis)
+                .with("by", query.by())
+                .with("order", query.order())
+                .with("windowSeconds", query.window())
+                .with("servers", members.stream().map(TopReport::json).toList())
+                .with("hiddenShare", JsonObject.rounded(hiddenShare))
+                .with("rows", rows.stream().map(TopReport::json).toList());
+        return JsonText.line(all.get());
+    }
+
+    private static Map<String, @Nullable Object> json(Member member) {
+        AnswerFields server = member.now.object("server");
+        AnswerFields current = member.now.object("current");
+        return JsonObject.of("id", member.id)
+                .with("role", server.values().get("role"))
+                .with("ops", decimalOrNull(current, "ops"))
+                .with("p99Millis", decimalOrNull(current, "p99Millis"))
+                .with("behindSlots", server.values().get("behindSlots"))
+                .with("diskFreeBytes", member.freeBytes() < 0 ? null : Long.valueOf(member.freeBytes()))
+                .with("heapBytes", server.values().get("heapBytes"))
+                .with("maxHeapBytes", server.values().get("maxHeapBytes"))
+                .with("connections", server.values().get("connections"))
+                .with("error", member.error)
+                .get();
+    }
+
+    private static @Nullable Double decimalOrNull(AnswerFields fields, String name) {
+        return fields.has(name) ? Double.valueOf(fields.decimal(name)) : null;
+    }
+
+    private static Map<String, @Nullable Object> json(Row row) {
+        return JsonObject.of("name", row.name)
+                .with("address", row.address)
+                .with("ops", JsonObject.rounded(row.ops))
+                .with("bytes", JsonObject.rounded(row.bytes))
+                .with("writes", JsonObject.rounded(row.writes))
+                .with("events", JsonObject.rounded(row.events))
+                .with("share", JsonObject.rounded(row.share))
+                .with("shareError", JsonObject.rounded(row.shareError))
+                .get();
+    }
+}

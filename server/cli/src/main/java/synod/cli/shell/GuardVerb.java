@@ -1,0 +1,158 @@
+package synod.cli.shell;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.client.Client;
+import synod.client.CreateOptions;
+import synod.client.ServerError;
+import synod.client.ServerErrorException;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.tree.Guards;
+import synod.service.zookeeper.tree.LimitPaths;
+import synod.tree.Paths;
+
+/** Implements {@code guard}, which lists, adds and removes guards of subtrees. */
+@Command(
+        name = "guard",
+        description = "Lets only the holder of a lock write a subtree.",
+        footer = {
+            "",
+            "Each write at or below a guarded path needs a check of the lock's fence in the",
+            "same multi; see synod lock --help. Only the super user may add and remove.",
+            "",
+            "Examples:",
+            "  guard",
+            "  guard add /app/report --lock jobs/report",
+            "  guard remove /app/report"
+        })
+final class GuardVerb implements Callable<Integer> {
+    private static final String ROOT = "/synod/guards";
+    private static final List<AccessRule> READABLE = List.of(AccessRule.parse("world:anyone:r"));
+
+    private final VerbContext context;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "list (default), add or remove.")
+    private String action = "list";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "PATH", description = "The root of the subtree.")
+    private @Nullable String path;
+
+    @Option(names = "--lock", paramLabel = "NAME", description = "The lock, for add.")
+    private @Nullable String lock;
+
+    @Option(names = "--json", description = "Prints one JSON object per guard.")
+    private boolean isJson;
+
+    GuardVerb(VerbContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try {
+            if (action.equals("list") && path == null && lock == null) {
+                Map<String, String> guards = all(context.client());
+                guards.forEach(this::print);
+                if (guards.isEmpty()) {
+                    context.err().line("there are no guards");
+                }
+            } else if (action.equals("add") && path != null && lock != null) {
+                add(path, lock.startsWith("/") ? lock.replaceFirst("^/ls/[^/]+", "") : "/" + lock);
+            } else if (action.equals("remove") && path != null && lock == null) {
+                context.client().call(Call.delete(znode(path), -1));
+                print(path, null);
+            } else {
+                throw new UsageException("expected \"list\", \"add PATH --lock NAME\" or \"remove PATH\"");
+            }
+            return 0;
+        } catch (ServerErrorException e) {
+            context.err()
+                    .line(
+                            switch (e.code()) {
+                                case NO_AUTH -> "this needs the super user: use --auth, or addauth in the shell";
+                                case NODE_EXISTS -> path + " has a guard already; remove it first";
+                                case NO_NODE -> path + " has no guard; synod guard lists them";
+                                default -> throw e;
+                            });
+            return 1;
+        }
+    }
+
+    private static String znode(String subtree) {
+        String znode =
+                ROOT + "/" + LimitPaths.encode(ShellPaths.checked(subtree).substring(1));
+        if (Guards.subject(Paths.of(znode)) == null) {
+            throw new UsageException("the root and /synod cannot be guarded: choose the subtree of an application");
+        }
+        return znode;
+    }
+
+    private void add(String subtree, String name) throws InterruptedException {
+        String znode = znode(subtree);
+        byte[] data = ShellPaths.checked(name).getBytes(StandardCharsets.UTF_8);
+        for (String parent : List.of(ShellPaths.parent(ROOT), ROOT)) {
+            try {
+                context.client().call(Call.create(parent, new byte[0], READABLE, CreateOptions.PERSISTENT));
+            } catch (ServerErrorException e) {
+                if (e.code() != ServerError.NODE_EXISTS) {
+                    throw e;
+                }
+            }
+        }
+        context.client().call(Call.create(znode, data, READABLE, CreateOptions.PERSISTENT));
+        print(subtree, name);
+    }
+
+    /** Returns the lock of each guarded path, in the order of the paths. */
+    static Map<String, String> all(Client client) throws InterruptedException {
+        Map<String, String> guards = new TreeMap<>();
+        for (String name : read(client, Call.children(ROOT, false))
+                .map(Call.Children::names)
+                .orElse(List.of())) {
+            Bytes subtree = Guards.subject(Paths.of(ROOT + "/" + name));
+            if (subtree != null) {
+                read(client, Call.data(ROOT + "/" + name, false))
+                        .map(Call.Data::data)
+                        .ifPresent(data -> guards.put(text(subtree.toArray()), text(data)));
+            }
+        }
+        return guards;
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private static <T> Optional<T> read(Client client, Call<T> call) throws InterruptedException {
+        try {
+            return Optional.of(client.call(call));
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.NO_NODE) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private void print(String subtree, @Nullable String name) {
+        if (isJson) {
+            Map<String, @Nullable Object> object = JsonText.of(subtree);
+            object.put("lock", name);
+            context.out().line(JsonText.line(object));
+        } else {
+            context.out()
+                    .line(HumanText.inline(subtree)
+                            + (name == null ? " has no guard now" : " needs the lock " + HumanText.inline(name)));
+        }
+    }
+}

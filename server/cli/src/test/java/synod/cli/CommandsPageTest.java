@@ -1,0 +1,68 @@
+package synod.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** Compares the commands in the documentation with those of the program. */
+final class CommandsPageTest {
+    private static final Path DOCS = Path.of("../../docs");
+
+    /** These commands read their options themselves. */
+    private static final List<String> OWN_PARSERS = List.of("bench", "sim");
+
+    /** A command in a block or between backticks, up to a comment, a redirection or the command that it runs. */
+    private static final Pattern USE =
+            Pattern.compile("(?m)(?:^|`|\\$ |-u synod )(?:bin/)?synod ([a-z][^`#>|\\n]*?)(?= -- |[`#>|\\n])");
+
+    @Test
+    void referenceHasEveryCommand() throws IOException {
+        String firstColumns = Files.readString(DOCS.resolve("reference/commands.md"))
+                .lines()
+                .filter(line -> line.startsWith("| `"))
+                .map(line -> line.split("\\|", -1)[1])
+                .collect(Collectors.joining());
+        assertThat(Main.line().getSubcommands().keySet())
+                .allSatisfy(name -> assertThat(firstColumns).containsPattern("`" + name + "[ `]"));
+    }
+
+    @Test
+    void pagesUseOnlyExistingCommandsAndOptions() throws IOException {
+        CommandLine program = Main.line();
+        int uses = 0;
+        try (Stream<Path> files = Files.walk(DOCS)) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                for (MatchResult use :
+                        USE.matcher(Files.readString(page)).results().toList()) {
+                    check(program, List.of(use.group(1).split(" +", -1)), page + ": " + use.group());
+                    uses++;
+                }
+            }
+        }
+        assertThat(uses).isGreaterThan(100);
+    }
+
+    private static void check(CommandLine program, List<String> words, String place) {
+        CommandLine command = program;
+        for (String word : words) {
+            if (command.getSubcommands().containsKey(word)) {
+                command = command.getSubcommands().get(word);
+            } else if (word.startsWith("--") && !OWN_PARSERS.contains(words.get(0))) {
+                assertThat(command.getCommandSpec().optionsMap().keySet())
+                        .as(place)
+                        .contains(word);
+            }
+        }
+        assertThat(command).as(place).isNotSameAs(program);
+    }
+}

@@ -1,0 +1,133 @@
+package synod.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+
+/** The files of a release, the tarball, and the commands of {@code docs/install}. Items 92 and 93. */
+final class ReleaseIT extends PodTestCase {
+    /** Blocks without a language need no cluster and no container engine. */
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
+
+    private static String validJson(Path file) throws IOException {
+        String text = Files.readString(file);
+        try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), text)) {
+            parser.nextToken();
+            parser.skipChildren();
+            assertThat(parser.nextToken()).isNull();
+        }
+        return text;
+    }
+
+    /** The second build has its own Debian system and Java runtime, and sources with another place, time and mode. */
+    @Test
+    void secondBuildGivesTheSameBytes() throws IOException {
+        Path copy = Files.createDirectories(folder.resolve("another place"));
+        BuiltRelease.run(
+                "sh",
+                "-ec",
+                "cd \"$0\"; umask 077; cp -r --parents *.md LICENSE pom.xml bin conf deploy docs server/distribution/src server/cli/target/lib \"$1\"",
+                BuiltRelease.PROJECT.toString(),
+                copy.toString());
+        String digest = Main.build(copy, folder.resolve("release"), folder.resolve("debian"));
+        assertThat(folder.resolve("release/SHA256SUMS")).hasSameTextualContentAs(release.files.resolve("SHA256SUMS"));
+        assertThat(digest).isEqualTo(release.digest);
+    }
+
+    @Test
+    void imageIsSmallAndItsDigestsAreRight() throws IOException {
+        assertThat(Files.size(release.files.resolve(release.name + "-image.tar")))
+                .isLessThan(120_000_000L);
+        Path layout = BuiltRelease.FOLDER.resolve("layout");
+        assertThat(BuiltRelease.texts(validJson(layout.resolve("index.json")), "digest"))
+                .containsExactly(release.digest);
+        List<Path> blobs =
+                BuiltRelease.texts(validJson(layout.resolve("blobs/" + release.digest.replace(':', '/'))), "digest")
+                        .stream()
+                        .map(digest -> layout.resolve("blobs/" + digest.replace(':', '/')))
+                        .toList();
+        List<String> layers = BuiltRelease.texts(validJson(blobs.get(0)), "diff_ids");
+        assertThat(layers).hasSize(4);
+        for (int i = 0; i < layers.size(); i++) {
+            String sums = BuiltRelease.run(
+                    "sh",
+                    "-c",
+                    "sha256sum <\"$0\"; gzip -dc <\"$0\" | sha256sum",
+                    blobs.get(i + 1).toString());
+            assertThat(sums)
+                    .isEqualTo(blobs.get(i + 1).getFileName() + "  -\n"
+                            + layers.get(i).replace("sha256:", "") + "  -\n");
+        }
+    }
+
+    @Test
+    void listsOfComponentsHaveEveryLibraryWithItsLicence() throws IOException {
+        String ofTarball = validJson(release.files.resolve(release.name + ".sbom.json"));
+        try (Stream<Path> files = Files.walk(release.image.resolve("opt/synod/lib"))) {
+            for (Path jar :
+                    files.filter(file -> file.toString().endsWith(".jar")).toList()) {
+                if (!jar.toString().endsWith(release.contents.version() + ".jar")) {
+                    assertThat(ofTarball).as("%s", jar).contains(Encodings.sha256(Files.readAllBytes(jar)));
+                }
+            }
+        }
+        assertThat(release.contents.components())
+                .allSatisfy(each -> assertThat(each.licences()).as(each.name()).isNotEmpty());
+        assertThat(validJson(release.files.resolve(release.name + "-image.sbom.json")))
+                .contains("pkg:maven/io.netty/netty-handler@", "pkg:deb/debian/openssl@", "pkg:generic/openjdk@")
+                .doesNotContain("org.apache.zookeeper");
+    }
+
+    @Test
+    void tarballStartsReadOnlyForAnotherUserInAPathWithBlanks() throws Exception {
+        Pod machine = machine();
+        machine.succeed("""
+                mkdir '/opt/with blanks'
+                tar -xf synod-*.tar.gz -C '/opt/with blanks' --strip-components=1
+                test -s '/opt/with blanks/site/play.html'
+                install -d -o 4711 '/home/some one'
+                """);
+        String asUser = "cd '/home/some one'; HOME=$PWD exec setpriv --reuid 4711 --regid 4711 --clear-groups"
+                + " '/opt/with blanks/bin/synod' ";
+        Process first = machine.spawn(asUser + "server", folder.resolve("first.log"));
+        awaitServing(machine);
+        machine.succeed("export SYNOD_CACHE=; " + asUser + "create /kept value");
+        awaitProbe(machine, "test -s '/home/some one'/.cache/synod/server-*.jsa");
+        first.children().forEach(ProcessHandle::destroy);
+        assertThat(first.waitFor()).isZero();
+
+        Process second = machine.spawn(asUser + "server", folder.resolve("second.log"));
+        awaitServing(machine);
+        assertThat(machine.succeed("export SYNOD_CACHE=; " + asUser + "get /kept"))
+                .contains("value");
+        long server = second.children().findFirst().orElseThrow().pid();
+        assertThat(Files.readString(Path.of("/proc/" + server + "/maps"))).contains("/.cache/synod/server-");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"packages.md, ## Tarball", "packages.md, ## Debian package", "container.md, # Run the container image"})
+    void commandsOfThePageWork(String page, String heading) throws Exception {
+        String text =
+                Files.readString(BuiltRelease.PROJECT.resolve("docs/install").resolve(page));
+        int begin = text.indexOf(heading + "\n");
+        int next = text.indexOf("\n" + heading.substring(0, heading.indexOf(' ') + 1), begin);
+        StringBuilder commands = new StringBuilder();
+        BLOCK.matcher(text.substring(begin, next < 0 ? text.length() : next))
+                .results()
+                .filter(block -> block.group(1).isEmpty())
+                .forEach(block -> commands.append(block.group(2)));
+        assertThat(commands).isNotEmpty();
+        machine().succeed("export SYNOD_CACHE=; set -x -o pipefail\n" + commands);
+    }
+}

@@ -1,0 +1,98 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.client.Auth;
+import synod.client.lock.AccessNames;
+import synod.client.lock.HeldLock;
+import synod.client.lock.LockClient;
+import synod.client.lock.LockClientSettings;
+import synod.client.lock.OpenMode;
+import synod.server.http.AdminRole;
+import synod.server.http.AdminTokens;
+import synod.server.http.TokenFile;
+import synod.server.loop.FatalExit;
+import synod.server.loop.HostEnvironment;
+
+/** Tests of {@code /api/v1/locks}. They are in this module because they need the lock port. */
+@Timeout(120)
+@SuppressWarnings("try") // The locks only have to stay held.
+final class LocksApiTest {
+    @TempDir
+    Path folder;
+
+    private final AdminTokens.Created token = AdminTokens.NONE.with("vera", AdminRole.VIEWER);
+
+    private static LockClient connect(Server server) throws InterruptedException {
+        return LockClient.connect(
+                LockClientSettings.of("127.0.0.1:" + server.listensAt().replaceFirst(".*\\D", ""))
+                        .withAuth(Auth.parse("digest:super:test")));
+    }
+
+    private static String get(Server server, String route, String login) throws IOException {
+        int port = Objects.requireNonNull(server.http()).adminPort();
+        URLConnection connection = URI.create("http://127.0.0.1:" + port + "/api/v1/" + route)
+                .toURL()
+                .openConnection();
+        connection.setRequestProperty("Authorization", login);
+        try (InputStream answer = connection.getInputStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private Server start(String lines) throws IOException {
+        new TokenFile(folder.resolve(TokenFile.NAME)).write(token.all());
+        String text = "dataDir=" + folder
+                + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\nadmin.serverAddress=127.0.0.1\n"
+                + "synod.locks.port=0\nsynod.locks.address=127.0.0.1\nDigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
+        FatalExit exit = (code, line, cause) -> {
+            throw new AssertionError(line, cause);
+        };
+        return Server.start(
+                ZooConfig.parse(text + lines, "test", new TreeMap<>(), DataFolder::readMyId),
+                exit,
+                HostEnvironment.real());
+    }
+
+    @Test
+    void tokenDoesNotReplaceARequiredLogin() throws IOException, InterruptedException {
+        try (Server server = start("enforce.auth.enabled=true\nenforce.auth.schemes=digest\n");
+                LockClient client = connect(server);
+                HeldLock open = client.acquire("open")) {
+            assertThat(get(server, "locks", "digest super:test")).contains("/open");
+            assertThatThrownBy(() -> get(server, "locks", "Bearer " + token.secret()))
+                    .hasMessageContaining("403");
+        }
+    }
+
+    @Test
+    void listsTheLocksThatTheCallerMayReadWithoutHashes() throws IOException, InterruptedException {
+        try (Server server = start("");
+                LockClient client = connect(server);
+                HeldLock open = client.acquire("open");
+                HeldLock hidden = client.acquire("vault")) {
+            client.open("vault", OpenMode.EXISTING).setAccess(new AccessNames("", "*", ""));
+            assertThat(get(server, "locks", "Bearer " + token.secret()))
+                    .contains("\"path\":\"/open\"", "\"mode\":\"exclusive\"", "\"digest:super\"")
+                    .doesNotContain("vault", "InIHSb7y");
+            assertThat(get(server, "locks", "digest super:test")).contains("/open", "/vault");
+            assertThat(get(server, "locks?limit=1", "digest super:test"))
+                    .contains("/open")
+                    .doesNotContain("/vault", "\"next\":null");
+            assertThat(get(server, "history/?subtree=true", "digest super:test"))
+                    .contains("\"error\":null");
+        }
+    }
+}

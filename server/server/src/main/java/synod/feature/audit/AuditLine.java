@@ -1,0 +1,171 @@
+package synod.feature.audit;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.tree.LimitPaths;
+import synod.tree.Acl;
+import synod.tree.CreateMode;
+import synod.tree.Identity;
+import synod.tree.Reply;
+import synod.tree.Request;
+
+/** One line of the audit log. Its keys and their order are those of ZooKeeper. */
+final class AuditLine {
+    private static final String PERMISSIONS = "cdrwa";
+    private static final int[] BITS = {Acl.CREATE, Acl.DELETE, Acl.READ, Acl.WRITE, Acl.ADMIN};
+
+    private static final Pattern LIMIT_WITH_HASH =
+            Pattern.compile("^(" + text(LimitPaths.PRINCIPALS) + "/digest:[^:]*):.*");
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss,SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
+
+    private final Map<String, String> fields = new LinkedHashMap<>();
+
+    /** Adds a field, unless its value is null. Line breaks and tabs are removed, so that a value cannot forge a line. */
+    AuditLine with(String key, @Nullable String value) {
+        if (value != null) {
+            fields.put(key, value.replaceAll("[\\p{Cntrl}\u2028\u2029]", ""));
+        }
+        return this;
+    }
+
+    /** Returns the lines for a write: one, or one for each part of a successful multi. */
+    static List<AuditLine> of(ClientNote.Audited write) {
+        List<AuditLine> lines = new ArrayList<>();
+        if (write.request() instanceof Request.Multi multi) {
+            if (write.reply() instanceof Reply.Multi results && !isFailed(results)) {
+                for (int i = 0; i < multi.parts().size(); i++) {
+                    add(lines, write, multi.parts().get(i), results.results().get(i));
+                }
+            } else {
+                lines.add(begin(write).with("operation", "multiOperation").with("result", "failure"));
+            }
+        } else {
+            add(lines, write, write.request(), write.reply());
+        }
+        return lines;
+    }
+
+    private static boolean isFailed(Reply.Multi results) {
+        return results.results().stream().anyMatch(result -> result.kind() == Reply.Kind.FAILED);
+    }
+
+    private static AuditLine begin(ClientNote.Audited write) {
+        return new AuditLine()
+                .with("session", "0x" + Long.toHexString(write.session()))
+                .with("user", users(write.identities()))
+                .with("ip", text(write.identities().get(0).id()));
+    }
+
+    private static void add(List<AuditLine> lines, ClientNote.Audited write, Request request, Reply reply) {
+        String result = reply.kind() == Reply.Kind.FAILED ? "failure" : "success";
+        switch (request.kind()) {
+            case CREATE -> {
+                Request.Create create = (Request.Create) request;
+                Bytes path = reply instanceof Reply.Created created ? created.path() : create.path();
+                lines.add(begin(write)
+                        .with("operation", "create")
+                        .with("znode", path(path))
+                        .with("znode_type", type(create.mode()))
+                        .with("result", result));
+            }
+            case DELETE -> lines.add(line(write, "delete", ((Request.Delete) request).path(), null, result));
+            case SET_DATA -> lines.add(line(write, "setData", ((Request.SetData) request).path(), null, result));
+            case SET_ACL -> {
+                Request.SetAcl set = (Request.SetAcl) request;
+                lines.add(line(write, "setAcl", set.path(), acl(set.acl()), result));
+            }
+            // A check changes nothing, and a multi has no multi inside.
+            case CHECK, MULTI -> {}
+        }
+    }
+
+    private static AuditLine line(
+            ClientNote.Audited write, String operation, Bytes path, @Nullable String acl, String result) {
+        return begin(write)
+                .with("operation", operation)
+                .with("znode", path(path))
+                .with("acl", acl)
+                .with("result", result);
+    }
+
+    /** Returns the names of all identities, without hashes of passwords. */
+    private static String users(List<Identity> identities) {
+        List<String> names = new ArrayList<>();
+        for (Identity identity : identities) {
+            String name = text(identity.id());
+            switch (text(identity.scheme())) {
+                // The other identities of the same client say who it is.
+                case "super", Identity.ANY_SASL -> {}
+                case "digest" -> names.add(name.substring(0, Math.max(0, name.indexOf(':'))));
+                default -> names.add(name);
+            }
+        }
+        return String.join(",", names);
+    }
+
+    private static String type(CreateMode mode) {
+        return mode.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns an access list as ZooKeeper writes it, but without hashes of passwords. */
+    private static String acl(List<Acl> acl) {
+        StringBuilder out = new StringBuilder();
+        for (Acl entry : acl) {
+            String scheme = entry.scheme() == null ? "" : text(entry.scheme());
+            String id = entry.id() == null ? "" : text(entry.id());
+            boolean hasHash = scheme.equals("digest") && id.indexOf(':') >= 0;
+            out.append(scheme).append(':').append(hasHash ? id.substring(0, id.indexOf(':')) : id);
+            out.append(':');
+            for (int i = 0; i < BITS.length; i++) {
+                if ((entry.perms() & BITS[i]) != 0) {
+                    out.append(PERMISSIONS.charAt(i));
+                }
+            }
+        }
+        return out.toString();
+    }
+
+    /** Returns a path. The name of a limit loses the hash of a password. */
+    private static String path(Bytes path) {
+        return LIMIT_WITH_HASH.matcher(text(path)).replaceFirst("$1");
+    }
+
+    static String text(Bytes bytes) {
+        return new String(bytes.toArray(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the line in ZooKeeper's format, without its time. */
+    String text() {
+        StringJoiner out = new StringJoiner("\t");
+        fields.forEach((key, value) -> out.add(key + '=' + value));
+        return out.toString();
+    }
+
+    /** Returns the line with its time, in milliseconds since 1970. */
+    String write(AuditSettings.Format format, long wallMillis) {
+        Instant time = Instant.ofEpochMilli(wallMillis);
+        if (format == AuditSettings.Format.TEXT) {
+            String level = "failure".equals(fields.get("result")) ? " ERROR" : " INFO";
+            return TIME.format(time) + level + " audit: " + text();
+        }
+        StringJoiner out = new StringJoiner(",", "{", "}");
+        out.add("\"time\":\"" + time + '"');
+        fields.forEach((key, value) ->
+                out.add('"' + key + "\":\"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"'));
+        return out.toString();
+    }
+}

@@ -1,0 +1,105 @@
+package synod.feature.backup;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import synod.journal.DiskFailureException;
+import synod.journal.JournalSettings;
+import synod.journal.UnusableFormatException;
+import synod.kernel.Bytes;
+import synod.kernel.Membership;
+import synod.multipaxos.VoterList;
+import synod.replica.StoppedServer;
+import synod.replica.log.UnusableStateException;
+import synod.replica.transfer.RecoveryPlan;
+
+/**
+ * Data folder of a stopped Synod server. Not a byte of it is changed.
+ *
+ * @param server the number of the server
+ * @param content everything that its disk knows
+ */
+public record StoppedFolder(int server, StoppedServer content) {
+    private static final int MAX_BODY_BYTES = 256 << 20;
+    private static final Pattern SERVER = Pattern.compile("server ([0-9]{1,5})");
+
+    /**
+     * Reads a folder.
+     *
+     * @param journalDirectory the {@code dataLogDir}; null if the server has none
+     */
+    public static StoppedFolder read(Path dataDirectory, @Nullable Path journalDirectory) throws TransferException {
+        Path root = dataDirectory.resolve("synod");
+        Path journal = (journalDirectory == null ? dataDirectory : journalDirectory).resolve("synod/journal");
+        if (!Files.isRegularFile(root.resolve("format"))) {
+            throw new TransferException(dataDirectory + " is not the data folder of a Synod server");
+        }
+        if (!Files.isDirectory(journal)) {
+            throw new TransferException(
+                    "there is no folder " + journal + ": name the dataLogDir of the server with --data-log-dir");
+        }
+        refuseRunning(root.resolve("lock"));
+        JournalSettings defaults = JournalSettings.defaults();
+        JournalSettings settings = new JournalSettings(
+                defaults.segmentBytes(), defaults.bufferBytes(), MAX_BODY_BYTES, defaults.identity());
+        try {
+            StoppedServer content = StoppedServer.read(
+                    new UnchangedDisk(journal), new UnchangedDisk(root.resolve("snapshots")), settings);
+            return new StoppedFolder(number(root.resolve("format")), content);
+        } catch (UnusableFormatException | UnusableStateException | DiskFailureException e) {
+            throw new TransferException(dataDirectory + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static int number(Path format) throws TransferException {
+        try {
+            List<String> lines = Files.readAllLines(format);
+            Matcher line = SERVER.matcher(lines.size() < 3 ? "" : lines.get(2));
+            if (line.matches()) {
+                return Integer.parseInt(line.group(1));
+            }
+            throw new TransferException(format + " is damaged: its third line must be \"server N\"");
+        } catch (IOException e) {
+            throw new TransferException(format + " cannot be read: " + e);
+        }
+    }
+
+    private static void refuseRunning(Path lock) throws TransferException {
+        if (!Files.exists(lock)) {
+            return;
+        }
+        // A shared lock needs no permission to write, and fails while the server has its own.
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.READ);
+                FileLock shared = channel.tryLock(0, Long.MAX_VALUE, true)) {
+            if (shared == null) {
+                throw new TransferException("the server of " + lock.getParent() + " is running: stop it first");
+            }
+        } catch (IOException e) {
+            throw new TransferException(lock + " cannot be read: " + e);
+        }
+    }
+
+    /** Returns the facts that a recovery needs. */
+    public RecoveryPlan.Disk facts() throws TransferException {
+        VoterList voters = content.voters();
+        if (voters == null || content.ensembleId() == 0) {
+            throw new TransferException("server " + server + " was never a member of an ensemble");
+        }
+        Membership members = voters.membership(List.of(), Bytes.EMPTY);
+        return new RecoveryPlan.Disk(
+                server,
+                content.ensembleId(),
+                members,
+                content.isVoting(),
+                content.chosenUpTo(),
+                content.lastMillis(),
+                List.copyOf(content.undecided().values()));
+    }
+}

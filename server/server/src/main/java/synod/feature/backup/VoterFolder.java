@@ -1,0 +1,134 @@
+package synod.feature.backup;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import synod.kernel.MalformedBytesException;
+import synod.replica.wire.quorum.ZabTransactions;
+import synod.replica.zab.ZabData;
+import synod.server.files.DurableFile;
+import synod.wire.zookeeper.TransactionCodec;
+import synod.zab.Transaction;
+import synod.zab.Zxid;
+
+/**
+ * The files of a stopped member of an Apache ZooKeeper ensemble, with everything that it needs to vote.
+ *
+ * <p>The file {@code currentEpoch} decides which product owns the data. If it has no number, Apache ZooKeeper does not start.
+ * Without that block, two old servers that start after a power failure would be a majority with old data.
+ *
+ * @param dataDirectory its {@code dataDir}
+ * @param logDirectory its {@code dataLogDir}, or {@code dataDir} if it has none
+ */
+public record VoterFolder(Path dataDirectory, Path logDirectory) {
+    private static final String VERSION = "version-2";
+    private static final String CURRENT = "currentEpoch";
+    private static final String ACCEPTED = "acceptedEpoch";
+    private static final String BLOCK = "Replaced by Synod. To return to Apache ZooKeeper, run: synod migrate export";
+
+    /** Returns true if Apache ZooKeeper has used the folder and can still start on it. */
+    public boolean belongsToApache() throws TransferException {
+        return Files.exists(file(CURRENT)) && !isBlocked();
+    }
+
+    /** Returns true if Synod has taken over. */
+    public boolean isBlocked() throws TransferException {
+        return Files.exists(file(CURRENT)) && text(CURRENT).equals(BLOCK);
+    }
+
+    /** Returns true if there is a snapshot. A standalone server has no epochs. */
+    public boolean hasSnapshots() throws TransferException {
+        return !ZooKeeperFolder.snapshots(dataDirectory).isEmpty();
+    }
+
+    /** Reads the newest good snapshot, the whole log after it, and both epochs. */
+    public ZabData read() throws TransferException {
+        long accepted = epoch(ACCEPTED);
+        long current = epoch(CURRENT);
+        return ZooKeeperFolder.read(dataDirectory, logDirectory, (snapshot, logs, name, damaged) -> {
+            List<Transaction> log = new ArrayList<>();
+            ZooKeeperFolder.readLogs(logs, snapshot.zxid(), data -> {
+                long last = log.isEmpty()
+                        ? snapshot.zxid()
+                        : log.get(log.size() - 1).zxid();
+                long zxid = TransactionCodec.decode(data).zxid();
+                if (Zxid.isNext(last, zxid)) {
+                    log.add(ZabTransactions.of(zxid, data));
+                } else if (zxid > last) {
+                    throw new MalformedBytesException(
+                            "transactions are missing between " + Zxid.text(last) + " and " + Zxid.text(zxid));
+                }
+            });
+            for (long skipped : ZooKeeperFolder.snapshots(dataDirectory)) {
+                // A damaged snapshot may have come from a leader. Then no log has its transactions.
+                if (skipped > snapshot.zxid() && log.stream().noneMatch(logged -> logged.zxid() == skipped)) {
+                    throw new TransferException(
+                            String.join("; ", damaged)
+                                    + ". Move the folder version-2 away while all other servers run: this one then copies their data");
+                }
+            }
+            return new ZabData(snapshot.state(), log, Math.max(accepted, current), current);
+        });
+    }
+
+    /** Keeps Apache ZooKeeper from starting on this folder. Its other files stay. */
+    public void block() throws IOException {
+        Files.createDirectories(dataDirectory.resolve(VERSION));
+        replace(CURRENT, BLOCK);
+        SavedState.force(dataDirectory);
+    }
+
+    /** Replaces the snapshots and logs in a blocked folder. The last step removes the block. */
+    public void write(ZabData data) throws IOException {
+        Path snapshots = dataDirectory.resolve(VERSION);
+        Path logs = Files.createDirectories(logDirectory.resolve(VERSION));
+        for (Path folder : List.of(snapshots, logs)) {
+            try (Stream<Path> files = Files.list(folder)) {
+                for (Path old : files.toList()) {
+                    if (String.valueOf(old.getFileName()).matches("(snapshot|log)\\..*")) {
+                        Path kept = Files.createDirectories(folder.resolveSibling(VERSION + ".old"));
+                        Files.move(old, kept.resolve(old.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                    }
+                }
+            }
+        }
+        ZooKeeperFiles.writeSnapshot(snapshots, Objects.requireNonNull(data.snapshot()));
+        if (!data.log().isEmpty()) {
+            ZooKeeperFiles.writeLog(logs, data.log());
+        }
+        SavedState.force(logs);
+        SavedState.force(logDirectory);
+        replace(ACCEPTED, Long.toString(data.acceptedEpoch()));
+        replace(CURRENT, Long.toString(data.currentEpoch()));
+    }
+
+    private void replace(String name, String content) throws IOException {
+        DurableFile.of(file(name)).replace(content);
+    }
+
+    private long epoch(String name) throws TransferException {
+        String number = text(name);
+        if (!number.matches("[0-9]{1,10}")) {
+            throw new TransferException(file(name) + " does not contain an epoch");
+        }
+        return Long.parseLong(number);
+    }
+
+    private String text(String name) throws TransferException {
+        try {
+            return Files.readString(file(name), StandardCharsets.ISO_8859_1).strip();
+        } catch (IOException e) {
+            throw new TransferException(file(name) + " cannot be read: " + e);
+        }
+    }
+
+    private Path file(String name) {
+        return dataDirectory.resolve(VERSION).resolve(name);
+    }
+}

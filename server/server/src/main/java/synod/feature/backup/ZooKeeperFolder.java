@@ -1,0 +1,178 @@
+package synod.feature.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.MalformedBytesException;
+import synod.replica.transfer.ZooKeeperImport;
+import synod.service.zookeeper.ZooKeeperState;
+import synod.wire.zookeeper.TransactionCodec;
+import synod.zab.Zxid;
+
+/** Data folder of a stopped ZooKeeper server. It is only read. */
+final class ZooKeeperFolder {
+    private static final String VERSION = "version-2";
+    private static final String SNAPSHOT = "snapshot.";
+    private static final String LOG = "log.";
+
+    /** ZooKeeper tries this many snapshots too. */
+    private static final int MAX_SNAPSHOTS = 100;
+
+    /** A file whose name has a zxid. */
+    private record Numbered(Path path, long zxid) {}
+
+    private ZooKeeperFolder() {}
+
+    /** Returns true if the folder has data of a ZooKeeper server. */
+    static boolean isOne(Path folder) {
+        return Files.isDirectory(folder.resolve(VERSION)) || folder.endsWith(VERSION);
+    }
+
+    /**
+     * Reads the newest good snapshot and all later transactions.
+     *
+     * @param dataDirectory its {@code dataDir}, with or without {@code version-2}
+     * @param logDirectory its {@code dataLogDir}; null if it has none
+     */
+    static SavedState read(Path dataDirectory, @Nullable Path logDirectory) throws TransferException {
+        long newest = snapshots(dataDirectory).stream().findFirst().orElse(0L);
+        return read(
+                dataDirectory, logDirectory, (log, logs, name, damaged) -> replay(log, logs, name, damaged, newest));
+    }
+
+    static boolean hasLog(Path folder) throws TransferException {
+        return !numbered(files(folder), LOG).isEmpty();
+    }
+
+    /** Continues with a snapshot that was read. */
+    interface Continuation<T> {
+        /** @param damaged the reasons why newer snapshots cannot be used */
+        T with(ZooKeeperImport.Log state, Path logs, String snapshot, List<String> damaged) throws TransferException;
+    }
+
+    /** Reads the newest good snapshot, and leaves the log to the caller. */
+    static <T> T read(Path dataDirectory, @Nullable Path logDirectory, Continuation<T> next) throws TransferException {
+        Path snapshots = files(dataDirectory);
+        Path logs = files(logDirectory == null ? dataDirectory : logDirectory);
+        List<Numbered> candidates = numbered(snapshots, SNAPSHOT);
+        List<String> damaged = new ArrayList<>();
+        for (Numbered snapshot : candidates.subList(0, Math.min(MAX_SNAPSHOTS, candidates.size()))) {
+            ZooKeeperImport state = new ZooKeeperImport(snapshot.zxid);
+            try {
+                ZooKeeperFiles.readSnapshot(snapshot.path, state);
+                return next.with(state.log(), logs, snapshot.path.getFileName() + "", damaged);
+            } catch (IOException | MalformedBytesException e) {
+                damaged.add(snapshot.path + " cannot be used: " + e.getMessage());
+            }
+        }
+        if (!candidates.isEmpty()) {
+            throw new TransferException("no snapshot in " + snapshots + " can be used. " + String.join("; ", damaged)
+                    + ". Use the folder of another server");
+        }
+        throw new TransferException("there is no snapshot in " + snapshots
+                + (numbered(logs, LOG).isEmpty()
+                        ? ": name the dataDir of a ZooKeeper server"
+                        : ", only a log. Start ZooKeeper once on this folder, so that it writes one"));
+    }
+
+    /** Returns the zxids in the names of all snapshots, the newest first. */
+    static List<Long> snapshots(Path folder) throws TransferException {
+        return isOne(folder)
+                ? numbered(files(folder), SNAPSHOT).stream().map(Numbered::zxid).toList()
+                : List.of();
+    }
+
+    /** Reads one snapshot file without a log. */
+    static SavedState readSnapshot(Path file) throws TransferException {
+        Long zxid = zxid(file.getFileName().toString(), SNAPSHOT);
+        ZooKeeperImport state = new ZooKeeperImport(zxid == null ? 0 : zxid);
+        try {
+            ZooKeeperFiles.readSnapshot(file, state);
+            return new SavedState(state.log().finish(0), file + "");
+        } catch (IOException | MalformedBytesException e) {
+            throw new TransferException(file + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** @param newest the zxid of the newest snapshot, which can be a damaged one */
+    private static SavedState replay(
+            ZooKeeperImport.Log log, Path logs, String snapshot, List<String> damaged, long newest)
+            throws TransferException {
+        readLogs(logs, log.zxid(), data -> {
+            long last = log.zxid();
+            long zxid = TransactionCodec.decode(data).zxid();
+            // A standalone server has no epochs, and only counts.
+            if (zxid > last + 1 && !Zxid.isNext(last, zxid)) {
+                throw new MalformedBytesException(
+                        "transactions are missing between " + Zxid.text(last) + " and " + Zxid.text(zxid));
+            }
+            log.apply(data);
+        });
+        if (!damaged.isEmpty() && log.zxid() < newest) {
+            throw new TransferException(
+                    damaged.get(0) + ", and the log in " + logs + " ends before it, at " + Zxid.text(log.zxid())
+                            + ". Use the folder of another server, or move that file away to accept the loss");
+        }
+        String source = snapshot + " and " + log.applied() + " later transactions";
+        ZooKeeperState finished = log.finish(System.currentTimeMillis());
+        return new SavedState(finished, damaged.isEmpty() ? source : source + " (" + damaged.get(0) + ")");
+    }
+
+    /** Reads the log files that can have transactions after a zxid. */
+    static void readLogs(Path logs, long after, ZooKeeperFiles.Transactions to) throws TransferException {
+        List<Numbered> files = numbered(logs, LOG);
+        files.sort(Comparator.comparingLong(Numbered::zxid));
+        for (int i = 0; i < files.size(); i++) {
+            // The log before the first newer one can contain newer transactions, too.
+            if (i + 1 == files.size() || files.get(i + 1).zxid > after) {
+                try {
+                    ZooKeeperFiles.readLog(files.get(i).path, to);
+                } catch (IOException e) {
+                    throw new TransferException(files.get(i).path + " cannot be used: " + e.getMessage()
+                            + ". Use the folder of another server, which has the same data");
+                }
+            }
+        }
+    }
+
+    private static Path files(Path folder) throws TransferException {
+        Path version = folder.endsWith(VERSION) ? folder : folder.resolve(VERSION);
+        if (!Files.isDirectory(version)) {
+            throw new TransferException("there is no folder " + version + ": name the dataDir of a ZooKeeper server");
+        }
+        return version;
+    }
+
+    /** Returns the files with this prefix, the newest first. */
+    private static List<Numbered> numbered(Path folder, String prefix) throws TransferException {
+        List<Numbered> files = new ArrayList<>();
+        try (Stream<Path> all = Files.list(folder)) {
+            all.forEach(path -> {
+                Long zxid = zxid(path.getFileName().toString(), prefix);
+                if (zxid != null) {
+                    files.add(new Numbered(path, zxid));
+                }
+            });
+        } catch (IOException e) {
+            throw new TransferException(folder + " cannot be read: " + e);
+        }
+        files.sort(Comparator.comparingLong(Numbered::zxid).reversed());
+        return files;
+    }
+
+    private static @Nullable Long zxid(String name, String prefix) {
+        if (!name.startsWith(prefix)) {
+            return null;
+        }
+        try {
+            return Long.parseUnsignedLong(name.substring(prefix.length()).replaceFirst("\\..*", ""), 16);
+        } catch (NumberFormatException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package synod.feature.console;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.server.gateway.SampleRing;
+import synod.server.gateway.TrafficSample;
+import synod.tree.Paths;
+
+/** The samples of a period, summed by client, path, watch or session. */
+public final class TopTable {
+    /** A true share is within this many standard deviations of its estimate in 95 % of the cases. */
+    private static final double DEVIATIONS = 1.96;
+
+    /** The sums of one name. */
+    static final class Row {
+        final Bytes name;
+        private @Nullable Bytes address;
+        private long ops;
+        private long events;
+        private long writes;
+        private long bytes;
+
+        /** The sum of the weights that count for the share, and its variance. */
+        private long counted;
+
+        private double variance;
+
+        private Row(Bytes name) {
+            this.name = name;
+        }
+
+        private void add(TrafficSample sample, boolean counts) {
+            long weight = sample.weight();
+            boolean isEvent = sample.kind() == TrafficSample.Kind.EVENT;
+            ops += isEvent ? 0 : weight;
+            events += isEvent ? weight : 0;
+            writes += sample.kind() == TrafficSample.Kind.WRITE ? weight : 0;
+            bytes += weight * sample.bytes();
+            counted += counts ? weight : 0;
+            variance += counts ? weight * (weight - 1.0) : 0;
+        }
+    }
+
+    private final String by;
+    private final int depth;
+    private final double seconds;
+    private final Map<Object, Row> rows = new HashMap<>();
+
+    /** The samples of a connection share one object for its address, so most of them need no decoding. */
+    private final IdentityHashMap<Bytes, Row> rowsOfConnections = new IdentityHashMap<>();
+
+    private final Row total = new Row(Bytes.EMPTY);
+    private int samples;
+
+    /**
+     * @param by clients, paths, watches or sessions
+     * @param depth the number of segments after which paths are cut
+     * @param now monotonic nanoseconds
+     */
+    public TopTable(SampleRing ring, String by, int depth, long now) {
+        this.by = by;
+        this.depth = depth;
+        this.seconds = ring.coveredNanos(now) / 1e9;
+        ring.forEach(now, this::add);
+    }
+
+    boolean hasPaths() {
+        return hasPaths(by);
+    }
+
+    static boolean hasPaths(String by) {
+        return by.equals("paths") || by.equals("watches");
+    }
+
+    private void add(TrafficSample sample) {
+        boolean isEvent = sample.kind() == TrafficSample.Kind.EVENT;
+        boolean isWatches = by.equals("watches");
+        if (isWatches && !isEvent && sample.kind() != TrafficSample.Kind.WATCH) {
+            return;
+        }
+        Row row;
+        if (by.equals("sessions")) {
+            row = rows.computeIfAbsent(sample.session(), id -> new Row(Paths.of(JsonObject.hex(sample.session()))));
+            row.address = sample.address();
+        } else if (hasPaths()) {
+            row = row(folded(sample.path()));
+        } else {
+            row = rowsOfConnections.computeIfAbsent(sample.address(), this::row);
+        }
+        samples++;
+        row.add(sample, isWatches || !isEvent);
+        total.add(sample, isWatches || !isEvent);
+    }
+
+    private Row row(Bytes name) {
+        // Unlike bytes, strings stay fast in a map if a client chooses paths with equal hashes.
+        return rows.computeIfAbsent(Paths.text(name), text -> new Row(name));
+    }
+
+    private Bytes folded(Bytes path) {
+        int segments = 0;
+        for (int i = 1; i < path.length(); i++) {
+            if (path.at(i) == '/' && ++segments == depth) {
+                return path.slice(0, i);
+            }
+        }
+        return path;
+    }
+
+    /** Returns all rows, with the highest value of ops, bytes or writes first. */
+    List<Row> sorted(String order) {
+        Comparator<Row> ascending = switch (order) {
+            case "bytes" -> Comparator.comparingLong(row -> row.bytes);
+            case "writes" -> Comparator.comparingLong(row -> row.writes);
+            default -> Comparator.comparingLong(row -> row.counted);
+        };
+        return rows.values().stream()
+                .sorted(ascending.thenComparingLong(row -> row.counted).reversed())
+                .toList();
+    }
+
+    /** Returns the first rows by operations, without a check of permissions. */
+    public List<JsonObject> first(int limit) {
+        return sorted("ops").stream().limit(limit).map(this::json).toList();
+    }
+
+    double share(Row row) {
+        return total.counted == 0 ? 0 : (double) row.counted / total.counted;
+    }
+
+    JsonObject json(Row row) {
+        double share = share(row);
+        // The variance of a ratio of two estimates, to the first order.
+        double variance = (1 - share) * (1 - share) * row.variance + share * share * (total.variance - row.variance);
+        double error = total.counted == 0 ? 0 : DEVIATIONS * Math.sqrt(variance) / total.counted;
+        JsonObject names = JsonObject.of("name", Paths.text(row.name))
+                .with("address", row.address == null ? null : Paths.text(row.address));
+        return withRates(names, row)
+                .with("share", JsonObject.rounded(share))
+                .with("shareError", JsonObject.rounded(error));
+    }
+
+    private JsonObject withRates(JsonObject object, Row row) {
+        return object.with("ops", JsonObject.rounded(row.ops / seconds))
+                .with("bytes", JsonObject.rounded(row.bytes / seconds))
+                .with("writes", JsonObject.rounded(row.writes / seconds))
+                .with("events", JsonObject.rounded(row.events / seconds));
+    }
+
+    /** Returns the fields of the answer without its rows. */
+    JsonObject summary() {
+        return JsonObject.of("by", by)
+                .with("seconds", JsonObject.rounded(seconds))
+                .with("samples", samples)
+                .with("exact", total.variance == 0)
+                .with("total", withRates(new JsonObject(), total));
+    }
+}

@@ -1,0 +1,72 @@
+package synod.feature.doctor;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import synod.service.zookeeper.tree.AccessControl;
+import synod.service.zookeeper.tree.ClientNames;
+import synod.service.zookeeper.tree.LimitPaths;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Znode;
+import synod.tree.Acl;
+import synod.tree.Paths;
+
+/** Checks of the access lists that protect the ensemble itself. They need the tree of a running server. */
+public final class AccessChecks {
+    private static final String KEEPS_SUPER_USER = "Create the super user first: only it can change this ACL again.";
+    private static final Fix CLOSE_ROOT = Fix.run("synod acl / world:anyone:cdrw --server HOST:2181");
+
+    private AccessChecks() {}
+
+    /**
+     * Returns the findings. For the thread that owns the tree.
+     *
+     * @param skipsAcl true if the server checks no access lists of clients
+     * @param ownerGetsSnapshots true if all permissions on the root allow the command {@code snapshot}
+     */
+    public static DoctorReport of(Tree tree, boolean skipsAcl, boolean ownerGetsSnapshots) {
+        List<DoctorFinding> findings = new ArrayList<>();
+        Znode znode = new Znode();
+        if (skipsAcl) {
+            findings.add(FindingKind.OPEN_ROOT.of(
+                    "With skipACL, every client may change the ACL of the root.", "", Fix.remove("skipACL")));
+        } else if (tree.find(Paths.ROOT, znode)) {
+            checkRoot(znode.acl(), ownerGetsSnapshots, findings);
+        }
+        if (tree.find(LimitPaths.PRINCIPALS, znode) && isOpen(znode.acl(), Acl.READ) && hasHashes(znode)) {
+            String parent = Paths.text(LimitPaths.PRINCIPALS);
+            findings.add(FindingKind.LISTED_HASH.of(
+                    "Every client may list " + parent + ", and a name there has the hash of a password.",
+                    "Let only the super user list it.",
+                    Fix.run("synod acl " + parent + " auth::all --server HOST:2181 --auth-file SUPER.auth")));
+        }
+        return new DoctorReport(List.of(CheckArea.ACCESS), findings);
+    }
+
+    private static void checkRoot(List<Acl> acl, boolean ownerGetsSnapshots, List<DoctorFinding> findings) {
+        boolean hasOwner = acl.stream().anyMatch(entry -> (entry.perms() & Acl.ADMIN) != 0);
+        if (isOpen(acl, Acl.ADMIN)) {
+            findings.add(FindingKind.OPEN_ROOT.of(
+                    "Every client may change the ACL of the root.", KEEPS_SUPER_USER, CLOSE_ROOT));
+        } else if (ownerGetsSnapshots && hasOwner && isOpen(acl, Acl.WRITE)) {
+            // A client that takes an open root leaves it writable, so that the applications notice nothing.
+            findings.add(FindingKind.OPEN_ROOT.of(
+                    "Every client may write the root, and one identity owns it. It may have taken an open root.",
+                    "Look at \"synod acl /\". As the super user, remove the owner, and use tokens for backups.",
+                    Fix.run(CLOSE_ROOT.text() + " --auth-file SUPER.auth")));
+        }
+    }
+
+    private static boolean isOpen(List<Acl> acl, int permission) {
+        return AccessControl.allows(acl, permission, List.of());
+    }
+
+    private static boolean hasHashes(Znode parent) {
+        boolean[] isFound = {false};
+        parent.children((array, offset, length) -> {
+            String name = new String(array, offset, length, StandardCharsets.UTF_8);
+            isFound[0] |= !ClientNames.withoutHash(name).equals(name);
+        });
+        return isFound[0];
+    }
+}

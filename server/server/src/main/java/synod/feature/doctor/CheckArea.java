@@ -1,0 +1,24 @@
+package synod.feature.doctor;
+
+import java.util.Locale;
+
+/** Group of checks. */
+public enum CheckArea {
+    CONFIGURATION,
+    FOLDERS,
+    DISK,
+    NAMES,
+    PORTS,
+    CLOCK,
+    JAVA,
+    LIMITS,
+    ACCESS,
+    TLS,
+    TOOLS,
+    KUBERNETES;
+
+    /** Returns the name in texts and in JSON. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,54 @@
+package synod.feature.doctor;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Result of checks.
+ *
+ * @param checked the areas whose checks have run
+ * @param findings the mistakes, errors first
+ */
+public record DoctorReport(List<CheckArea> checked, List<DoctorFinding> findings) {
+    /** The report before any check. */
+    public static final DoctorReport EMPTY = new DoctorReport(List.of(), List.of());
+
+    public DoctorReport {
+        checked = checked.stream().distinct().sorted().toList();
+        findings = findings.stream()
+                .distinct()
+                .sorted(Comparator.comparing(
+                                (DoctorFinding finding) -> !finding.kind().isError())
+                        .thenComparing(DoctorFinding::kind))
+                .toList();
+    }
+
+    /** Returns a report with the content of both. */
+    public DoctorReport plus(DoctorReport other) {
+        List<CheckArea> areas = new ArrayList<>(checked);
+        areas.addAll(other.checked);
+        List<DoctorFinding> all = new ArrayList<>(findings);
+        all.addAll(other.findings);
+        return new DoctorReport(areas, all);
+    }
+
+    /** Returns 0 without findings, 1 with only warnings, and 2 with an error. */
+    public int exitCode() {
+        if (findings.isEmpty()) {
+            return 0;
+        }
+        return findings.get(0).kind().isError() ? 2 : 1;
+    }
+
+    /** Returns the fields for JSON. */
+    public Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("status", List.of("ok", "warning", "error").get(exitCode()));
+        fields.put("checked", checked.stream().map(CheckArea::id).toList());
+        fields.put("findings", findings.stream().map(DoctorFinding::fields).toList());
+        return fields;
+    }
+}

@@ -1,0 +1,151 @@
+package synod.feature.doctor;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Mistakes that the checks can find, each with the reason why it matters. Scripts rely on the names. */
+public enum FindingKind {
+    INVALID_CONFIGURATION(CheckArea.CONFIGURATION, true, "The server does not start with this configuration."),
+    MISSPELLED_KEY(CheckArea.CONFIGURATION, true, "The server does not start, because you probably rely on this key."),
+    NO_MYID(CheckArea.CONFIGURATION, true, "A server must know which server line is its own."),
+    NO_OWN_LINE(CheckArea.CONFIGURATION, true, "A server must know which server line is its own."),
+    KEY_WITHOUT_EFFECT(CheckArea.CONFIGURATION, false, "The line misleads the next reader of the file."),
+    ZAB_LIMIT(
+            CheckArea.CONFIGURATION,
+            false,
+            "Only synod.protocol=zab has such limits. With Paxos, synod.electionTimeoutMillis detects a failed leader."),
+    DOUBTFUL_SETTING(CheckArea.CONFIGURATION, false, "The server starts, but it logs this as a warning."),
+    EVEN_VOTERS(CheckArea.CONFIGURATION, false, "The last voter makes the quorum larger and adds no safety."),
+    SHARED_HOST(CheckArea.CONFIGURATION, false, "One failure of this machine stops several voters."),
+    SHARED_ZONE(CheckArea.CONFIGURATION, false, "The ensemble has no quorum if this zone fails."),
+    DIFFERENT_SETTING(
+            CheckArea.CONFIGURATION,
+            false,
+            "The servers behave differently, and clients notice it when they reconnect."),
+    FOLDER_NOT_WRITABLE(CheckArea.FOLDERS, true, "The server cannot store its data."),
+    FOLDER_OF_OTHER_USER(
+            CheckArea.FOLDERS, false, "A server that runs as another user leaves files that the owner cannot change."),
+    NETWORK_FOLDER(
+            CheckArea.FOLDERS,
+            false,
+            "Locks and fsync are not reliable there, and a pause of the network stops the server."),
+    VOLATILE_FOLDER(CheckArea.FOLDERS, false, "The data is lost with the machine's memory or with the container."),
+    ZOOKEEPER_DATA(
+            CheckArea.FOLDERS,
+            true,
+            "The server does not start, so that it cannot hide this data behind an empty tree."),
+    SHARED_SLOW_DISK(
+            CheckArea.FOLDERS,
+            false,
+            "Each write waits for the journal, and each snapshot delays the journal further."),
+    LOW_SPACE(CheckArea.FOLDERS, false, "The server needs room for snapshots and for the journal between them."),
+    NO_SPACE(CheckArea.FOLDERS, true, "The ensemble refuses writes if a quorum has so little space."),
+    SLOW_DISK(CheckArea.DISK, false, "Each write waits for an fsync on a quorum of the disks."),
+    DOUBTFUL_FSYNC(
+            CheckArea.DISK,
+            false,
+            "The device may only cache the data. Then a power failure loses acknowledged writes."),
+    UNKNOWN_NAME(CheckArea.NAMES, false, "This server cannot connect to it. The server keeps trying."),
+    UNKNOWN_OWN_NAME(CheckArea.NAMES, true, "The server waits for this name before it starts."),
+    SEVERAL_ADDRESSES(CheckArea.NAMES, false, "The server tries each address, so a wrong one delays the connection."),
+    LOOPBACK_NAME(CheckArea.NAMES, true, "The server listens only there, and other machines cannot connect."),
+    FOREIGN_ADDRESS(CheckArea.PORTS, true, "The server cannot listen there."),
+    PORT_TAKEN(CheckArea.PORTS, true, "The server cannot listen there."),
+    HTTP_PORT_TAKEN(
+            CheckArea.PORTS, false, "The server starts without this port, so probes, metrics or commands fail."),
+    PEER_REFUSES(
+            CheckArea.PORTS,
+            false,
+            "Its machine answers, but no server listens there. This is normal before its first start."),
+    PEER_SILENT(CheckArea.PORTS, false, "Its machine is off, or a firewall drops the packets."),
+    ONE_WAY_PATH(CheckArea.PORTS, false, "Connections between these servers start late, or not at all with ZAB."),
+    LONG_ROUND_TRIP(CheckArea.PORTS, false, "Late heartbeats cause elections although the leader works."),
+    NO_ANSWER(CheckArea.PORTS, true, "This server was not checked."),
+    CLOCKS_DIFFER(
+            CheckArea.CLOCK,
+            false,
+            "Logs are hard to compare, and new certificates can be refused. Safety does not depend on clocks."),
+    CLOCK_NOT_SYNCHRONIZED(
+            CheckArea.CLOCK, false, "The clock drifts away from the others. Safety does not depend on clocks."),
+    CLOCK_JUMPED(
+            CheckArea.CLOCK,
+            false,
+            "Times in logs and znodes are out of order. Sessions and leases use another clock."),
+    HEAP_ABOVE_LIMIT(
+            CheckArea.JAVA,
+            false,
+            "Java needs memory besides the heap. The kernel kills a process that exceeds the limit."),
+    HEAP_TOO_SMALL(
+            CheckArea.JAVA,
+            false,
+            "The server keeps all data in memory. It refuses more data at about a third of the heap."),
+    MAXBUFFER_ABOVE_HEAP(CheckArea.JAVA, true, "The server does not start, because one request could fill its heap."),
+    SWAP_IN_USE(
+            CheckArea.JAVA, false, "A server whose memory is on disk pauses for seconds, and loses its leadership."),
+    THROTTLED(CheckArea.JAVA, false, "The kernel stops a throttled server for up to 100 ms at a time."),
+    FEW_OPEN_FILES(
+            CheckArea.LIMITS,
+            false,
+            "Each connection needs a file. At the limit, the server cannot accept clients or write snapshots."),
+    NEAR_LIMIT(CheckArea.LIMITS, false, "At the limit, requests of clients fail."),
+    LIMIT_REACHED(CheckArea.LIMITS, true, "Requests of clients fail."),
+    DIFFERENT_MAXBUFFER(
+            CheckArea.LIMITS, false, "A request that works at one server closes the connection at another."),
+    OPEN_ROOT(
+            CheckArea.ACCESS,
+            false,
+            "The owner of the root can lock others out. By default, it can also download all data with the command snapshot."),
+    LISTED_HASH(CheckArea.ACCESS, false, "With the hash, a client can guess the password without asking the server."),
+    UNUSABLE_STORE(CheckArea.TLS, true, "The server does not start."),
+    KEY_MISMATCH(CheckArea.TLS, true, "Every handshake fails."),
+    CERTIFICATE_NOT_VALID(CheckArea.TLS, true, "Every handshake fails."),
+    CERTIFICATE_ENDS_SOON(CheckArea.TLS, false, "Every handshake fails after that day."),
+    HOST_NOT_IN_CERTIFICATE(
+            CheckArea.TLS, true, "The other servers compare the certificate with the server line, and refuse it."),
+    CERTIFICATE_NOT_TRUSTED(CheckArea.TLS, false, "A server with this trust store refuses the connection."),
+    REFUSED_WORD(
+            CheckArea.TOOLS, false, "A probe, an exporter or Solr asks for it, and gets no answer that it can use."),
+    UNREADY_PODS_HIDDEN(
+            CheckArea.KUBERNETES,
+            true,
+            "A pod is not ready without a quorum, and there is no quorum without the names of the pods."),
+    SHORT_GRACE(CheckArea.KUBERNETES, false, "Kubernetes kills the server while the others still need it."),
+    RUOK_AS_READINESS(
+            CheckArea.KUBERNETES,
+            false,
+            "The answer only says that the process runs. A rolling restart stops the next server too early.");
+
+    private final CheckArea area;
+    private final boolean isError;
+    private final String reason;
+
+    FindingKind(CheckArea area, boolean isError, String reason) {
+        this.area = area;
+        this.isError = isError;
+        this.reason = reason;
+    }
+
+    /** Returns the name in texts and in JSON. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public CheckArea area() {
+        return area;
+    }
+
+    /** Returns true if the server will not work, false for a warning. */
+    public boolean isError() {
+        return isError;
+    }
+
+    /** Returns the consequence of the mistake. */
+    public String reason() {
+        return reason;
+    }
+
+    /** Returns a finding of this kind. */
+    public DoctorFinding of(String problem, String advice, Fix... fix) {
+        return new DoctorFinding(this, null, problem, advice, List.of(fix));
+    }
+}

@@ -1,0 +1,63 @@
+package synod.feature.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A limit of a running server that is reached, or will be soon. The checks and the console show the same ones.
+ *
+ * @param text the observation, as a sentence
+ * @param advice the next step, as a sentence
+ */
+public record NearLimit(boolean isReached, String text, String advice) {
+    private static final double NEAR = 0.8;
+
+    /** A single connection is refused from two thirds of the limit on. */
+    private static final double NEAR_FOR_WATCHES = 0.55;
+
+    /**
+     * Returns the limits that need attention. Requests and replies are not among them, because they wait for room.
+     *
+     * @param figures the metrics of {@code mntr}
+     * @param ports the used part of the connections of each port, by its name
+     */
+    public static List<NearLimit> of(Map<String, Object> figures, Map<String, Double> ports) {
+        List<NearLimit> all = new ArrayList<>();
+        String onVoters = "raise -Xmx or synod.memory.dataMiB on all voters.";
+        add(all, figures, "data", NEAR, "writes that add data", "Delete znodes, or " + onVoters);
+        add(all, figures, "sessions", NEAR, "new sessions", "Find the client that opens them, or " + onVoters);
+        add(
+                all,
+                figures,
+                "watches",
+                NEAR_FOR_WATCHES,
+                "new watches",
+                "Find the client with the most, or raise -Xmx or synod.memory.watchesMiB.");
+        ports.forEach((port, used) -> {
+            if (used >= NEAR) {
+                all.add(new NearLimit(
+                        used >= 1,
+                        "The " + port + " port has " + (int) (100 * used) + " % of the connections that it may have.",
+                        "Find the client that opens them, or raise -Xmx and the limit of open files."));
+            }
+        });
+        return all;
+    }
+
+    private static void add(
+            List<NearLimit> all, Map<String, Object> figures, String use, double near, String refused, String advice) {
+        if (figures.get("synod_memory_" + use + "_bytes") instanceof Number bytes
+                && figures.get("synod_memory_" + use + "_limit_bytes") instanceof Number limit
+                && bytes.longValue() >= near * limit.longValue()) {
+            boolean isReached = bytes.longValue() >= limit.longValue();
+            String state = isReached ? "is full" : "is " + 100 * bytes.longValue() / limit.longValue() + " % full";
+            String reaction =
+                    isReached ? "The server refuses " + refused + "." : "The server will refuse " + refused + ".";
+            all.add(new NearLimit(
+                    isReached,
+                    "The memory for " + use + " (" + (limit.longValue() >> 20) + " MiB) " + state + ". " + reaction,
+                    advice));
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package synod.feature.mirror;
+
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
+import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import synod.replica.Replica;
+import synod.server.http.AdminAnswer;
+import synod.server.http.AdminArguments;
+import synod.server.http.AdminCommand;
+import synod.server.http.AdminRequest;
+import synod.server.http.AdminRole;
+import synod.server.http.AdminTokens;
+import synod.server.http.TokenFile;
+import synod.server.loop.MirrorInputs;
+import synod.server.loop.NodeHost;
+import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.SessionlessCaller;
+import synod.tree.Identity;
+import synod.tree.Paths;
+
+/** The HTTP routes of log shipping: the link of a mirror, the change stream, and the commands for operators. */
+// Ignore these futures: a failed write also closes the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class MirrorRoutes {
+    /** The path at which a source accepts links. */
+    static final String LINK = "/mirror";
+
+    static final String UNAVAILABLE =
+            "this server still loads its data, or its ensemble uses ZAB, which has no log shipping";
+
+    /** The maximum length of a message from a mirror. It has only paths and positions. */
+    private static final int MAX_REQUEST_BYTES = 4 << 20;
+
+    private static final int LOGIN_CHECK_SECONDS = 2;
+
+    /** This is below the limit of the HTTP server for lasting connections, so that readers cannot keep out mirrors. */
+    private static final int MAX_READERS = 64;
+
+    private final MirrorHost host;
+    private final NodeHost node;
+    private final ScheduledExecutorService loop;
+    private final TokenFile tokens;
+    private final ClientRules rules;
+    private final Semaphore readers = new Semaphore(MAX_READERS);
+
+    /** @param loop the event loop of the node */
+    public MirrorRoutes(
+            MirrorHost host, NodeHost node, ScheduledExecutorService loop, TokenFile tokens, ClientRules rules) {
+        this.host = host;
+        this.node = node;
+        this.loop = loop;
+        this.tokens = tokens;
+        this.rules = rules;
+    }
+
+    /**
+     * Returns all routes.
+     *
+     * @param reading protects a command that only reads figures
+     * @param only protects a command with a role
+     */
+    public List<AdminCommand> all(
+            UnaryOperator<AdminCommand.Handler> reading,
+            BiFunction<AdminRole, AdminCommand.Handler, AdminCommand.Handler> only) {
+        List<AdminCommand> all = new ArrayList<>(new MirrorCommands(this::inputs, loop).all(reading, only));
+        all.add(new AdminCommand(
+                List.of(LINK),
+                true,
+                only.apply(AdminRole.MIRROR, (request, then) -> then.accept(connection(request, this::acceptLink)))));
+        all.add(new AdminCommand(
+                List.of("/changes"),
+                true,
+                only.apply(AdminRole.VIEWER, (request, then) -> then.accept(changes(request)))));
+        return all;
+    }
+
+    /** Returns the way to the replica; null if there is none. For the event loop only. */
+    private @Nullable MirrorInputs inputs() {
+        return node.replica() instanceof Replica ? host.inputs() : null;
+    }
+
+    private interface Opening {
+        void open(HttpRequest request, Channel channel, MirrorInputs inputs);
+    }
+
+    /** Returns an answer that keeps the connection, until the caller's token is deleted. */
+    private AdminAnswer connection(AdminRequest request, Opening opening) {
+        MirrorInputs inputs = inputs();
+        if (inputs == null) {
+            return new AdminAnswer(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), Map.of(), UNAVAILABLE);
+        }
+        AdminTokens.Entry token = tokens.entryOf(request.authorization());
+        return AdminAnswer.ofConnection((http, channel) -> {
+            ScheduledFuture<?> check = channel.eventLoop()
+                    .scheduleAtFixedRate(
+                            () -> {
+                                if (token != null && !tokens.tokens().entries().contains(token)) {
+                                    channel.close();
+                                }
+                            },
+                            LOGIN_CHECK_SECONDS,
+                            LOGIN_CHECK_SECONDS,
+                            TimeUnit.SECONDS);
+            channel.closeFuture().addListener(closed -> check.cancel(false));
+            opening.open(http, channel, inputs);
+        });
+    }
+
+    private void acceptLink(HttpRequest http, Channel channel, MirrorInputs inputs) {
+        FullHttpRequest request = new DefaultFullHttpRequest(http.protocolVersion(), http.method(), http.uri());
+        request.headers().set(http.headers());
+        try {
+            new WebSocketServerHandshaker13(LINK, null, false, MAX_REQUEST_BYTES).handshake(channel, request);
+        } catch (WebSocketHandshakeException e) {
+            ChangeWriter.refuse(
+                    channel,
+                    HttpResponseStatus.BAD_REQUEST,
+                    Map.of("error", "this route is a WebSocket for mirrors. Other readers use /changes"));
+            return;
+        }
+        // Inputs run in order, so the dump task exists before the first message arrives.
+        LinkRelay dump = new LinkRelay(Runnable::run);
+        LinkChannel mirror = new LinkChannel(channel, inputs, dump, MAX_REQUEST_BYTES);
+        inputs.take(replica -> dump.connect(replica.mirrors().accept(LinkRelay.to(channel.eventLoop(), mirror))));
+    }
+
+    private AdminAnswer changes(AdminRequest request) {
+        return connection(request, (http, channel, inputs) -> {
+            try {
+                ChangeQuery query = ChangeQuery.of(
+                        new AdminArguments(request.arguments()), http.headers().get("Last-Event-ID"));
+                List<Identity> reader = reader(request, http.headers().get("Synod-Login"));
+                if (reader != null && !hasRequiredScheme(reader)) {
+                    ChangeWriter.refuse(
+                            channel,
+                            HttpResponseStatus.FORBIDDEN,
+                            Map.of(
+                                    "error",
+                                    "clients of this server must log in with one of "
+                                            + rules.requiredSchemes().stream()
+                                                    .map(Paths::text)
+                                                    .toList()
+                                            + ". Use a token with the role mirror, or the header Synod-Login for digest"));
+                } else if (readers.tryAcquire()) {
+                    channel.closeFuture().addListener(closed -> readers.release());
+                    new ChangeStream(query, rules.skipAcl() ? null : reader, channel, inputs, host.spareMemory())
+                            .start();
+                } else {
+                    ChangeWriter.refuse(
+                            channel,
+                            HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            Map.of("error", "this server has " + MAX_READERS + " readers of changes: use another one"));
+                }
+            } catch (IllegalArgumentException e) {
+                ChangeWriter.refuse(
+                        channel, HttpResponseStatus.BAD_REQUEST, Map.of("error", String.valueOf(e.getMessage())));
+            }
+        });
+    }
+
+    /** If the client port demands a login, an open access list does not mean that everyone may read. */
+    private boolean hasRequiredScheme(List<Identity> reader) {
+        return rules.requiredSchemes().isEmpty()
+                || new SessionlessCaller(reader, false).isSuper()
+                || reader.stream().map(Identity::scheme).anyMatch(rules.requiredSchemes()::contains);
+    }
+
+    /** Returns the identities whose permissions apply to a change stream; null if the caller may read everything. */
+    private @Nullable List<Identity> reader(AdminRequest request, @Nullable String login) {
+        AdminTokens.Entry token = tokens.entryOf(request.authorization());
+        if (token != null && token.role().includes(AdminRole.MIRROR)) {
+            return null;
+        }
+        String proof = token == null ? request.authorization() : login;
+        List<Identity> identities = new ArrayList<>(identities(request, "ip", ""));
+        if (proof != null) {
+            String[] parts = proof.split(" ", 2);
+            List<Identity> proved = identities(request, parts[0], parts[parts.length - 1]);
+            if (proved.isEmpty()) {
+                throw new IllegalArgumentException("the header Synod-Login must look like \"digest user:password\"");
+            }
+            identities.addAll(proved);
+        }
+        return identities;
+    }
+
+    private List<Identity> identities(AdminRequest request, String scheme, String credentials) {
+        return SessionlessCaller.of(
+                        rules,
+                        Paths.of(request.address()),
+                        Paths.of(scheme),
+                        Paths.of(AdminRequest.decoded(credentials)))
+                .identities();
+    }
+}

@@ -1,0 +1,249 @@
+package synod.server;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import synod.feature.audit.AuditLog;
+import synod.kernel.Bytes;
+import synod.replica.Node;
+import synod.server.http.AddressDelays;
+import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCommand;
+import synod.server.http.AdminRequest;
+import synod.server.http.AdminRole;
+import synod.server.http.AdminTokens;
+import synod.server.http.TokenFile;
+import synod.server.loop.Background;
+import synod.server.loop.NodeHost;
+import synod.server.loop.Sockets;
+import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.SessionlessCaller;
+import synod.service.zookeeper.tree.Tree;
+
+/**
+ * Authorization of HTTP commands. A caller logs in with the header {@code Authorization}: {@code Bearer} and a token, or a
+ * ZooKeeper scheme and its credentials. A token has a role, and the super user is an administrator. Other identities count only
+ * for {@link #ofRootOwners}, because any client can make itself the owner of an open root. For the event loop only.
+ */
+// Ignore the future of a delayed check: the caller gets no answer if the loop ends.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class AdminCallers {
+    private static final int UNAUTHORIZED = 401;
+    private static final int FORBIDDEN = 403;
+    private static final int BUSY = 429;
+    private static final int UNAVAILABLE = 503;
+    private static final int DELAY_MILLIS = 1_000;
+    private static final int MAX_DELAYED = 1_024;
+
+    /** The values of the header {@code Host} that no name server controls. */
+    private static final Pattern LITERAL_HOST = Pattern.compile("(localhost|[0-9.]*|\\[.*\\])(:[0-9]*)?");
+
+    /** @param user the name for the audit log; null if it is unknown */
+    private record Decision(
+            @Nullable AdminAnswer refusal, @Nullable String user) {}
+
+    /** @param takesRootOwners true if all permissions on the root znode may replace the role */
+    private record Need(AdminRole role, boolean takesRootOwners) {}
+
+    private final ClientRules rules;
+    private final AdminAccess access;
+    private final NodeHost node;
+    private final Sockets sockets;
+    private final TokenFile tokens;
+    private final Background background;
+    private final @Nullable AuditLog audit;
+    private final AddressDelays delays = new AddressDelays();
+    private int delayed;
+
+    /** @param audit receives protected commands and failed logins; null for none */
+    AdminCallers(
+            ServerConfiguration configuration,
+            NodeHost node,
+            Sockets sockets,
+            TokenFile tokens,
+            Background background,
+            @Nullable AuditLog audit) {
+        this.rules = configuration.rules();
+        this.access = configuration.access();
+        this.node = node;
+        this.sockets = sockets;
+        this.tokens = tokens;
+        this.background = background;
+        this.audit = audit;
+    }
+
+    /** Returns a handler that checks the role of each caller first. */
+    AdminCommand.Handler only(AdminRole needed, AdminCommand.Handler handler) {
+        return guarded(new Need(needed, false), handler);
+    }
+
+    /** Returns a handler for operators, and for the callers that ZooKeeper accepts: those with all permissions on the root. */
+    AdminCommand.Handler ofRootOwners(AdminCommand.Handler handler) {
+        return guarded(new Need(AdminRole.OPERATOR, true), handler);
+    }
+
+    private AdminCommand.Handler guarded(Need needed, AdminCommand.Handler handler) {
+        return (request, then) -> check(request, needed, then, () -> handler.handle(request, then));
+    }
+
+    /** Returns a handler for a command of ZooKeeper that everyone may use, unless the configuration forbids it. */
+    AdminCommand.Handler reading(AdminCommand.Handler handler) {
+        return access.isOpen() ? handler : only(AdminRole.VIEWER, handler);
+    }
+
+    /**
+     * Returns a handler for a reading command whose answer has protected names.
+     *
+     * @param reduced answers without these names, to callers without a valid login
+     */
+    AdminCommand.Handler reading(AdminCommand.Handler full, AdminCommand.Handler reduced) {
+        if (!access.isOpen()) {
+            return only(AdminRole.VIEWER, full);
+        }
+        Need viewer = new Need(AdminRole.VIEWER, false);
+        return (request, then) -> {
+            if (request.authorization() == null) {
+                reduced.handle(request, then);
+            } else {
+                check(request, viewer, refusal -> reduced.handle(request, then), () -> full.handle(request, then));
+            }
+        };
+    }
+
+    private void check(AdminRequest request, Need needed, Consumer<AdminAnswer> then, Runnable allowed) {
+        if (request.authorization() != null && delays.isDelayed(request.address(), System.nanoTime())) {
+            delay(then, () -> decide(request, needed, then, allowed));
+        } else if (request.authorization() != null && tokens.entryOf(request.authorization()) == null) {
+            // The token may be new.
+            boolean isQueued = background.offer(() -> {
+                tokens.reload();
+                sockets.loop().execute(() -> decide(request, needed, then, allowed));
+            });
+            if (!isQueued) {
+                then.accept(busy());
+            }
+        } else {
+            decide(request, needed, then, allowed);
+        }
+    }
+
+    private void delay(Consumer<AdminAnswer> then, Runnable check) {
+        if (delayed == MAX_DELAYED) {
+            then.accept(busy());
+            return;
+        }
+        delayed++;
+        Runnable later = () -> {
+            delayed--;
+            check.run();
+        };
+        sockets.loop().schedule(later, DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static AdminAnswer busy() {
+        return new AdminAnswer(
+                BUSY, Map.of("code", "busy"), "this server checks too many logins: try again in a moment");
+    }
+
+    private void decide(AdminRequest request, Need needed, Consumer<AdminAnswer> then, Runnable allowed) {
+        Node replica = node.replica();
+        if (replica == null && request.authorization() != null) {
+            // The login may be right. A 401 would end it in the console.
+            then.accept(new AdminAnswer(
+                    UNAVAILABLE, Map.of("code", "unavailable"), "this server loads its data: try again in a moment"));
+            return;
+        }
+        Decision decision = decide(request, needed, replica);
+        AdminAnswer refusal = decision.refusal;
+        if (refusal != null && request.authorization() != null) {
+            delays.onFailure(request.address(), System.nanoTime());
+        }
+        if (audit != null && (refusal != null || needed.role != AdminRole.VIEWER)) {
+            audit.onCommand(decision.user, request.address(), "admin." + request.name(), refusal == null);
+        }
+        if (refusal == null) {
+            allowed.run();
+        } else {
+            then.accept(refusal);
+        }
+    }
+
+    private Decision decide(AdminRequest request, Need needed, @Nullable Node replica) {
+        String authorization = request.authorization();
+        if (authorization == null || replica == null) {
+            return new Decision(refused(request, UNAUTHORIZED, "Auth info is missing for the command"), null);
+        }
+        AdminTokens.Entry token = tokens.entryOf(authorization);
+        if (token != null) {
+            boolean isEnough = token.role().includes(needed.role);
+            String error = "Not authorized: " + request.name() + " needs the role " + needed.role
+                    + ", and the token of " + token.name() + " has the role " + token.role();
+            return new Decision(isEnough ? null : refused(request, FORBIDDEN, error), token.name());
+        }
+        String[] parts = AdminRequest.decoded(authorization).split(" ", -1);
+        if (needed.takesRootOwners
+                && parts[0].equals("ip")
+                && !LITERAL_HOST
+                        .matcher(request.headers().getOrDefault("host", ""))
+                        .matches()) {
+            // This scheme has no secret, and a foreign page can point its own name at this server (DNS rebinding).
+            String error = "Not authorized: a login by address needs the IP address of this server in the URL, not a"
+                    + " name. Or use a token (bin/synod token)";
+            return new Decision(refused(request, FORBIDDEN, error), request.address());
+        }
+        SessionlessCaller caller = SessionlessCaller.of(
+                rules, bytes(request.address()), bytes(parts[0]), bytes(parts.length == 2 ? parts[1] : ""));
+        if (parts.length > 2 || !caller.isKnown()) {
+            return new Decision(refused(request, UNAUTHORIZED, "Not authenticated"), null);
+        }
+        String user = parts[0].equals("digest") ? userOf(parts[parts.length - 1]) : request.address();
+        return new Decision(caller.isSuper() ? null : refusal(request, needed, caller, replica.tree()), user);
+    }
+
+    /** Returns the name before the colon. Text without a colon may be a password, and must not get into the log. */
+    private static @Nullable String userOf(String credentials) {
+        int colon = credentials.indexOf(':');
+        return colon < 0 ? null : credentials.substring(0, colon);
+    }
+
+    /** Returns the refusal of an identity other than the super user; null if it may use the command. */
+    private @Nullable AdminAnswer refusal(AdminRequest request, Need needed, SessionlessCaller caller, Tree tree) {
+        String advice = "a token with the role " + needed.role + " (bin/synod token) or the super user";
+        if (!needed.takesRootOwners) {
+            return refused(
+                    request,
+                    FORBIDDEN,
+                    "Not authorized: " + request.name() + " needs " + advice + ". No ACL gives this right");
+        }
+        if (new SessionlessCaller(List.of(), false).ownsRoot(tree)) {
+            return refused(
+                    request,
+                    FORBIDDEN,
+                    "Not authorized: everyone has all permissions on the root znode, so this login proves nothing. Use a"
+                            + " token (bin/synod token) or the super user");
+        }
+        if (!new SessionlessCaller(caller.identities(), false).ownsRoot(tree)) {
+            return refused(request, FORBIDDEN, "Not authorized");
+        }
+        String setting = access.againstRootOwners();
+        return setting == null
+                ? null
+                : refused(
+                        request,
+                        FORBIDDEN,
+                        "Not authorized: with " + setting + ", " + request.name() + " needs " + advice);
+    }
+
+    /** Returns an error with the name that the caller used, as ZooKeeper does for these commands only. */
+    private static AdminAnswer refused(AdminRequest request, int status, String error) {
+        return new AdminAnswer(status, Map.of("command", request.name()), error);
+    }
+
+    private static Bytes bytes(String text) {
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,124 @@
+package synod.server;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.kernel.Bytes;
+import synod.replica.Status;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCommand;
+import synod.server.http.AdminRequest;
+import synod.server.http.AdminSettings;
+import synod.server.http.AdminStream;
+import synod.server.loop.Backups;
+import synod.server.loop.NodeHost;
+
+/**
+ * HTTP commands for snapshots. The caller must authenticate with the header {@code Authorization}: a scheme, a space
+ * and the credentials. It needs the role operator or, as in ZooKeeper, all permissions on the root znode.
+ */
+final class BackupCommands {
+    private static final Logger log = LoggerFactory.getLogger("admin");
+    private static final long MILLISECOND = 1_000_000L;
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int FAILED = 500;
+    private static final int UNAVAILABLE = 503;
+
+    private final ServerConfiguration configuration;
+    private final NodeHost node;
+    private boolean hasGivenSnapshot;
+    private long lastSnapshotNanos;
+
+    BackupCommands(ServerConfiguration configuration, NodeHost node) {
+        this.configuration = configuration;
+        this.node = node;
+    }
+
+    List<AdminCommand> all(AdminCallers callers) {
+        return List.of(
+                new AdminCommand(List.of("snapshot", "snap"), false, callers.ofRootOwners(this::snapshot)),
+                new AdminCommand(List.of("restore", "rest"), false, true, 0, callers.ofRootOwners(this::restore)));
+    }
+
+    private void snapshot(AdminRequest request, Consumer<AdminAnswer> then) {
+        AdminSettings settings = configuration.admin();
+        if (node.protocol() == ServerProtocol.ZAB) {
+            log.warn("refused a request for a snapshot: there are no backups with ZAB. Stop one server and copy"
+                    + " its data folder, or run synod migrate switch first");
+            then.accept(AdminAnswer.ofStatus(UNAVAILABLE));
+        } else if (settings == null || !settings.givesSnapshots()) {
+            log.warn("refused a request for a snapshot: admin.snapshot.enabled is false");
+            then.accept(AdminAnswer.ofStatus(UNAVAILABLE));
+        } else if (!isDue(settings.snapshotIntervalMillis() * MILLISECOND)) {
+            log.warn("refused a request for a snapshot: the last one was less than admin.rateLimiterIntervalInMS ago");
+            then.accept(AdminAnswer.ofStatus(TOO_MANY_REQUESTS));
+        } else {
+            String streaming = request.arguments().get("streaming");
+            boolean isStreaming = streaming == null || Boolean.parseBoolean(streaming);
+            node.backups().request(snapshot -> then.accept(answer(snapshot, isStreaming)));
+        }
+    }
+
+    private long ensembleId() {
+        Status status = node.status();
+        return status == null ? 0 : status.ensembleId();
+    }
+
+    private boolean isDue(long intervalNanos) {
+        long now = node.clientEvents().now();
+        if (hasGivenSnapshot && now - lastSnapshotNanos < intervalNanos) {
+            return false;
+        }
+        hasGivenSnapshot = true;
+        lastSnapshotNanos = now;
+        return true;
+    }
+
+    private AdminAnswer answer(Backups.@Nullable Snapshot snapshot, boolean isStreaming) {
+        if (snapshot == null) {
+            log.warn(
+                    "cannot take the requested snapshot: the disk is full, or this server reloads its data. Try again, or"
+                            + " ask another server");
+            return AdminAnswer.ofStatus(FAILED);
+        }
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("last_zxid", "0x" + Long.toHexString(snapshot.zxid()));
+        headers.put("snapshot_size", Long.toString(snapshot.length()));
+        headers.put("synod_ensemble", Long.toHexString(ensembleId()));
+        if (isStreaming) {
+            return AdminAnswer.ofHeaders(headers, new SnapshotStream(snapshot));
+        }
+        snapshot.close();
+        return AdminAnswer.ofHeaders(headers, null);
+    }
+
+    /** Refuses every request, because one server cannot replace the data of the ensemble. */
+    private void restore(AdminRequest request, Consumer<AdminAnswer> then) {
+        log.warn("refused a request to restore a snapshot: a running ensemble keeps its data. To start a new ensemble"
+                + " from a snapshot, use bin/synod seed");
+        then.accept(AdminAnswer.ofStatus(UNAVAILABLE));
+    }
+
+    /** Body of an answer that is read from the file of a snapshot. */
+    private record SnapshotStream(Backups.Snapshot snapshot) implements AdminStream {
+        @Override
+        public long length() {
+            return snapshot.length();
+        }
+
+        @Override
+        public void read(long offset, int max, Consumer<Bytes> then) {
+            snapshot.read(offset, max, then);
+        }
+
+        @Override
+        public void close() {
+            snapshot.close();
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package synod.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.feature.backup.BackupFolder;
+import synod.feature.backup.BackupName;
+import synod.feature.backup.BackupWriter;
+import synod.feature.backup.TransferException;
+import synod.replica.Status;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.loop.Background;
+import synod.server.loop.Backups;
+import synod.server.loop.NodeHost;
+import synod.server.loop.Sockets;
+
+/**
+ * Takes backups on a schedule. The leader does it, and tells the others, so that the next leader continues the schedule.
+ * For the event loop only; a thread of its own writes the files.
+ */
+final class BackupSchedule implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger("backup");
+    private static final int PIECE_BYTES = 1 << 20;
+    private static final long RETRY_MILLIS = 600_000;
+    private static final long STALLED_MILLIS = 60_000;
+
+    /** A backup in progress. Only the thread of the files uses the writer. */
+    private record Copy(Backups.Snapshot snapshot, BackupWriter writer, BackupName name) {}
+
+    private final BackupSettings settings;
+    private final NodeHost node;
+    private final Sockets sockets;
+    private final DiskSpace disks;
+    private final Background files = new Background("synod-backup");
+    private final AtomicLong failures = new AtomicLong();
+    private boolean isScanned;
+    private boolean isRunning;
+    private long lastMillis;
+    private long notBeforeMillis;
+    private long progressMillis;
+
+    BackupSchedule(BackupSettings settings, NodeHost node, Sockets sockets, DiskSpace disks) {
+        this.disks = disks;
+        this.settings = settings;
+        this.node = node;
+        this.sockets = sockets;
+        files.execute(this::scan);
+    }
+
+    private void scan() {
+        long newest = 0;
+        try {
+            Files.createDirectories(settings.folder());
+            List<BackupFolder.Entry> found = BackupFolder.list(settings.folder());
+            newest = found.isEmpty() ? 0 : found.get(0).name().timeMillis();
+        } catch (IOException | TransferException e) {
+            log.error("cannot use the folder of synod.backup.dir: {}", e.getMessage());
+        }
+        long last = newest;
+        sockets.loop().execute(() -> {
+            isScanned = true;
+            lastMillis = Math.max(lastMillis, last);
+        });
+    }
+
+    /** Returns the time of the last backup that this server made, in milliseconds since 1970; 0 for none. */
+    long lastMillis() {
+        return lastMillis;
+    }
+
+    /** Returns the number of failed backups since the start. Any thread may call it. */
+    long failures() {
+        return failures.get();
+    }
+
+    /**
+     * Begins a backup if it is time for one.
+     *
+     * @param knownMillis the time of the last backup that any server made
+     */
+    void tick(long wallMillis, long knownMillis) {
+        if (isRunning && wallMillis - progressMillis > STALLED_MILLIS) {
+            isRunning = false;
+            fail(wallMillis, "this server has reloaded its data");
+        }
+        Status status = node.status();
+        boolean leads = status != null
+                && status.serving()
+                && (status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE);
+        boolean isDue = wallMillis - Math.max(lastMillis, knownMillis) >= settings.everyMillis();
+        if (status != null && leads && isScanned && !isRunning && isDue && wallMillis >= notBeforeMillis) {
+            if (node.protocol() == ServerProtocol.ZAB) {
+                fail(wallMillis, "there are no backups with ZAB: run synod migrate switch");
+                return;
+            }
+            isRunning = true;
+            progressMillis = wallMillis;
+            long ensemble = status.ensembleId();
+            node.backups().request(snapshot -> begin(snapshot, ensemble, wallMillis));
+        }
+    }
+
+    private void begin(Backups.@Nullable Snapshot snapshot, long ensemble, long wallMillis) {
+        if (snapshot == null) {
+            isRunning = false;
+            fail(wallMillis, "the disk is full, or this server reloads its data");
+            return;
+        }
+        BackupName name = new BackupName(ensemble, snapshot.zxid(), wallMillis);
+        files.execute(() -> {
+            String shortage = shortage(snapshot.length());
+            if (shortage != null) {
+                sockets.loop().execute(() -> end(snapshot, name, shortage));
+                return;
+            }
+            try {
+                BackupWriter writer = BackupWriter.open(settings.folder().resolve(name.toString()));
+                sockets.loop().execute(() -> read(new Copy(snapshot, writer, name), 0));
+            } catch (TransferException e) {
+                sockets.loop().execute(() -> end(snapshot, name, e.getMessage()));
+            }
+        });
+    }
+
+    /** Returns the problem if a backup of this length would take space that the journal and the snapshots need, or null. */
+    private @Nullable String shortage(long length) {
+        try {
+            long reserve = disks.reserveAt(settings.folder());
+            if (reserve == 0 || Volume.storeOf(settings.folder()).getUsableSpace() - length >= reserve) {
+                return null;
+            }
+            return "it would leave less than the " + (reserve >> 20) + " MiB that the data needs on the same disk."
+                    + " Lower synod.backup.keep, or move synod.backup.dir to another disk";
+        } catch (IOException e) {
+            return "cannot measure the free space of synod.backup.dir: " + e.getMessage();
+        }
+    }
+
+    private void read(Copy copy, long offset) {
+        progressMillis = node.clientEvents().wallMillis();
+        copy.snapshot.read(
+                offset,
+                PIECE_BYTES,
+                piece -> files.execute(() -> {
+                    String problem = null;
+                    boolean isLast = piece.length() == 0 || offset + piece.length() == copy.snapshot.length();
+                    try {
+                        copy.writer.write(piece);
+                        if (isLast) {
+                            copy.writer.commit(copy.snapshot.length());
+                            prune(copy.name);
+                        }
+                    } catch (TransferException e) {
+                        problem = String.valueOf(e.getMessage());
+                    }
+                    if (isLast || problem != null) {
+                        copy.writer.close();
+                        String result = problem;
+                        sockets.loop().execute(() -> end(copy.snapshot, copy.name, result));
+                    } else {
+                        sockets.loop().execute(() -> read(copy, offset + piece.length()));
+                    }
+                }));
+    }
+
+    private void prune(BackupName newest) throws TransferException {
+        BackupFolder.deleteUnfinished(settings.folder(), newest);
+        long oldest = settings.keepDays() == 0
+                ? Long.MIN_VALUE
+                : newest.timeMillis() - TimeUnit.DAYS.toMillis(settings.keepDays());
+        for (Path old : BackupFolder.prune(settings.folder(), newest.ensemble(), settings.keep(), oldest)) {
+            log.info("deleted the old backup {}", old.getFileName());
+        }
+    }
+
+    private void end(Backups.Snapshot snapshot, BackupName name, @Nullable String problem) {
+        snapshot.close();
+        isRunning = false;
+        if (problem == null) {
+            lastMillis = name.timeMillis();
+            log.info("saved the backup {}", settings.folder().resolve(name.toString()));
+        } else {
+            fail(name.timeMillis(), problem);
+        }
+    }
+
+    private void fail(long wallMillis, @Nullable String problem) {
+        failures.incrementAndGet();
+        notBeforeMillis = wallMillis + Math.min(RETRY_MILLIS, settings.everyMillis());
+        log.error("no backup: {}. The next try is in {} s", problem, (notBeforeMillis - wallMillis) / 1000);
+    }
+
+    @Override
+    public void close() {
+        files.close();
+    }
+}

@@ -1,0 +1,330 @@
+package synod.server;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.client.text.TypedText;
+import synod.feature.backup.TransferException;
+import synod.feature.backup.VoterFolder;
+import synod.kernel.NodeId;
+import synod.server.files.DurableFile;
+
+/**
+ * Data folders of one server. They are locked while the server runs.
+ *
+ * <pre>
+ * dataDir/myid                   this server's number, written by the operator
+ * dataDir/synod/lock             locked by the running server; contains its process id
+ * dataDir/synod/format           "synod data folder", "format 3", "server N"
+ * dataDir/synod/snapshots/       snapshots of the state
+ * dataLogDir/synod/journal/      promises and accepted values; dataLogDir has its own lock if it is another folder
+ * dataLogDir/synod/changes/      the change log, if this ensemble has mirrors or readers of changes
+ * dataLogDir/synod/relay/        the relay logs, if this ensemble is a mirror
+ * </pre>
+ */
+final class DataFolder implements AutoCloseable {
+    /** The layout version that this release writes and reads. */
+    static final int FORMAT = 3;
+
+    private static final String TITLE = "synod data folder";
+    private static final String EXCHANGE = "exchange";
+
+    /** The number of a server that has never been in an ensemble. */
+    private static final NodeId ALONE = NodeId.of(1);
+
+    private final Path snapshots;
+    private final Path journal;
+    private final Path root;
+    private final NodeId server;
+    private final List<FileChannel> locks;
+
+    private DataFolder(Path root, NodeId server, Path snapshots, Path journal, List<FileChannel> locks) {
+        this.root = root;
+        this.server = server;
+        this.snapshots = snapshots;
+        this.journal = journal;
+        this.locks = locks;
+    }
+
+    /**
+     * Opens the folders and creates the missing ones.
+     *
+     * @param expected the number of this server; null for a server alone, which uses the number stored in the folder
+     * @throws DataFolderException if the folders are in use, cannot be accessed, or belong to another server or format
+     */
+    static DataFolder open(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
+        try {
+            refuseApacheData(dataDirectory, expected != null);
+        } catch (IOException | TransferException e) {
+            throw new DataFolderException("the data folder " + dataDirectory + " cannot be opened: " + e);
+        }
+        return openBesideApache(dataDirectory, journalDirectory, expected);
+    }
+
+    /** Opens the folders as {@link #open} does, also if they have data of Apache ZooKeeper. */
+    static DataFolder openBesideApache(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
+        List<FileChannel> locks = new ArrayList<>();
+        try {
+            Path root = dataDirectory.resolve("synod");
+            Files.createDirectories(root);
+            locks.add(lock(root));
+            Path journalRoot = journalDirectory.resolve("synod");
+            Files.createDirectories(journalRoot);
+            if (!Files.isSameFile(root, journalRoot)) {
+                locks.add(lock(journalRoot));
+            }
+            refuseStrayJournal(root, journalRoot);
+            NodeId server = checkFormat(root, expected);
+            Path snapshots = Files.createDirectories(root.resolve("snapshots"));
+            Path journal = Files.createDirectories(journalRoot.resolve("journal"));
+            return new DataFolder(root, server, snapshots, journal, locks);
+        } catch (AccessDeniedException e) {
+            closeAll(locks);
+            throw new DataFolderException("no permission to write to " + e.getFile()
+                    + ": grant it to the user of this process, or choose another dataDir");
+        } catch (IOException e) {
+            closeAll(locks);
+            throw new DataFolderException("the data folder " + dataDirectory + " cannot be opened: " + e);
+        } catch (DataFolderException e) {
+            closeAll(locks);
+            throw e;
+        }
+    }
+
+    /** Returns the text of {@code myid}, or null if the file does not exist. */
+    static @Nullable String readMyId(Path dataDirectory) {
+        Path file = dataDirectory.resolve("myid");
+        try {
+            // As in ZooKeeper, only the first line counts, so a comment after it may have any encoding.
+            String text = TypedText.readProperties(file);
+            return text.substring(0, Math.min(text.length(), 64));
+        } catch (NoSuchFileException e) {
+            return null;
+        } catch (IOException e) {
+            throw new DataFolderException(file + " cannot be read: " + e);
+        }
+    }
+
+    /**
+     * Creates the snapshot folder of a new server.
+     *
+     * @throws DataFolderException if a server has already used the folder
+     */
+    static Path forSeed(Path dataDirectory, Path journalDirectory) {
+        try {
+            for (Path used : List.of(dataDirectory.resolve("synod"), journalDirectory.resolve("synod"))) {
+                if (Files.exists(used)) {
+                    throw new DataFolderException(used
+                            + " exists already: only a new server can be seeded. Choose another folder, or stop its"
+                            + " server and delete the folder if its data is no longer needed");
+                }
+            }
+            return Files.createDirectories(dataDirectory.resolve("synod").resolve("snapshots"));
+        } catch (IOException e) {
+            throw new DataFolderException("the data folder " + dataDirectory + " cannot be created: " + e);
+        }
+    }
+
+    /** Refuses a seed together with the journal of an earlier server, because they do not belong together. */
+    private static void refuseStrayJournal(Path root, Path journalRoot) throws IOException {
+        boolean isFirstStart = !Files.exists(root.resolve("format"));
+        if (isFirstStart && hasFiles(root.resolve("snapshots")) && hasFiles(journalRoot.resolve("journal"))) {
+            throw new DataFolderException(root + " has the snapshot of a new server, but " + journalRoot
+                    + " has the journal of an earlier one: set dataLogDir to an empty folder");
+        }
+    }
+
+    private static boolean hasFiles(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.findAny().isPresent();
+        }
+    }
+
+    private static void refuseApacheData(Path dataDirectory, boolean isMember) throws IOException, TransferException {
+        if (isOfZooKeeperAlone(dataDirectory) && !new VoterFolder(dataDirectory, dataDirectory).isBlocked()) {
+            String direct = isMember
+                    ? "set synod.protocol=zab (see synod migrate --help); synod.import is only for a server alone"
+                    : "set synod.import=auto";
+            throw new DataFolderException(dataDirectory.resolve("version-2")
+                    + " has data of Apache ZooKeeper. To use it, "
+                    + direct + ". Or stop all ZooKeeper servers, run \"synod snapshot import --from " + dataDirectory
+                    + " -o zk.backup\" on one of them, and \"synod seed --from zk.backup --data-dir " + dataDirectory
+                    + "\" on every voter. To start without data, choose another dataDir");
+        }
+    }
+
+    /** Returns true if the folder has data of ZooKeeper, and no Synod server has used it or was prepared for it. */
+    static boolean isOfZooKeeperAlone(Path dataDirectory) throws IOException {
+        Path root = dataDirectory.resolve("synod");
+        return hasFiles(dataDirectory.resolve("version-2"))
+                && (!Files.exists(root) || hasUnfinishedSeed(root) || isUnused(root));
+    }
+
+    /** Returns true after an export, or after a takeover that has failed. */
+    private static boolean isUnused(Path root) throws IOException {
+        return Files.exists(root.resolveSibling("version-2/currentEpoch")) && !hasFiles(root.resolve("snapshots"));
+    }
+
+    /** Returns true if the process that prepared the folder has ended before it was done. */
+    private static boolean hasUnfinishedSeed(Path root) throws IOException {
+        Path snapshots = root.resolve("snapshots");
+        if (Files.exists(root.resolve("format")) || !Files.isDirectory(snapshots)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(snapshots)) {
+            return files.noneMatch(file -> file.getFileName().toString().matches("snapshot-[0-9a-f]{16}-[0-9a-f]{16}"));
+        }
+    }
+
+    /** Deletes what {@link #forSeed} and an unfinished seed have left. */
+    static void deleteUnfinishedSeed(Path dataDirectory) throws IOException {
+        Path root = dataDirectory.resolve("synod");
+        if (Files.exists(root) && hasUnfinishedSeed(root)) {
+            try (Stream<Path> files = Files.walk(root)) {
+                for (Path file :
+                        files.sorted(java.util.Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    // The channel holds the lock, so it stays open until the folder is closed.
+    @SuppressWarnings("resource")
+    private static FileChannel lock(Path root) throws IOException {
+        Path file = root.resolve("lock");
+        FileChannel channel =
+                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        FileLock lock;
+        try {
+            lock = channel.tryLock();
+        } catch (OverlappingFileLockException e) {
+            lock = null;
+        }
+        if (lock == null) {
+            String owner = Files.readString(file).strip();
+            channel.close();
+            throw new DataFolderException("the data folder " + root + " is in use"
+                    + (owner.isEmpty() ? "" : " by process " + owner)
+                    + ": stop that server, or choose another dataDir");
+        }
+        channel.truncate(0);
+        ByteBuffer text = ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII));
+        while (text.hasRemaining()) {
+            channel.write(text);
+        }
+        return channel;
+    }
+
+    /** Returns the number of the server that the folder belongs to. */
+    private static NodeId checkFormat(Path root, @Nullable NodeId expected) throws IOException {
+        Path file = root.resolve("format");
+        if (!Files.exists(file)) {
+            NodeId server = expected == null ? ALONE : expected;
+            DurableFile.of(file).replace(TITLE + "\nformat " + FORMAT + "\nserver " + server.value() + "\n");
+            return server;
+        }
+        List<String> lines =
+                Files.size(file) > 1024 ? List.of() : Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+        if (lines.size() < 3 || !TITLE.equals(lines.get(0)) || !lines.get(2).matches("server [0-9]{1,5}")) {
+            throw new DataFolderException(
+                    file + " is damaged: it must have the three lines \"" + TITLE + "\", \"format " + FORMAT
+                            + "\" and \"server " + (expected == null ? "N" : expected.value())
+                            + "\". Restore them if the folder belongs to this server");
+        }
+        if (!("format " + FORMAT).equals(lines.get(1))) {
+            throw new DataFolderException("the data folder " + root + " has " + lines.get(1)
+                    + ", but this release reads format " + FORMAT
+                    + " only. Start the release that wrote it. To move the data to this release, take a backup there and"
+                    + " use bin/synod seed here");
+        }
+        NodeId server = NodeId.of(Integer.parseInt(lines.get(2).substring("server ".length())));
+        if (expected != null && !server.equals(expected)) {
+            throw new DataFolderException("the data folder " + root + " was written by " + lines.get(2)
+                    + ", but this is server " + expected.value()
+                    + ": correct myid, or choose another dataDir. A server must not use the journal of another one");
+        }
+        return server;
+    }
+
+    /** Returns the number of the server that the folder belongs to. */
+    NodeId server() {
+        return server;
+    }
+
+    /** Renames the folders of the journal and of the snapshots, and creates empty ones durably. */
+    void setAside() throws IOException {
+        String suffix = ".old-" + System.currentTimeMillis();
+
+        for (Path folder : List.of(snapshots, journal)) {
+            if (hasFiles(folder)) {
+                Files.move(folder, Path.of(folder + suffix));
+            }
+            Files.createDirectories(folder);
+            DurableFile.sync(folder.resolve(".."));
+            DurableFile.sync(folder.resolve("../.."));
+        }
+    }
+
+    /** Returns true if the journal has files that are no leftovers of an interrupted takeover or export. */
+    boolean hasOwnData() throws IOException {
+        return (hasFiles(journal) || hasFiles(snapshots)) && !Files.exists(root.resolve(EXCHANGE));
+    }
+
+    /** Marks the time in which both Synod and Apache ZooKeeper have files with the same data. */
+    void markExchange(boolean isOpen) throws IOException {
+        if (isOpen) {
+            Files.writeString(root.resolve(EXCHANGE), "");
+        } else {
+            Files.deleteIfExists(root.resolve(EXCHANGE));
+        }
+        DurableFile.sync(root);
+    }
+
+    /** Returns the folder of the snapshots. */
+    Path snapshots() {
+        return snapshots;
+    }
+
+    /** Returns the folder of the journal. */
+    Path journal() {
+        return journal;
+    }
+
+    /** Returns the Synod folder in {@code dataDir}. */
+    Path root() {
+        return root;
+    }
+
+    @Override
+    public void close() {
+        closeAll(locks);
+    }
+
+    private static void closeAll(List<FileChannel> channels) {
+        for (FileChannel channel : channels) {
+            try {
+                channel.close();
+            } catch (IOException e) {
+                // Continue: the operating system releases the lock when the process ends.
+                org.slf4j.LoggerFactory.getLogger(DataFolder.class).debug("closing a lock file", e);
+            }
+        }
+        channels.clear();
+    }
+}

@@ -1,0 +1,235 @@
+package synod.server;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import synod.feature.backup.TransferException;
+import synod.feature.backup.VoterFolder;
+import synod.feature.doctor.CheckArea;
+import synod.feature.doctor.CheckedMachine;
+import synod.feature.doctor.ConfigurationChecks;
+import synod.feature.doctor.Doctor;
+import synod.feature.doctor.DoctorReport;
+import synod.feature.doctor.FindingKind;
+import synod.feature.doctor.ProcessState;
+import synod.feature.doctor.ServerSetup;
+import synod.feature.doctor.ServerSetup.OwnPort;
+import synod.kernel.HostPort;
+import synod.members.ServerList;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.security.TlsSettings;
+
+/** Checks of a configuration file and of this machine, from outside the process of the server. */
+public final class DoctorCommand {
+    /** The heap that {@code bin/synod} gives to a server. */
+    private static final long DEFAULT_HEAP_BYTES = 1L << 30;
+
+    private static final Pattern HEAP = Pattern.compile("-Xmx([0-9]{1,12})([kKmMgG]?)");
+
+    private DoctorCommand() {}
+
+    /**
+     * Checks a server, which may be running.
+     *
+     * @param file its configuration; null for the built-in one
+     * @param javaOptions the options with which the server would start
+     */
+    public static DoctorReport check(@Nullable Path file, List<String> javaOptions, CheckedMachine machine) {
+        String text;
+        try {
+            text = file == null ? Main.ALONE : PropertiesText.read(file);
+        } catch (IOException e) {
+            return unreadable(file, e);
+        }
+        return check(text, javaOptions, machine);
+    }
+
+    private static DoctorReport unreadable(@Nullable Path file, IOException e) {
+        String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+        String problem = e instanceof NoSuchFileException
+                ? "There is no file " + file + "."
+                : file + " cannot be read: " + reason + ".";
+        return new DoctorReport(
+                List.of(),
+                List.of(FindingKind.INVALID_CONFIGURATION.of(
+                        problem, "Name the zoo.cfg of the server. conf/zoo_sample.cfg is an example.")));
+    }
+
+    static DoctorReport check(String text, List<String> javaOptions, CheckedMachine machine) {
+        SortedMap<String, String> lines = new TreeMap<>();
+        ServerConfiguration configuration;
+        try {
+            // A misspelled key of a secret is no longer recognised as one.
+            KnownKeys known = new KnownKeys();
+            PropertiesText.parse(text).forEach(entry -> {
+                boolean isSecret = KnownKeys.isSecret(entry.key() + " " + known.nearest(entry.key()));
+                lines.put(entry.key(), isSecret ? "SECRET" : entry.value());
+            });
+            configuration = ZooConfig.parse(text, "", properties(javaOptions), DataFolder::readMyId);
+        } catch (ConfigurationException e) {
+            String message = String.valueOf(e.getMessage()).replaceFirst("^:\\s+", "");
+            return ConfigurationChecks.ofRefused(List.of(message.split("\n {2}", -1)), lines, machine);
+        } catch (DataFolderException e) {
+            return new DoctorReport(
+                    List.of(CheckArea.FOLDERS),
+                    List.of(FindingKind.FOLDER_NOT_WRITABLE.of(
+                            "The user " + machine.user() + " cannot read myid in dataDir " + lines.get("dataDir") + ".",
+                            "Run this check as the user of the server, and give the folder to that user.")));
+        }
+        ProcessState process = process(configuration.dataDirectory(), javaOptions, machine);
+        return Doctor.examine(setup(configuration, ServerList.EMPTY), process, machine, true)
+                .report();
+    }
+
+    private static SortedMap<String, String> properties(List<String> javaOptions) {
+        SortedMap<String, String> properties = new TreeMap<>();
+        for (String option : javaOptions) {
+            if (option.startsWith("-D")) {
+                String[] parts = option.substring(2).split("=", 2);
+                properties.put(parts[0], parts.length == 2 ? parts[1] : "");
+            }
+        }
+        return properties;
+    }
+
+    /** Finds the server by the process id in its lock file. Do not call it in the server: it would lose its lock. */
+    private static ProcessState process(Path dataDirectory, List<String> javaOptions, CheckedMachine machine) {
+        String pid = machine.systemFile(dataDirectory.resolve("synod/lock").toString())
+                .strip();
+        String command = pid.matches("[0-9]{1,9}") ? machine.systemFile("/proc/" + pid + "/cmdline") : "";
+        boolean isRunning = command.matches("(?s).*\0synod\\.[\\w.]+(\0.*)?");
+        List<String> options = isRunning ? List.of(command.split("\0", -1)) : javaOptions;
+        // This process has the options of the server, so Java has already computed the share.
+        boolean isShare = javaOptions.stream().anyMatch(option -> option.startsWith("-XX:MaxRAMPercentage="));
+        long heap = isShare ? Runtime.getRuntime().maxMemory() : DEFAULT_HEAP_BYTES;
+        for (String option : options) {
+            Matcher size = HEAP.matcher(option);
+            if (size.matches()) {
+                int unit = List.of("", "k", "m", "g").indexOf(size.group(2).toLowerCase(Locale.ROOT));
+                heap = Long.parseLong(size.group(1)) << (10 * unit);
+            }
+        }
+        return new ProcessState(isRunning ? Long.parseLong(pid) : 0, heap, ProcessState.ServerLoad.UNKNOWN);
+    }
+
+    /** Returns {@code synod.stop.patienceMillis} of a file; the default without a valid line. */
+    public static long stopPatienceMillis(@Nullable Path file) {
+        long millis = Timing.DEFAULT_STOP_PATIENCE_MILLIS;
+        try {
+            for (PropertiesText.Entry entry : PropertiesText.parse(file == null ? "" : PropertiesText.read(file))) {
+                if (entry.key().equals("synod.stop.patienceMillis")
+                        && entry.value().matches("[0-9]{1,10}")) {
+                    millis = Long.parseLong(entry.value());
+                }
+            }
+            return millis;
+        } catch (IOException | ConfigurationException e) {
+            // The check of the file reports this.
+            return millis;
+        }
+    }
+
+    /**
+     * Describes a configuration for the checks. It reads the data folder.
+     *
+     * @param members the members of the running ensemble, which can be newer than the file; empty if they are unknown
+     */
+    static ServerSetup setup(ServerConfiguration configuration, ServerList members) {
+        SortedMap<String, String> settings = new TreeMap<>();
+        for (String line : configuration.effective()) {
+            settings.put(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));
+        }
+        Ensemble ensemble = configuration.ensemble();
+        long snapshot = DiskSpace.largestFile(configuration.dataDirectory().resolve("synod/snapshots"));
+        Volume.Pair volumes = Volume.Pair.measure(configuration);
+        TlsSettings ofAdmin = configuration.adminTls() == null
+                ? null
+                : configuration.adminTls().settings();
+        return new ServerSetup(
+                settings,
+                configuration.warnings(),
+                configuration.givenKeys(),
+                ensemble == null ? ServerList.EMPTY : members.servers().isEmpty() ? ensemble.list() : members,
+                ensemble == null ? null : ensemble.own(),
+                new ServerSetup.Storage(
+                        configuration.dataDirectory(),
+                        configuration.journalDirectory(),
+                        refusesZooKeeperData(configuration),
+                        snapshot,
+                        Math.min(
+                                volumes.snapshots().reserveBytes(snapshot),
+                                volumes.journal().reserveBytes(snapshot)),
+                        size -> (size == volumes.snapshots().size() ? volumes.snapshots() : volumes.journal())
+                                .lowBytes(snapshot)),
+                ports(configuration),
+                configuration.clientTls() == null
+                        ? null
+                        : configuration.clientTls().settings(),
+                configuration.quorumTls() == null
+                        ? ofAdmin
+                        : configuration.quorumTls().settings());
+    }
+
+    private static boolean refusesZooKeeperData(ServerConfiguration configuration) {
+        Path data = configuration.dataDirectory();
+        boolean usesIt = configuration.ensemble() == null
+                ? configuration.importsData()
+                : configuration.protocol() == ServerProtocol.ZAB;
+        try {
+            return !usesIt && DataFolder.isOfZooKeeperAlone(data) && !new VoterFolder(data, data).isBlocked();
+        } catch (IOException | TransferException e) {
+            // The server also refuses files that it cannot read.
+            return Files.exists(data.resolve("version-2"));
+        }
+    }
+
+    private static List<OwnPort> ports(ServerConfiguration configuration) {
+        List<OwnPort> ports = new ArrayList<>();
+        Ensemble ensemble = configuration.ensemble();
+        HostPort plain = configuration.gateway().address();
+        String clientKey = "clientPort";
+        if (ensemble != null) {
+            String key = "server." + ensemble.self().value();
+            HostPort peers = ensemble.listenForPeers();
+            ports.add(new OwnPort(key, peers, true));
+            if (configuration.protocol() == ServerProtocol.ZAB) {
+                ports.add(new OwnPort(
+                        key,
+                        new HostPort(
+                                peers.host(), ensemble.own().electionAddress().port()),
+                        true));
+            }
+            clientKey = ensemble.own().clientAddress() == null ? clientKey : key;
+        }
+        if (plain != null) {
+            ports.add(new OwnPort(clientKey, plain, true));
+        }
+        HostPort secure = configuration.clientTls() == null
+                ? null
+                : configuration.clientTls().address();
+        if (secure != null) {
+            ports.add(new OwnPort("secureClientPort", secure, true));
+        }
+        if (configuration.locks() != null) {
+            ports.add(new OwnPort("synod.locks.port", configuration.locks().address(), true));
+        }
+        if (configuration.admin() != null) {
+            ports.add(new OwnPort("admin.serverPort", configuration.admin().address(), false));
+        }
+        if (configuration.metrics() != null) {
+            ports.add(new OwnPort(
+                    "metricsProvider.httpPort", configuration.metrics().address(), false));
+        }
+        return ports;
+    }
+}

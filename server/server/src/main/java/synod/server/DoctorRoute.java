@@ -1,0 +1,144 @@
+package synod.server;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import synod.feature.doctor.AccessChecks;
+import synod.feature.doctor.CheckedMachine;
+import synod.feature.doctor.Doctor;
+import synod.feature.doctor.DoctorReport;
+import synod.feature.doctor.LocalMachine;
+import synod.feature.doctor.NearLimit;
+import synod.feature.doctor.ProcessState;
+import synod.members.ServerList;
+import synod.replica.Node;
+import synod.server.gateway.GatewayReport;
+import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCommand;
+import synod.server.http.AdminRequest;
+import synod.server.http.AdminSettings;
+import synod.server.loop.Background;
+import synod.server.loop.ConnectionBudget;
+import synod.server.loop.NodeHost;
+
+/**
+ * Answers {@code GET /doctor} with the findings of this server. Callers share one run of the checks, so that they cannot
+ * keep the server busy. For the event loop only.
+ */
+final class DoctorRoute implements AutoCloseable {
+    private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_WAITING = 64;
+    private static final int UNAVAILABLE = 503;
+
+    private final ServerConfiguration configuration;
+    private final GatewayReport gateway;
+    private final NodeHost node;
+    private final ConnectionBudget connections;
+    private final Executor loop;
+    private final CheckedMachine machine = new LocalMachine();
+
+    /** The checks wait for silent peers. They must not delay the name lookups of the background thread. */
+    private final Background thread = new Background("synod-doctor");
+
+    private final List<Consumer<AdminAnswer>> waiting = new ArrayList<>();
+    private Doctor.@Nullable Examination latest;
+    private long latestNanos;
+
+    DoctorRoute(
+            ServerConfiguration configuration,
+            GatewayReport gateway,
+            ConnectionBudget connections,
+            NodeHost node,
+            Executor loop) {
+        this.connections = connections;
+        this.node = node;
+        this.configuration = configuration;
+        this.gateway = gateway;
+        this.loop = loop;
+    }
+
+    AdminCommand command(AdminCallers callers) {
+        return new AdminCommand(List.of("/doctor"), true, callers.reading(this::handle));
+    }
+
+    private void handle(AdminRequest request, Consumer<AdminAnswer> then) {
+        if (latest != null && System.nanoTime() - latestNanos < REUSE_NANOS) {
+            then.accept(answer());
+        } else if (waiting.size() >= MAX_WAITING) {
+            then.accept(new AdminAnswer(UNAVAILABLE, Map.of(), "the checks are running: ask again in a few seconds"));
+        } else {
+            waiting.add(then);
+            if (waiting.size() == 1) {
+                ProcessState process = process();
+                ServerList servers = node.servers();
+                DoctorReport access = access();
+                thread.execute(() -> examine(process, servers, access));
+            }
+        }
+    }
+
+    private ProcessState process() {
+        Map<String, Object> figures = gateway.quickMetrics();
+        return new ProcessState(
+                ProcessHandle.current().pid(),
+                Runtime.getRuntime().maxMemory(),
+                new ProcessState.ServerLoad(
+                        figures.get("num_alive_connections") instanceof Number count ? count.longValue() : 0,
+                        figures.get("approximate_data_size") instanceof Number bytes ? bytes.longValue() : 0,
+                        gateway.refusedWords(),
+                        NearLimit.of(figures, connections.used())));
+    }
+
+    private DoctorReport access() {
+        Node replica = node.replica();
+        AdminSettings admin = configuration.admin();
+        boolean ownerGetsSnapshots = admin != null
+                && admin.givesSnapshots()
+                && configuration.access().againstRootOwners() == null;
+        // Without a leader, the tree can be old or still empty.
+        return replica == null || !node.isServing()
+                ? DoctorReport.EMPTY
+                : AccessChecks.of(replica.tree(), configuration.rules().skipAcl(), ownerGetsSnapshots);
+    }
+
+    /** Runs on the thread of the checks. */
+    private void examine(ProcessState process, ServerList servers, DoctorReport access) {
+        Doctor.Examination result = null;
+        try {
+            Doctor.Examination own =
+                    Doctor.examine(DoctorCommand.setup(configuration, servers), process, machine, false);
+            result = new Doctor.Examination(own.report().plus(access), own.facts());
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger("admin").error("the checks of /doctor have failed. Report it with this log", e);
+        }
+        Doctor.Examination done = result;
+        loop.execute(() -> {
+            latest = done;
+            latestNanos = System.nanoTime();
+            waiting.forEach(caller -> caller.accept(answer()));
+            waiting.clear();
+        });
+    }
+
+    private AdminAnswer answer() {
+        if (latest == null) {
+            return AdminAnswer.failed("the checks have failed: see the log of the server");
+        }
+        Map<String, Object> facts = new LinkedHashMap<>(latest.facts());
+        facts.put("wall_millis", System.currentTimeMillis());
+        Map<String, Object> fields = new LinkedHashMap<>(latest.report().fields());
+        fields.put("facts", facts);
+        return AdminAnswer.of(fields);
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}

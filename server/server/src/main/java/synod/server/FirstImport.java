@@ -1,0 +1,48 @@
+package synod.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.feature.backup.SavedState;
+import synod.feature.backup.TransferException;
+
+/**
+ * Import of ZooKeeper's data at the first start of a server alone ({@code synod.import=auto}). The servers of an ensemble can
+ * have different data, so they start with ZAB instead, or from one common backup.
+ */
+final class FirstImport {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+
+    private FirstImport() {}
+
+    /**
+     * Imports the data if the configuration allows it and the server was never started.
+     *
+     * @throws DataFolderException if the data cannot be used; nothing was changed then
+     */
+    static void run(ServerConfiguration configuration) {
+        Path data = configuration.dataDirectory();
+        Path journal = configuration.journalDirectory();
+        boolean isWanted = configuration.importsData() && configuration.ensemble() == null;
+        Path backup = data.resolve("synod-import.backup");
+        try {
+            if (!isWanted || !DataFolder.isOfZooKeeperAlone(data)) {
+                return;
+            }
+            Files.deleteIfExists(backup);
+            SavedState saved = SavedState.read(data, journal.equals(data) ? null : journal);
+            saved.writeBackup(backup);
+            DataFolder.deleteUnfinishedSeed(data);
+            SeedCommand.seed(backup, data, journal);
+            Files.delete(backup);
+            log.info(
+                    "imported the data of ZooKeeper: {} znodes from {}. Its files are not used any more",
+                    saved.state().tree().nodeCount(),
+                    saved.source());
+        } catch (TransferException | SeedCommand.SeedException | IOException e) {
+            throw new DataFolderException("cannot import the data of ZooKeeper: " + e.getMessage());
+        }
+    }
+}

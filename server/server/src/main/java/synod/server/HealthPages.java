@@ -1,0 +1,119 @@
+package synod.server;
+
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import synod.replica.Status;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.http.AdminPage;
+import synod.server.loop.PeerProgress;
+
+/**
+ * Pages below {@code /health} for probes and load balancers. They use the published state of the server, so they also
+ * answer while the event loop is busy.
+ */
+final class HealthPages {
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+
+    /** The event loop publishes its state every second. Without a new one for this time, the loop hangs. */
+    private static final long HANGING_NANOS = 10_000_000_000L;
+
+    /** Reason for a failed check: a word for programs and a sentence for people, both without quotation marks. */
+    record Problem(String reason, String text) {}
+
+    private static final Problem LOADING = new Problem("loading", "this server has not loaded its data yet");
+    private static final Problem HANGS = new Problem("hangs", "the event loop has not turned for 10 seconds");
+
+    private final Supplier<PublishedState> state;
+    private volatile boolean isStopping;
+
+    HealthPages(Supplier<PublishedState> state) {
+        this.state = state;
+    }
+
+    /** Makes the readiness check fail from now on. */
+    void onStopping() {
+        isStopping = true;
+    }
+
+    /** Returns the pages by path. */
+    Map<String, AdminPage> all() {
+        return Map.of(
+                "/health/live", (accept, authorization) -> page(live(state.get())),
+                "/health/ready", (accept, authorization) -> page(ready(state.get())),
+                "/ready", (accept, authorization) -> page(ready(state.get())),
+                "/health/started", (accept, authorization) -> page(state.get().status() == null ? LOADING : null),
+                "/health/quorum", (accept, authorization) -> page(quorum(state.get())));
+    }
+
+    private static AdminPage.Text page(@Nullable Problem problem) {
+        String json = problem == null
+                ? "{\"status\":\"pass\"}\n"
+                : "{\"status\":\"fail\",\"reason\":\"" + problem.reason + "\",\"text\":\"" + problem.text + "\"}\n";
+        return new AdminPage.Text(problem == null ? OK : UNAVAILABLE, "application/json", json);
+    }
+
+    /** A server that loads its data is alive, even if the event loop needs long for it. */
+    private static @Nullable Problem live(PublishedState latest) {
+        boolean hangs = latest.status() != null && System.nanoTime() - latest.nanos() > HANGING_NANOS;
+        return hangs ? HANGS : null;
+    }
+
+    /** Returns the reason why this server is not ready, or null. */
+    @Nullable
+    Problem ready(PublishedState latest) {
+        if (isStopping) {
+            return new Problem("stopping", "this server was asked to stop");
+        }
+        if (latest.members().isRemoved()) {
+            return new Problem(
+                    "no-member", "this server was removed, or has not been added yet: see bin/synod member list");
+        }
+        if (isJoining(latest)) {
+            return new Problem(
+                    "joining", "this server has no data yet. If it is new, add it with bin/synod member add");
+        }
+        Problem quorum = quorum(latest);
+        Status status = latest.status();
+        if (quorum != null || status == null || status.serving()) {
+            return quorum;
+        }
+        return new Problem("behind", "this server has not caught up with the leader");
+    }
+
+    /** Returns true for an empty server without a vote, if most of the other servers in its list vote. */
+    private static boolean isJoining(PublishedState latest) {
+        Status status = latest.status();
+        long voting = latest.lags().stream().filter(PeerProgress.Lag::isVoting).count();
+        return status != null && !status.voting() && status.appliedSlot() == 0 && voting > (status.voters() - 1) / 2;
+    }
+
+    private static @Nullable Problem quorum(PublishedState latest) {
+        Status status = latest.status();
+        if (status == null) {
+            return LOADING;
+        }
+        if (live(latest) != null) {
+            return HANGS;
+        }
+        boolean leads = status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE;
+        // A leader gives up only after a timeout, but closed connections show the loss at once.
+        // With ZAB, these are the connections for elections, which a leader does not need.
+        boolean isCutOff = latest.protocol() == ServerProtocol.PAXOS
+                && latest.servers().groups().isEmpty()
+                && 2 * latest.silentVoters().size() >= status.voters();
+        if (leads ? status.serving() && !isCutOff : status.leader() != null && !status.readOnly()) {
+            return null;
+        }
+        String silent = latest.silentVoters().stream()
+                .map(voter -> Integer.toString(voter.value()))
+                .collect(Collectors.joining(", "));
+        return new Problem(
+                "no-quorum",
+                silent.isEmpty()
+                        ? "the voters have not elected a leader yet"
+                        : latest.silentVoters().size() + " of " + status.voters() + " voters are silent: " + silent);
+    }
+}

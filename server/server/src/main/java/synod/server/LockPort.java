@@ -1,0 +1,107 @@
+package synod.server;
+
+import java.io.IOException;
+import java.util.ServiceLoader;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import synod.feature.locks.DnsResponder;
+import synod.server.gateway.ServiceGateway;
+import synod.server.loop.Background;
+import synod.server.loop.ConnectionBudget;
+import synod.server.loop.ConnectionBudget.Port;
+import synod.server.loop.NodeHost;
+import synod.server.loop.Sockets;
+import synod.server.security.SaslLogins;
+import synod.service.locks.master.LockService;
+
+/** The port of the lock service. Its gateway is in a library of its own, which a server without this port does not load. */
+final class LockPort implements AutoCloseable {
+    private static final long REFRESH_MILLIS = 100;
+
+    private final ServiceGateway gateway;
+    private final Background lookups = new Background("synod-dns-lookups");
+    private @Nullable DnsResponder dns;
+    private int number;
+
+    private LockPort(ServiceGateway gateway) {
+        this.gateway = gateway;
+    }
+
+    /**
+     * Opens the port, before the node starts. Returns null if the configuration has none.
+     *
+     * @throws IOException if the address is in use
+     * @throws ConfigurationException if the library with the gateway is missing
+     */
+    static @Nullable LockPort open(
+            ServerConfiguration configuration,
+            TlsContexts tls,
+            @Nullable SaslLogins sasl,
+            NodeHost node,
+            Sockets sockets,
+            ConnectionBudget connections)
+            throws IOException {
+        LockSettings settings = configuration.locks();
+        if (settings == null) {
+            return null;
+        }
+        for (ServiceGateway gateway : ServiceLoader.load(ServiceGateway.class)) {
+            if (gateway.service() == LockService.ID) {
+                node.connect(LockService.ID, gateway);
+                LockPort port = new LockPort(gateway);
+                try {
+                    port.start(configuration, settings, tls, sasl, node, sockets, connections);
+                } catch (IOException e) {
+                    port.close();
+                    throw e;
+                }
+                return port;
+            }
+        }
+        throw new ConfigurationException(
+                "synod.locks.port needs the library lock-gateway on the class path: add its jar, or remove the line");
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The task ends with the event loop.
+    private void start(
+            ServerConfiguration configuration,
+            LockSettings settings,
+            TlsContexts tls,
+            @Nullable SaslLogins sasl,
+            NodeHost node,
+            Sockets sockets,
+            ConnectionBudget connections)
+            throws IOException {
+        CellView view = new CellView(settings, node, lookups);
+        number = gateway.open(
+                new ServiceGateway.Settings(
+                        settings.address(),
+                        tls.clients(),
+                        sasl,
+                        configuration.transport(),
+                        configuration.rules(),
+                        settings.cell(),
+                        view::master,
+                        connections.quota(Port.LOCKS),
+                        configuration.memory()),
+                node);
+        sockets.loop().scheduleWithFixedDelay(() -> view.refresh(number), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        if (settings.dns() != null) {
+            dns = new DnsResponder(settings.dns(), settings.cell(), view::servers, connections.quota(Port.DNS));
+        }
+    }
+
+    /** Returns the ports, for a log line. */
+    String describe() {
+        return "locks on port " + number + (dns == null ? "" : " and DNS on port " + dns.port());
+    }
+
+    @Override
+    public void close() {
+        if (dns != null) {
+            dns.close();
+        }
+        lookups.close();
+        gateway.close();
+    }
+}

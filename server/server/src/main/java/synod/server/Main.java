@@ -1,0 +1,205 @@
+package synod.server;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.client.tls.TlsConfigurationException;
+import synod.journal.DiskFailureException;
+import synod.journal.UnusableFormatException;
+import synod.replica.log.UnusableStateException;
+import synod.replica.paxos.OtherVotersException;
+import synod.server.loop.ExitCode;
+import synod.server.loop.HostEnvironment;
+import synod.server.loop.Sockets;
+import synod.server.loop.StopSignal;
+import synod.server.security.SaslConfigurationException;
+
+/**
+ * Entry point of a server process. Without arguments, the server runs alone on port 2181 and stores its data in
+ * {@code ./synod-data}. One argument is the path of a {@code zoo.cfg}. More arguments are
+ * {@code port dataDir [tickTime] [maxClientCnxns]}. The process runs in the foreground until it is stopped, and ends
+ * with an {@link ExitCode}.
+ */
+public final class Main {
+    /** The configuration of a server without arguments. */
+    static final String ALONE = """
+            tickTime=2000
+            dataDir=synod-data
+            clientPort=2181
+            """;
+
+    private static final int SERVING_POLL_MILLIS = 20;
+    private static final int MEMBERS_POLL_MILLIS = 100;
+    private static final int NAME_POLL_MILLIS = 1_000;
+    private static final int FIRST_TASKS_MILLIS = 3_000;
+    private static final long SMALL_HEAP_BYTES = 40 << 20;
+
+    private Main() {}
+
+    /** Runs a server. */
+    public static void main(String[] args) {
+        int code = run(List.of(args));
+        if (code != ExitCode.CLEAN.code()) {
+            System.exit(code);
+        }
+    }
+
+    /**
+     * Runs a server until the process is stopped; then this method does not return.
+     *
+     * @return the exit code if the server cannot start
+     */
+    public static int run(List<String> arguments) {
+        return run(arguments, HostEnvironment.real());
+    }
+
+    /** Runs a server with other disks or another clock, for tests. */
+    public static int run(List<String> arguments, HostEnvironment environment) {
+        Libraries.settle();
+        if (System.getProperty("logback.configurationFile") == null) {
+            Logs.install();
+        }
+        Logger log = LoggerFactory.getLogger("synod");
+        SystemdReports systemd = new SystemdReports(System.getenv());
+        try {
+            ServerConfiguration configuration = read(arguments);
+            logStart(log, configuration);
+            systemd.status("looking up the names of this server");
+            OwnNames.await(
+                    OwnNames.of(configuration),
+                    address -> !Sockets.resolve(address).isUnresolved(),
+                    () -> pause(NAME_POLL_MILLIS));
+            systemd.status("loading the data");
+            Server server = Server.start(configuration, new ProcessEnd(), environment);
+            server.readServerLinesFrom(() -> serverLines(log, arguments));
+            if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
+                server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))), MEMBERS_POLL_MILLIS);
+            }
+            StopSignal.onStop(() -> {
+                systemd.onStopping();
+                server.stopPolitely();
+                log.info("stopped");
+                Logs.flush();
+            });
+            systemd.follow(server::status);
+            logServing(log, configuration, server);
+            collectGarbageOfTheStart();
+            StopSignal.waitForever();
+            return ExitCode.CLEAN.code();
+        } catch (ConfigurationException
+                | OtherVotersException
+                | TlsConfigurationException
+                | SaslConfigurationException e) {
+            return failed(log, systemd, ExitCode.CONFIGURATION, e);
+        } catch (DataFolderException | UnusableFormatException | UnusableStateException e) {
+            return failed(log, systemd, ExitCode.DATA_FOLDER, e);
+        } catch (DiskFailureException e) {
+            return failed(log, systemd, ExitCode.DISK, e);
+        } catch (IOException e) {
+            return failed(log, systemd, ExitCode.ADDRESS, e);
+        } catch (RuntimeException e) {
+            log.error("cannot start the server: unexpected error. Report it with this log", e);
+            Logs.flush();
+            return ExitCode.UNEXPECTED.code();
+        }
+    }
+
+    /** Lets Java return memory, so that an idle server is small. With more data the pause would be too long, and the gain small. */
+    private static void collectGarbageOfTheStart() {
+        // The first runs of the periodic tasks load classes, and so belong to the start.
+        pause(FIRST_TASKS_MILLIS);
+        Runtime java = Runtime.getRuntime();
+        if (java.totalMemory() - java.freeMemory() < SMALL_HEAP_BYTES) {
+            System.gc();
+        }
+    }
+
+    /** Reads the server lines again. Returns null if the configuration is not valid at the moment. */
+    private static @Nullable String serverLines(Logger log, List<String> arguments) {
+        try {
+            Ensemble ensemble = read(arguments).ensemble();
+            return ensemble == null ? "" : ensemble.list().text();
+        } catch (ConfigurationException e) {
+            log.info("the configuration has changed, and this server could not start with it: {}", e.getMessage());
+            return null;
+        }
+    }
+
+    private static int failed(Logger log, SystemdReports systemd, ExitCode code, Exception problem) {
+        systemd.status("not started: " + problem.getMessage());
+        log.error("not started: {}", problem.getMessage());
+        Logs.flush();
+        return code.code();
+    }
+
+    private static ServerConfiguration read(List<String> arguments) {
+        SortedMap<String, String> properties = systemProperties();
+        if (arguments.isEmpty()) {
+            return ZooConfig.parse(ALONE, "built-in configuration", properties, DataFolder::readMyId);
+        }
+        if (arguments.size() > 1) {
+            return ZooConfig.positional(arguments, properties);
+        }
+        Path file = Path.of(arguments.get(0));
+        try {
+            return ZooConfig.parse(PropertiesText.read(file), file.toString(), properties, DataFolder::readMyId);
+        } catch (NoSuchFileException e) {
+            throw new ConfigurationException("there is no file " + file.toAbsolutePath());
+        } catch (IOException e) {
+            throw new ConfigurationException(file.toAbsolutePath() + " cannot be read: " + e);
+        }
+    }
+
+    static SortedMap<String, String> systemProperties() {
+        SortedMap<String, String> properties = new TreeMap<>();
+        for (String name : System.getProperties().stringPropertyNames()) {
+            String value = System.getProperty(name);
+            if (value != null) {
+                properties.put(name, value);
+            }
+        }
+        return properties;
+    }
+
+    private static void logStart(Logger log, ServerConfiguration configuration) {
+        Release release = Release.current();
+        log.info(
+                "synod {} on Java {}, process {}",
+                release.version(),
+                Runtime.version(),
+                ProcessHandle.current().pid());
+        for (String warning : configuration.warnings()) {
+            log.warn("{}", warning);
+        }
+        log.info("settings that differ from their defaults: {}", String.join(" ", configuration.changed()));
+    }
+
+    private static void pause(int millis) {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("nothing interrupts the main thread", e);
+        }
+    }
+
+    /** Logs a line when clients are served for the first time. */
+    private static void logServing(Logger log, ServerConfiguration configuration, Server server) {
+        while (!server.isServing()) {
+            pause(SERVING_POLL_MILLIS);
+        }
+        Ensemble ensemble = configuration.ensemble();
+        log.info(
+                "ready: serving clients at {}, {}",
+                server.listensAt(),
+                ensemble == null
+                        ? "standalone"
+                        : "as server " + ensemble.self().value() + " of "
+                                + ensemble.list().servers().size());
+    }
+}

@@ -1,0 +1,211 @@
+package synod.server;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Member;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.members.InvalidServersException;
+import synod.members.ServerEdit;
+import synod.members.ServerLine;
+import synod.members.ServerList;
+import synod.replica.Node;
+import synod.replica.Status;
+import synod.replica.members.MemberChanges;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCommand;
+import synod.server.http.AdminRequest;
+import synod.server.http.AdminRole;
+import synod.server.loop.NodeHost;
+
+/** HTTP commands that list and change the members of the ensemble. {@code bin/synod member} uses them. */
+final class MemberCommands {
+    private static final String NOT_POSSIBLE =
+            "this server cannot change the members: it uses another protocol, or still loads its data";
+    private static final String ONLY_PAXOS =
+            "this ensemble uses ZAB: see its servers with synod status, and change them with reconfig";
+
+    private final NodeHost node;
+    private final String release;
+
+    /** The outcome of the last change that this server was asked for; null before the first one. */
+    private @Nullable String outcome;
+
+    MemberCommands(NodeHost node, String release) {
+        this.node = node;
+        this.release = release;
+    }
+
+    List<AdminCommand> all(AdminCallers callers) {
+        return List.of(
+                new AdminCommand(List.of("members"), true, callers.reading(this::list)),
+                new AdminCommand(List.of("member_change"), true, callers.only(AdminRole.ADMIN, this::change)),
+                new AdminCommand(List.of("member_transfer"), true, callers.only(AdminRole.OPERATOR, this::transfer)));
+    }
+
+    private void list(AdminRequest request, Consumer<AdminAnswer> then) {
+        then.accept(node.protocol() == ServerProtocol.ZAB ? AdminAnswer.failed(ONLY_PAXOS) : AdminAnswer.of(fields()));
+    }
+
+    /**
+     * Begins a change. The arguments {@code joining} and {@code leaving} are those of ZooKeeper's {@code reconfig}. If there is a
+     * {@code version}, the members must still have it. New voters have {@code seconds} to catch up.
+     */
+    private void change(AdminRequest request, Consumer<AdminAnswer> then) {
+        MemberChanges members = members();
+        if (members == null) {
+            then.accept(AdminAnswer.failed(NOT_POSSIBLE));
+            return;
+        }
+        MemberChanges.OpenChange open = members.openChange(System.nanoTime());
+        if (members.isBusy() || (open != null && open.awaited() == MemberChanges.Awaited.CATCH_UP)) {
+            then.accept(AdminAnswer.failed("another change is in progress: \"synod member wait\" waits for its end"));
+            return;
+        }
+        Map<String, String> arguments = request.arguments();
+        String version = Long.toString(members.version());
+        if (!arguments.getOrDefault("version", version).equals(version)) {
+            then.accept(AdminAnswer.failed("the members have changed since the preview: run the command again"));
+            return;
+        }
+        String seconds = arguments.getOrDefault("seconds", "0");
+        if (!seconds.matches("[0-9]{1,9}")) {
+            then.accept(AdminAnswer.failed("\"" + seconds + "\" is not a number of seconds"));
+            return;
+        }
+        long patienceNanos =
+                Math.max(members.settings().patienceNanos(), TimeUnit.SECONDS.toNanos(Long.parseLong(seconds)));
+        ServerList wanted;
+        try {
+            ServerList current = members.servers().servers().isEmpty() ? listedHere() : members.servers();
+            wanted = ServerEdit.OF_OPERATOR.apply(current, arguments.get("joining"), arguments.get("leaving"), null);
+        } catch (InvalidServersException e) {
+            then.accept(AdminAnswer.failed(String.valueOf(e.getMessage())));
+            return;
+        }
+        outcome = null;
+        node.changeMembers((changes, now) -> changes.beginSteadily(now, wanted, patienceNanos, this::onOutcome));
+        then.accept(AdminAnswer.of(fields()));
+    }
+
+    private void onOutcome(MemberChanges.Outcome end) {
+        outcome = end.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the server lines of this server's configuration, for a server that was always alone. */
+    private ServerList listedHere() {
+        MemberChanges members = members();
+        ServerList listed = members == null ? null : members.listedBy(node.self());
+        return listed == null ? ServerList.EMPTY : listed;
+    }
+
+    private void transfer(AdminRequest request, Consumer<AdminAnswer> then) {
+        String to = request.arguments().get("to");
+        NodeId next = null;
+        if (to != null) {
+            try {
+                next = NodeId.of(Integer.parseInt(to));
+            } catch (IllegalArgumentException e) {
+                then.accept(AdminAnswer.failed("\"" + to + "\" is not the number of a server"));
+                return;
+            }
+        }
+        NodeId leader = next;
+        node.changeMembers((changes, now) -> changes.transferLeadership(now, leader));
+        then.accept(AdminAnswer.of(fields()));
+    }
+
+    private @Nullable MemberChanges members() {
+        Node replica = node.replica();
+        return replica == null ? null : replica.members();
+    }
+
+    /** Returns the answer of {@code members}. */
+    Map<String, @Nullable Object> fields() {
+        Status status = node.status();
+        MemberChanges members = members();
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        NodeId leader = status == null ? null : status.leader();
+        fields.put("leader", leader == null ? null : leader.value());
+        MemberChanges.OpenChange open = members == null ? null : members.openChange(System.nanoTime());
+        fields.put("version", members == null ? 0 : members.version());
+        fields.put(
+                "change_waits_for", open == null ? null : open.awaited().name().toLowerCase(Locale.ROOT));
+        fields.put("change_seconds", open == null ? null : TimeUnit.NANOSECONDS.toSeconds(open.ageNanos()));
+        fields.put("request", members != null && members.isBusy() ? "open" : outcome);
+        List<Map<String, @Nullable Object>> servers = new ArrayList<>();
+        for (NodeId id : all()) {
+            servers.add(server(id, status, members));
+        }
+        fields.put("servers", servers);
+        return fields;
+    }
+
+    /** Returns the members, and the connected servers that are none. */
+    private NavigableSet<NodeId> all() {
+        Membership membership = node.membership();
+        NavigableSet<NodeId> all = new TreeSet<>(membership.observers());
+        membership.voters().stream().map(Member::id).forEach(all::add);
+        node.forEachLinkedPeer(all::add);
+        return all;
+    }
+
+    private Map<String, @Nullable Object> server(NodeId id, @Nullable Status status, @Nullable MemberChanges members) {
+        Membership membership = node.membership();
+        ServerLine line = node.servers().find(id);
+        boolean isHere = id.equals(node.self()) || node.isLinked(id);
+        MemberChanges.Report report = members == null ? null : members.reportOf(id);
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("id", id.value());
+        fields.put("role", role(id, membership, line));
+        fields.put("line", line == null ? null : line.value());
+        fields.put("is_connected", isHere);
+        fields.put("is_leader", status != null && id.equals(status.leader()));
+        if (id.equals(node.self())) {
+            fields.put("behind", status == null ? null : status.chosenSlot() - status.appliedSlot());
+            fields.put("release", release);
+            fields.put("silent_seconds", 0);
+        } else {
+            fields.put(
+                    "behind",
+                    report == null || status == null
+                            ? null
+                            : Math.max(
+                                    0, status.chosenSlot() - report.progress().appliedSlot()));
+            fields.put("release", report == null ? null : report.release());
+            fields.put("silent_seconds", report == null ? null : (System.nanoTime() - report.at()) / 1_000_000_000L);
+        }
+        fields.put(
+                "is_voting",
+                id.equals(node.self())
+                        ? status != null && status.voting()
+                        : report != null && report.progress().isVoting());
+        ServerList file = members == null ? null : members.listedBy(id);
+        fields.put(
+                "file",
+                file == null
+                        ? null
+                        : file.servers().stream().map(ServerLine::toString).toList());
+        fields.put("has_new_file", members != null && members.hasNewFile(id));
+        return fields;
+    }
+
+    private static String role(NodeId id, Membership membership, @Nullable ServerLine line) {
+        if (membership.indexOf(id) >= 0) {
+            return "voter";
+        }
+        if (line != null) {
+            return "observer";
+        }
+        return membership.observers().contains(id) ? "learner" : "none";
+    }
+}

@@ -1,0 +1,16 @@
+package synod.server;
+
+import org.jspecify.annotations.Nullable;
+import synod.server.security.PeerCertificates;
+import synod.server.security.TlsSettings;
+
+/**
+ * TLS settings for the connections between servers.
+ *
+ * @param settings the stores and the rules to check certificates
+ * @param isDialled true if this server uses TLS when it dials another server
+ * @param acceptsPlain true if this server also accepts connections without TLS
+ * @param hostCheck the check of the certificates of connecting servers; null for none
+ */
+record PeerPortTls(
+        TlsSettings settings, boolean isDialled, boolean acceptsPlain, PeerCertificates.@Nullable Rule hostCheck) {}

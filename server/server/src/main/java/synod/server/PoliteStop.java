@@ -1,0 +1,123 @@
+package synod.server;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.replica.Status;
+import synod.server.loop.NodeHost;
+import synod.server.loop.PeerProgress;
+import synod.server.loop.Sockets;
+
+/**
+ * Steps of a voter between the signal to stop and its end. It serves until the other voters can continue without it,
+ * hands leadership over, and disconnects its clients one after the other.
+ *
+ * <p>Many set-ups stop the next server as soon as the previous one answers {@code ruok}, which is before that one has
+ * caught up.
+ */
+final class PoliteStop {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+    private static final long STEP_NANOS = 20_000_000L;
+
+    /** With ZAB, the first steps only wait for the answers of the others. That needs no line in the log. */
+    private static final int SILENT_STEPS = 5;
+
+    /** The time for each client to leave, so that a server with few clients ends at once. */
+    private static final long CLIENT_NANOS = 5_000_000L;
+
+    /** A voter has caught up if it has all slots that are older than this. */
+    private static final long MAX_LAG_NANOS = 2_000_000_000L;
+
+    private final NodeHost node;
+    private final Sockets sockets;
+    private final int patienceMillis;
+    private final long drainNanos;
+
+    PoliteStop(ServerConfiguration configuration, NodeHost node, Sockets sockets) {
+        this.node = node;
+        this.sockets = sockets;
+        this.patienceMillis = configuration.timing().stopPatienceMillis();
+        this.drainNanos = configuration.members().drainNanos();
+    }
+
+    /** Runs the steps. Not for the event loop. */
+    void run() {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+        if (patienceMillis == 0 || !awaitOthers(deadline)) {
+            return;
+        }
+        Status status =
+                sockets.loop().submit(node::status).syncUninterruptibly().getNow();
+        if (status != null && status.serving() && status.role() != Status.Role.STANDALONE) {
+            node.handOver();
+            drain(status.connections(), Math.min(drainNanos, deadline - System.nanoTime()));
+        }
+    }
+
+    /** Returns false if the quorum still needs this server at the deadline. */
+    private boolean awaitOthers(long deadline) {
+        for (int step = 0; onLoop(this::isNeeded); step++) {
+            if (step == SILENT_STEPS) {
+                log.info(
+                        "stopping when enough other voters have caught up, at the latest in {} ms (synod.stop.patienceMillis)",
+                        TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadline - System.nanoTime())));
+            }
+            if (System.nanoTime() - deadline >= 0) {
+                log.warn("stopping although the other voters have no quorum: start the missing servers");
+                return false;
+            }
+            LockSupport.parkNanos(STEP_NANOS);
+        }
+        return true;
+    }
+
+    private void drain(int clients, long maxNanos) {
+        long nanos = Math.min(maxNanos, clients * CLIENT_NANOS);
+        long end = System.nanoTime() + nanos;
+        for (long left = nanos; left > 0; left = end - System.nanoTime()) {
+            node.keepClients((int) (clients * (double) left / nanos));
+            LockSupport.parkNanos(STEP_NANOS);
+        }
+    }
+
+    private boolean onLoop(Callable<Boolean> question) {
+        return sockets.loop().submit(question).syncUninterruptibly().getNow();
+    }
+
+    private boolean isNeeded() {
+        Status status = node.status();
+        return status != null && status.voting() && isNeededBy(node.membership(), node.self(), node.askProgress());
+    }
+
+    /**
+     * Returns true if the other voters have no quorum without this one, and waiting can help. It cannot help if there
+     * is no quorum anyway, or if every quorum contains this voter.
+     */
+    static boolean isNeededBy(Membership members, NodeId self, List<PeerProgress.Lag> lags) {
+        long own = bit(members, self);
+        long connected = own;
+        long caughtUp = 0;
+        for (PeerProgress.Lag lag : lags) {
+            connected |= bit(members, lag.peer());
+            caughtUp |= lag.isVoting() && lag.nanos() <= MAX_LAG_NANOS ? bit(members, lag.peer()) : 0;
+        }
+        return own != 0
+                && !isQuorum(members, caughtUp)
+                && isQuorum(members, connected)
+                && isQuorum(members, members.quorums().allVoters() & ~own);
+    }
+
+    private static long bit(Membership members, NodeId server) {
+        int index = members.indexOf(server);
+        return index < 0 ? 0 : 1L << index;
+    }
+
+    private static boolean isQuorum(Membership members, long voters) {
+        return members.quorums().isAcceptQuorum(voters) && members.quorums().isPrepareQuorum(voters);
+    }
+}

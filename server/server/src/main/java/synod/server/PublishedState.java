@@ -1,0 +1,64 @@
+package synod.server;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
+import synod.kernel.NodeId;
+import synod.members.ServerList;
+import synod.replica.Status;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.loop.LimitNames;
+import synod.server.loop.PeerProgress;
+import synod.service.flow.AdmissionStats;
+
+/**
+ * State of the server at one moment. The event loop makes a new one every second, so that other threads can answer
+ * questions about it without the loop.
+ *
+ * @param nanos the moment, in monotonic nanoseconds
+ * @param status the status of the replica; null while the data is loaded
+ * @param protocol the protocol between the servers; null before the first publication
+ * @param figures the metrics of {@code mntr} without their prefix
+ * @param featureLevel the feature level of the ensemble; 0 if it has none yet
+ * @param servers the members with their addresses
+ * @param members the state of their changes
+ * @param linked the connected servers
+ * @param silentVoters the voters without a connection to this server
+ * @param lags the progress of the connected servers; none with ZAB
+ * @param admission the figures of flow control; null while the data is loaded
+ * @param publicLimits the names of limits that a caller without a login may see
+ * @param snapshotMillis the time of the last snapshot since the start, in milliseconds since 1970; 0 without one
+ */
+record PublishedState(
+        long nanos,
+        @Nullable Status status,
+        @Nullable ServerProtocol protocol,
+        Map<String, Object> figures,
+        int featureLevel,
+        ServerList servers,
+        MemberFigures members,
+        List<NodeId> linked,
+        List<NodeId> silentVoters,
+        List<PeerProgress.Lag> lags,
+        @Nullable AdmissionStats admission,
+        LimitNames publicLimits,
+        long snapshotMillis) {
+    /** Returns the state of a server that has not loaded its data. */
+    static PublishedState loading(long nanos) {
+        return new PublishedState(
+                nanos,
+                null,
+                null,
+                Map.of(),
+                FeatureLevel.NONE,
+                ServerList.EMPTY,
+                MemberFigures.NONE,
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                LimitNames.NONE,
+                0);
+    }
+}

@@ -1,0 +1,85 @@
+package synod.server;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import synod.feature.backup.SavedState;
+import synod.feature.backup.TransferException;
+import synod.journal.DiskFailureException;
+import synod.journal.DiskFile;
+import synod.journal.UnusableFormatException;
+import synod.replica.EnsembleSeed;
+import synod.replica.log.UnusableStateException;
+import synod.server.loop.FileDisk;
+import synod.snapshot.DamagedSnapshotException;
+
+/** Command that prepares the data folder of a new server with a snapshot. */
+public final class SeedCommand {
+    private SeedCommand() {}
+
+    /** Thrown if the folder cannot be prepared. The message has the reason and the next step. */
+    public static final class SeedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private SeedException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Prepares the folder.
+     *
+     * @param from a file from the HTTP command {@code snapshot}
+     * @param dataDirectory the server's {@code dataDir}, which no server has used; it is created if it is missing
+     * @param journalDirectory the server's {@code dataLogDir}, or {@code dataDir} if there is none
+     * @return a description of the data in the snapshot
+     * @throws SeedException if the file is damaged, the folder was used or the disk is full; the folder is then unchanged
+     */
+    public static EnsembleSeed seed(Path from, Path dataDirectory, Path journalDirectory) throws SeedException {
+        Path file = from.toAbsolutePath().normalize();
+        refuseOtherFiles(file);
+        try (DiskFile source = FileDisk.readOnly(file)) {
+            // Check the file before the folder is created.
+            EnsembleSeed.check(source, file.toString());
+            return plant(source, file, DataFolder.forSeed(dataDirectory, journalDirectory), dataDirectory);
+        } catch (DamagedSnapshotException | UnusableFormatException | UnusableStateException e) {
+            throw new SeedException(
+                    e.getMessage() + ". Nothing was changed. Use another copy of the file, or another snapshot");
+        } catch (DataFolderException | DiskFailureException e) {
+            throw new SeedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void refuseOtherFiles(Path file) throws SeedException {
+        try {
+            if (Files.isDirectory(file) || (Files.isRegularFile(file) && SavedState.isOfZooKeeper(file))) {
+                throw new SeedException(file + " is no backup. Name one file. For data of Apache ZooKeeper, run synod"
+                        + " snapshot import first");
+            }
+        } catch (TransferException e) {
+            throw new SeedException(String.valueOf(e.getMessage()));
+        }
+        if (!Files.isRegularFile(file)) {
+            throw new SeedException("there is no file " + file);
+        }
+    }
+
+    private static EnsembleSeed plant(DiskFile source, Path file, Path snapshots, Path dataDirectory)
+            throws SeedException {
+        try (FileDisk target = FileDisk.open(snapshots)) {
+            return EnsembleSeed.plant(source, file.toString(), target);
+        } catch (DamagedSnapshotException | DiskFailureException e) {
+            // The reader of the good file also reports the failures of the copy.
+            String reason = e.getCause() instanceof DiskFailureException disk ? disk.getMessage() : e.getMessage();
+            try {
+                // A server would start without data on the rest.
+                DataFolder.deleteUnfinishedSeed(dataDirectory);
+            } catch (IOException cleanup) {
+                throw new SeedException(reason + ". Delete " + dataDirectory.resolve("synod") + " (" + cleanup
+                        + "), and run this command again");
+            }
+            throw new SeedException(
+                    reason + ". Nothing was changed. Check the disk and its free space, and run this command again");
+        }
+    }
+}

@@ -1,0 +1,490 @@
+package synod.server;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.feature.audit.AuditFile;
+import synod.feature.audit.AuditLog;
+import synod.feature.audit.AuditSettings;
+import synod.feature.mirror.MirrorHost;
+import synod.journal.JournalSettings;
+import synod.kernel.Bytes;
+import synod.kernel.HostPort;
+import synod.kernel.Membership;
+import synod.kernel.MemoryBudget;
+import synod.kernel.NodeId;
+import synod.members.ServerLine;
+import synod.members.ServerList;
+import synod.multipaxos.PaxosSettings;
+import synod.replica.Node;
+import synod.replica.ReplicaSettings;
+import synod.replica.Status;
+import synod.replica.members.MemberSettings;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.gateway.ClientGateway;
+import synod.server.gateway.OpenPorts;
+import synod.server.gateway.SaslPort;
+import synod.server.loop.Background;
+import synod.server.loop.ConnectionBudget;
+import synod.server.loop.ConnectionBudget.Port;
+import synod.server.loop.FatalExit;
+import synod.server.loop.HostEnvironment;
+import synod.server.loop.LimitReason;
+import synod.server.loop.MembersFile;
+import synod.server.loop.NodeHost;
+import synod.server.loop.NodeSettings;
+import synod.server.loop.PeerSecurity;
+import synod.server.loop.PeerSettings;
+import synod.server.loop.Sockets;
+import synod.server.loop.SpareMemory;
+import synod.server.security.SaslLogins;
+import synod.server.security.SaslSettings;
+import synod.service.zookeeper.ClientMemory;
+import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.SaslMode;
+import synod.service.zookeeper.WriteLimit;
+import synod.service.zookeeper.ZooKeeperSettings;
+
+/**
+ * Running server: it creates and connects the data folder, the event loop, the node, the client port and the HTTP
+ * server.
+ */
+public final class Server implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long MEASURE_MILLIS = 100;
+
+    private final ServerConfiguration configuration;
+    private final DataFolder folder;
+    private final Sockets sockets;
+    private final Background background;
+    private final NodeHost node;
+    private final ClientGateway gateway;
+    private final @Nullable HttpPorts http;
+    private @Nullable LockPort locks;
+    private final TlsContexts tls;
+    private final @Nullable AuditLog audit;
+    private final Upkeep upkeep;
+    private final MirrorHost mirrors;
+    private final @Nullable SaslPort logins;
+    private final OpenPorts ports;
+    private volatile @Nullable DynamicConfigFiles memberFiles;
+
+    private Server(
+            ServerConfiguration configuration,
+            TlsContexts tls,
+            @Nullable SaslLogins logins,
+            DataFolder folder,
+            FatalExit fatalExit,
+            HostEnvironment environment)
+            throws IOException {
+        this.configuration = configuration;
+        this.tls = tls;
+        this.logins = logins == null ? null : new SaslPort(logins, new Background("synod-sasl"));
+        this.folder = folder;
+        ConnectionBudget connections = connections(configuration, tls);
+        this.sockets = Sockets.open(configuration.transport());
+        this.background = new Background();
+        NodeSettings settings = settings(configuration, tls, mode(logins), folder, environment);
+        this.node = new NodeHost(sockets, settings, fatalExit);
+        this.audit = audit(configuration.audit(), configuration.memory(), node);
+        ServerFourLetterData data = new ServerFourLetterData(configuration, folder, node, background);
+        this.gateway = new ClientGateway(
+                sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
+        gateway.use(connections.quota(Port.CLIENT));
+        this.upkeep = new Upkeep(configuration.backups(), folder, node, sockets, background);
+        this.mirrors = new MirrorHost(
+                configuration.mirrors(),
+                folder.journal().resolve("..").normalize(),
+                configuration.transport(),
+                tls.ofServers(),
+                environment,
+                spareMemory());
+        node.connect(mirrors);
+        this.http = HttpPorts.of(
+                configuration, node, gateway, data, sockets, background, tls, audit, upkeep, mirrors, connections);
+        boolean isStarted = false;
+        try {
+            // Open the HTTP ports first: probes need an answer while the server loads its data.
+            if (http != null) {
+                http.start();
+            }
+            locks = LockPort.open(configuration, tls, logins, node, sockets, connections);
+            node.start(gateway);
+            this.ports = gateway.start();
+            tls.watch(sockets, background);
+            upkeep.start();
+            isStarted = true;
+            if (audit != null) {
+                audit.onServer("serverStart", "success");
+            }
+        } finally {
+            if (!isStarted) {
+                close();
+            }
+        }
+    }
+
+    /**
+     * Starts a server.
+     *
+     * @throws IOException if an address is in use
+     * @throws DataFolderException if the data folder must not be used
+     * @throws ConfigurationException if the servers cannot form an ensemble
+     * @throws synod.client.tls.TlsConfigurationException if a key store or trust store cannot be used
+     * @throws synod.server.security.SaslConfigurationException if the SASL configuration cannot be used
+     * @throws synod.journal.DiskFailureException if a disk fails
+     * @throws synod.journal.UnusableFormatException if a newer release wrote the files
+     * @throws synod.replica.log.UnusableStateException if the stored state cannot be used
+     * @throws synod.replica.paxos.OtherVotersException if this server is configured alone, and its folder belongs to an ensemble
+     */
+    static Server start(ServerConfiguration configuration, FatalExit fatalExit, HostEnvironment environment)
+            throws IOException {
+        // Check the configuration first, so that a wrong one does not leave a data folder behind.
+        Ensemble ensemble = configuration.ensemble();
+        if (ensemble != null) {
+            checkMembership(ensemble);
+        }
+        MemoryKeys.checkFrames(configuration.memory(), configuration.gateway().maxFrameBytes());
+        TlsContexts tls = TlsContexts.open(configuration);
+        SaslLogins logins = logins(configuration.sasl());
+        FirstImport.run(configuration);
+        DataFolder folder = ensemble != null && configuration.protocol() == ServerProtocol.ZAB
+                ? ServerReplacement.open(configuration, ensemble)
+                : DataFolder.open(
+                        configuration.dataDirectory(),
+                        configuration.journalDirectory(),
+                        ensemble == null ? null : ensemble.self());
+        return new Server(configuration, tls, logins, folder, fatalExit, environment);
+    }
+
+    // Ignore the future: the task ends with the event loop.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private SpareMemory spareMemory() {
+        SpareMemory spare = new SpareMemory(configuration.memory());
+        Runnable measure = () -> {
+            Node replica = node.replica();
+            if (replica != null) {
+                ClientMemory used = replica.figures().memory();
+                spare.onState(used.data().bytes() + used.sessions().bytes());
+            }
+        };
+        sockets.loop().scheduleWithFixedDelay(measure, MEASURE_MILLIS, MEASURE_MILLIS, TimeUnit.MILLISECONDS);
+        return spare;
+    }
+
+    private static ConnectionBudget connections(ServerConfiguration configuration, TlsContexts tls) {
+        LockSettings locks = configuration.locks();
+        Set<Port> ports = EnumSet.of(Port.CLIENT);
+        if (configuration.admin() != null) {
+            ports.add(Port.ADMIN);
+        }
+        if (configuration.metrics() != null) {
+            ports.add(Port.METRICS);
+        }
+        if (locks != null) {
+            ports.addAll(locks.dns() == null ? Set.of(Port.LOCKS) : Set.of(Port.LOCKS, Port.DNS));
+        }
+        return new ConnectionBudget(
+                ConnectionBudget.maxFilesOfProcess(), configuration.memory(), ports, tls.admin() != null);
+    }
+
+    private static @Nullable AuditLog audit(@Nullable AuditSettings settings, MemoryBudget memory, NodeHost node) {
+        if (settings == null) {
+            return null;
+        }
+        Path file = settings.file();
+        AuditLog audit = new AuditLog(
+                settings,
+                memory,
+                file == null
+                        ? System.out::println
+                        : new AuditFile(file, Volume.share(file, 8, AuditFile.MAX_TOTAL_BYTES) / AuditFile.FILES),
+                isFull -> node.limitWrites(LimitReason.AUDIT, isFull ? WriteLimit.ALL : WriteLimit.NONE));
+        node.auditTo(audit);
+        return audit;
+    }
+
+    /** Returns the SASL logins; null if clients cannot log in. */
+    private static @Nullable SaslLogins logins(@Nullable SaslSettings settings) {
+        SaslLogins logins = settings == null ? null : SaslLogins.open(settings);
+        if (logins != null) {
+            log.info("SASL login enabled for clients, mechanism {}", logins.mechanism());
+        } else if (settings != null) {
+            log.warn(
+                    "SASL login disabled: {} has no section {}. Add the section, or name another with sasl.serverconfig",
+                    settings.file(),
+                    settings.section());
+        }
+        return logins;
+    }
+
+    private static SaslMode mode(@Nullable SaslLogins logins) {
+        if (logins == null) {
+            return SaslMode.NONE;
+        }
+        return logins.toleratesFailure() ? SaslMode.TOLERANT : SaslMode.OFFERED;
+    }
+
+    /** Returns the port for clients without TLS, or the port with TLS if there is no other. */
+    int clientPort() {
+        return ports.plain() == OpenPorts.NONE ? ports.secure() : ports.plain();
+    }
+
+    /** Returns the HTTP ports; null if the configuration has none. */
+    @Nullable
+    HttpPorts http() {
+        return http;
+    }
+
+    /** Returns the addresses for clients, for a log line. */
+    String listensAt() {
+        List<String> places = new ArrayList<>();
+        HostPort plain = configuration.gateway().address();
+        ClientPortTls secured = configuration.clientTls();
+        HostPort secure = secured == null ? null : secured.address();
+        if (plain != null) {
+            String kind = secured != null && secured.isUnified() ? " (with TLS or without)" : "";
+            places.add(new HostPort(plain.host(), ports.plain()) + kind);
+        }
+        if (secure != null) {
+            places.add(new HostPort(secure.host(), ports.secure()) + " (TLS)");
+        }
+        if (locks != null) {
+            places.add(locks.describe());
+        }
+        return String.join(" and ", places);
+    }
+
+    /** See {@link NodeHost#readServerLinesFrom}. */
+    void readServerLinesFrom(Supplier<@Nullable String> source) {
+        node.readServerLinesFrom(source);
+    }
+
+    /** Keeps the members in the configuration files up to date, as ZooKeeper does: at each interval, and in {@link #stopPolitely}. */
+    // Ignore the future: the task ends with the event loop.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    void writeMembersTo(DynamicConfigFiles files, long intervalMillis) {
+        memberFiles = files;
+        sockets.loop()
+                .scheduleAtFixedRate(
+                        () -> {
+                            String members = reliableMembers();
+                            if (!files.isCurrent(members)) {
+                                background.execute(() -> files.write(members));
+                            }
+                        },
+                        intervalMillis,
+                        intervalMillis,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the content of {@code /zookeeper/config}; empty if it must not be written now. For the event loop only. */
+    private String reliableMembers() {
+        boolean isMember = node.membership().contains(node.self());
+        return DynamicConfigFiles.isReliable(node.protocol(), node.isServing(), isMember) ? node.membershipText() : "";
+    }
+
+    /** Returns true if clients are served now. */
+    boolean isServing() {
+        return node.isServing();
+    }
+
+    /** Asks the event loop for the status and waits for it. Returns null while the data is loaded. */
+    @Nullable
+    Status status() {
+        return sockets.loop().submit(node::status).syncUninterruptibly().getNow();
+    }
+
+    /** Returns true if this server leads an ensemble. */
+    boolean isLeading() {
+        Status status = status();
+        return status != null && status.role() == Status.Role.LEADER;
+    }
+
+    private static NodeSettings settings(
+            ServerConfiguration configuration,
+            TlsContexts tls,
+            SaslMode mode,
+            DataFolder folder,
+            HostEnvironment environment)
+            throws IOException {
+        ClientRules rules = configuration.rules();
+        ReplicaSettings configured = replica(configuration, folder);
+        ReplicaSettings replica = configured.withZooKeeper(
+                configured.zookeeper().withRules(rules.with(mode, rules.ensembleNames(), rules.eagerAcl())));
+
+        return new NodeSettings(
+                replica,
+                journal(configuration),
+                peers(configuration.ensemble(), tls.peers(), configuration.memory()),
+                folder.journal(),
+                folder.snapshots(),
+                folder.root(),
+                configuration.fsyncWarningMillis() * MILLISECOND,
+                environment,
+                configuration.protocol() == ServerProtocol.ZAB
+                        ? ZabConfiguration.of(configuration, replica, tls.peers())
+                        : null);
+    }
+
+    static JournalSettings journal(ServerConfiguration configuration) {
+        JournalSettings journal = JournalSettings.defaults();
+        long body =
+                Math.max(journal.maxBodyBytes(), 2L * configuration.gateway().maxFrameBytes());
+        return new JournalSettings(
+                Volume.Pair.measure(configuration).journal().segmentBytes(),
+                journal.bufferBytes(),
+                Math.toIntExact(body),
+                journal.identity());
+    }
+
+    private static ReplicaSettings replica(ServerConfiguration configuration, DataFolder folder) throws IOException {
+        NodeId self = folder.server();
+        Ensemble ensemble = configuration.ensemble();
+        String listed = ensemble == null ? "" : ensemble.list().text();
+        String recorded = new MembersFile(folder.root()).read();
+        // An edited file has an effect only when the other servers have the same one.
+        String known = recorded == null || listed.isEmpty() ? listed : recorded;
+        boolean isEdited = !known.equals(listed);
+        ServerList servers = ServerList.parse(known);
+        Membership membership = servers.servers().isEmpty() ? Membership.ofVoters(self.value()) : servers.membership();
+        Timing timing = configuration.timing();
+        ReplicaSettings defaults = ReplicaSettings.defaults(self, membership, timing.tickMillis());
+        MemberSettings members = configuration
+                .members()
+                .withRelease(utf8(Release.current().version()))
+                .withListed(utf8(listed), isEdited);
+        return new ReplicaSettings(
+                        self,
+                        membership,
+                        Math.max(defaults.leaderlessNanos(), 10L * timing.electionTimeoutMillis() * MILLISECOND),
+                        paxos(timing),
+                        defaults.log(),
+                        configuration.upgrade(),
+                        defaults.snapshots().withRequests(configuration.snapshotEvery()),
+                        members,
+                        zookeeper(configuration, defaults.zookeeper()),
+                        defaults.flow().with(configuration.flow() == FlowMode.ON))
+                .withLogMemory(configuration.memory());
+    }
+
+    private static ZooKeeperSettings zookeeper(ServerConfiguration configuration, ZooKeeperSettings defaults) {
+        return new ZooKeeperSettings(
+                configuration.reads(),
+                configuration.timing().minSessionMillis(),
+                configuration.timing().maxSessionMillis(),
+                defaults.tickNanos(),
+                defaults.touchNanos(),
+                defaults.connectionRequests(),
+                configuration.maxOutstanding(),
+                defaults.sessionSecret(),
+                configuration.rules(),
+                configuration.sessions(),
+                configuration.znodeExpiry(),
+                configuration.reconfig(),
+                configuration.limits());
+    }
+
+    private static PaxosSettings paxos(Timing timing) {
+        PaxosSettings defaults = PaxosSettings.defaults();
+        return new PaxosSettings(
+                timing.heartbeatMillis() * MILLISECOND,
+                timing.electionTimeoutMillis() * MILLISECOND,
+                // The lease ends before an election, so it does not delay a new leader. It is longer than several
+                // heartbeats, so one lost heartbeat does not end it.
+                timing.electionTimeoutMillis() * MILLISECOND * 2 / 3,
+                defaults.driftPerMille(),
+                Math.max(defaults.retransmitNanos(), 2L * timing.heartbeatMillis() * MILLISECOND),
+                defaults.windowSlots(),
+                defaults.windowBytes(),
+                defaults.messageBytes(),
+                defaults.retainedBytes(),
+                defaults.hintSlots(),
+                defaults.unsavedBytes());
+    }
+
+    private static Bytes utf8(String text) {
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void checkMembership(Ensemble ensemble) {
+        try {
+            ensemble.list().membership();
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException("these servers cannot form an ensemble: " + e.getMessage());
+        }
+    }
+
+    private static @Nullable PeerSettings peers(
+            @Nullable Ensemble ensemble, PeerSecurity security, MemoryBudget memory) {
+        if (ensemble == null) {
+            return null;
+        }
+        SortedMap<NodeId, HostPort> others = new TreeMap<>();
+        for (ServerLine server : ensemble.list().servers()) {
+            if (!server.id().equals(ensemble.self())) {
+                others.put(server.id(), server.peerAddress());
+            }
+        }
+        return PeerSettings.of(ensemble.self(), ensemble.listenForPeers(), others, memory, security);
+    }
+
+    /** Stops with the least harm to the ensemble and its clients, see {@link PoliteStop}. */
+    void stopPolitely() {
+        if (http != null) {
+            http.onStopping();
+        }
+        new PoliteStop(configuration, node, sockets).run();
+        // A script may stop this server right after a change of the members, and read the files before the next start.
+        DynamicConfigFiles files = memberFiles;
+        if (files != null) {
+            files.writeLast(sockets.loop()
+                    .submit(this::reliableMembers)
+                    .syncUninterruptibly()
+                    .getNow());
+        }
+        close();
+    }
+
+    /** Hands leadership over, writes the remaining records to disk and closes everything. */
+    @Override
+    public void close() {
+        upkeep.close();
+        node.handOver();
+        gateway.stopAccepting();
+        // Disconnect clients only now: they stay connected until another server leads.
+        node.stop();
+        if (http != null) {
+            http.close();
+        }
+        if (locks != null) {
+            locks.close();
+        }
+        // Close these threads before the event loop, which their tasks report to.
+        mirrors.close();
+        if (logins != null) {
+            logins.background().close();
+        }
+        background.closeAndWait();
+        sockets.close();
+        tls.close();
+        if (audit != null) {
+            audit.onServer("serverStop", "invoked");
+            audit.close();
+        }
+        folder.close();
+        log.debug("closed {}", configuration.dataDirectory());
+    }
+}

@@ -1,0 +1,391 @@
+package synod.server;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.HostPort;
+import synod.members.ServerLine;
+import synod.replica.Node;
+import synod.replica.Replica;
+import synod.replica.ReplicaStats;
+import synod.replica.Status;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.gateway.ExpiryDump;
+import synod.server.gateway.FourLetterData;
+import synod.server.gateway.OpenPorts;
+import synod.server.loop.Background;
+import synod.server.loop.JournalThread;
+import synod.server.loop.NodeHost;
+import synod.service.zookeeper.ClientMemory;
+import synod.service.zookeeper.DigestHistory;
+import synod.service.zookeeper.tree.QuotaFigures;
+import synod.service.zookeeper.tree.Watches;
+
+/** Data of this server for the four-letter commands. */
+final class ServerFourLetterData implements FourLetterData {
+    private static final List<String> ENVIRONMENT = List.of(
+            "java.version",
+            "java.vendor",
+            "java.home",
+            "java.class.path",
+            "java.library.path",
+            "java.io.tmpdir",
+            "java.compiler",
+            "os.name",
+            "os.arch",
+            "os.version",
+            "user.name",
+            "user.home",
+            "user.dir");
+
+    /**
+     * The mode of a server that serves no clients. Scripts search for "leader", "follower", "observer" and
+     * "standalone", also inside words. Therefore it cannot be ZooKeeper's "leaderelection".
+     */
+    private static final String NOT_SERVING = "looking";
+
+    /** The objects of a line, besides its text. */
+    private static final int LINE_BYTES = 48;
+
+    private final ServerConfiguration configuration;
+    private final DataFolder folder;
+    private final NodeHost node;
+    private final Background background;
+    private final Release release = Release.current();
+    private final long startedNanos = System.nanoTime();
+
+    ServerFourLetterData(ServerConfiguration configuration, DataFolder folder, NodeHost node, Background background) {
+        this.configuration = configuration;
+        this.folder = folder;
+        this.node = node;
+        this.background = background;
+    }
+
+    @Override
+    public String version() {
+        return release.forClients();
+    }
+
+    @Override
+    public String builtOn() {
+        return release.builtOn();
+    }
+
+    @Override
+    public long startedNanos() {
+        return startedNanos;
+    }
+
+    @Override
+    public Node node() {
+        Status status = node.status();
+        if (status == null) {
+            String peerState = configuration.ensemble() == null ? "" : NOT_SERVING;
+            return new Node(NOT_SERVING, peerState, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -1, -1, -1, false);
+        }
+        boolean isLeader = role(configuration, status) == Status.Role.LEADER;
+        synod.replica.Node replica = isLeader ? node.replica() : null;
+        ReplicaStats figures = replica == null ? null : replica.figures();
+        return new Node(
+                mode(status),
+                peerState(status),
+                status.zxid(),
+                status.znodes(),
+                status.ephemerals(),
+                status.dataBytes(),
+                status.sessions(),
+                status.localSessions(),
+                status.watches(),
+                status.voters(),
+                figures == null ? 0 : figures.leadingSinceNanos(),
+                isLeader ? node.linkedPeers(false) : -1,
+                isLeader ? node.linkedPeers(true) : -1,
+                figures == null ? -1 : figures.lastProposalBytes(),
+                figures == null ? -1 : figures.leastProposalBytes(),
+                figures == null ? -1 : figures.mostProposalBytes(),
+                status.role() == Status.Role.FOLLOWER && !status.voting());
+    }
+
+    /** Returns the role that ZooKeeper would report. The only voter of an ensemble is its leader, and not standalone. */
+    static Status.Role role(ServerConfiguration configuration, Status status) {
+        boolean isOnlyVoter = status.role() == Status.Role.STANDALONE && configuration.ensemble() != null;
+        return isOnlyVoter ? Status.Role.LEADER : status.role();
+    }
+
+    private String mode(Status status) {
+        if (status.readOnly()) {
+            return "read-only";
+        }
+        return status.serving() ? role(configuration, status).name().toLowerCase(Locale.ROOT) : NOT_SERVING;
+    }
+
+    private String peerState(Status status) {
+        String phase = status.serving() ? " - broadcast" : " - synchronization";
+        return switch (role(configuration, status)) {
+            case STANDALONE -> "";
+            case LEADER -> "leading" + phase;
+            case FOLLOWER -> "following" + phase;
+            case OBSERVER -> "observing" + phase;
+            case LOOKING -> "looking";
+        };
+    }
+
+    @Override
+    public List<String> dump() {
+        synod.replica.Node replica = node.replica();
+        List<String> lines = new ArrayList<>();
+        if (replica == null) {
+            return lines;
+        }
+        lines.add("SessionTracker dump:");
+        long wall = node.clientEvents().wallMillis();
+        boolean hasLocal =
+                configuration.ensemble() != null && configuration.sessions().local();
+        if (hasLocal) {
+            ExpiryDump local = new ExpiryDump();
+            replica.figures().eachLocalDeadline((id, left) -> local.add(wall + left / 1_000_000, hex(id)));
+            lines.addAll(local.lines("Local Session Sets"));
+        }
+        ExpiryDump ends = new ExpiryDump();
+        boolean isKeeper = replica.figures().eachDeadline((id, left) -> ends.add(wall + left / 1_000_000, hex(id)));
+        lines.addAll(
+                isKeeper ? ends.lines(hasLocal ? "Global Session Sets" : "Session Sets") : globalSessions(replica));
+        long[] owners = replica.tree().ephemeralOwners();
+        lines.add("ephemeral nodes dump:");
+        lines.add("Sessions with Ephemerals (" + owners.length + "):");
+        long room = configuration.gateway().maxAnswerBytes();
+        for (long owner : owners) {
+            lines.add("0x" + Long.toHexString(owner) + ":");
+            for (Bytes path : replica.tree().ephemerals(owner, Bytes.EMPTY)) {
+                room -= LINE_BYTES + path.length();
+                if (room < 0) {
+                    lines.add(configuration.gateway().cutAnswerLine());
+                    return lines;
+                }
+                lines.add("\t" + new String(path.toArray(), java.nio.charset.StandardCharsets.UTF_8));
+            }
+        }
+        return lines;
+    }
+
+    private static String hex(long session) {
+        return "0x" + Long.toHexString(session);
+    }
+
+    private static List<String> globalSessions(synod.replica.Node replica) {
+        List<String> lines = new ArrayList<>();
+        long[] sessions = replica.sessions().ids();
+        lines.add("Global Sessions(" + sessions.length + "):");
+        for (long id : sessions) {
+            lines.add("0x" + Long.toHexString(id) + "\t" + replica.sessions().timeoutMillis(id) + "ms");
+        }
+        return lines;
+    }
+
+    @Override
+    public @Nullable Watches watches() {
+        synod.replica.Node replica = node.replica();
+        return replica == null ? null : replica.figures().watches();
+    }
+
+    @Override
+    public List<String> digests() {
+        synod.replica.Node replica = node.replica();
+        List<String> lines = new ArrayList<>();
+        if (replica != null) {
+            for (DigestHistory.Point point : replica.figures().digests()) {
+                lines.add(Long.toHexString(point.zxid()) + ": " + point.digest());
+            }
+        }
+        return lines;
+    }
+
+    @Override
+    public Map<String, Number> metrics() {
+        Map<String, Number> figures = new LinkedHashMap<>(node.stats().metrics());
+        if (node.protocol() == ServerProtocol.PAXOS) {
+            node.stats().peers().putInto(figures);
+        }
+        JournalThread journal = node.journal();
+        if (journal != null) {
+            long fsyncs = journal.fsyncs();
+            double total = journal.totalFsyncNanos() / 1e6;
+            figures.put("cnt_fsynctime", fsyncs);
+            figures.put("sum_fsynctime", Math.round(total));
+            double mean = fsyncs == 0 ? 0 : total / fsyncs;
+            figures.put("avg_fsynctime", BigDecimal.valueOf(mean).setScale(4, RoundingMode.HALF_UP));
+            figures.put("min_fsynctime", journal.minFsyncNanos() / 1_000_000);
+            figures.put("max_fsynctime", journal.maxFsyncNanos() / 1_000_000);
+        }
+        Status status = node.status();
+        if (status != null) {
+            figures.put("synod_leader_round", status.round());
+            figures.put("synod_votes", status.voting() ? 1 : 0);
+            figures.put("synod_chosen_slot", status.chosenSlot());
+            figures.put("synod_applied_slot", status.appliedSlot());
+            figures.put("synod_ensemble_id", status.ensembleId());
+            figures.put("synod_state_digest", status.digest());
+            figures.put("synod_snapshot_running", status.snapshotRunning() ? 1 : 0);
+        }
+        synod.replica.Node replica = node.replica();
+        if (replica != null) {
+            figures.put("synod_feature_level", replica.featureLevel());
+            ClientMemory memory = replica.figures().memory();
+            putMemory(figures, "data", memory.data());
+            if (replica instanceof Replica paxos) {
+                figures.put("synod_memory_log_bytes", paxos.log().memoryBytes());
+                figures.put("synod_memory_log_limit_bytes", paxos.log().maxMemoryBytes());
+                figures.put("synod_memory_log_waits_total", paxos.log().memoryWaits());
+            }
+            putMemory(figures, "sessions", memory.sessions());
+            putMemory(figures, "watches", memory.watches());
+            putMemory(figures, "replies", memory.replies());
+            putQuotas(figures, replica.tree().quotaFigures());
+        }
+        return figures;
+    }
+
+    private static void putMemory(Map<String, Number> figures, String use, ClientMemory.Use memory) {
+        figures.put("synod_memory_" + use + "_bytes", memory.bytes());
+        figures.put("synod_memory_" + use + "_limit_bytes", memory.limitBytes());
+    }
+
+    private static void putQuotas(Map<String, Number> figures, Map<String, QuotaFigures> quotas) {
+        quotas.forEach((namespace, quota) -> {
+            figures.put(namespace + "_quota_exceeded_error_per_namespace", quota.refused());
+            if (quota.isSet()) {
+                figures.put(namespace + "_quota_count_limit_per_namespace", quota.countLimit());
+                figures.put(namespace + "_quota_bytes_limit_per_namespace", quota.bytesLimit());
+                figures.put(namespace + "_quota_count_usage_per_namespace", quota.count());
+                figures.put(namespace + "_quota_bytes_usage_per_namespace", quota.bytes());
+            }
+        });
+    }
+
+    @Override
+    public String configuration() {
+        long[] sizes = directorySizes();
+        Ensemble ensemble = configuration.ensemble();
+        List<String> lines = new ArrayList<>();
+        HostPort plain = configuration.gateway().address();
+        ClientPortTls tls = configuration.clientTls();
+        HostPort secure = tls == null ? null : tls.address();
+        lines.add("clientPort=" + (plain == null ? OpenPorts.NONE : plain.port()));
+        lines.add("secureClientPort=" + (secure == null ? OpenPorts.NONE : secure.port()));
+        lines.add("dataDir=" + configuration.dataDirectory());
+        lines.add("dataDirSize=" + sizes[0]);
+        lines.add("dataLogDir=" + configuration.journalDirectory());
+        lines.add("dataLogSize=" + sizes[1]);
+        lines.add("tickTime=" + configuration.timing().tickMillis());
+        lines.add("maxClientCnxns=" + configuration.gateway().maxConnectionsPerAddress());
+        lines.add("minSessionTimeout=" + configuration.timing().minSessionMillis());
+        lines.add("maxSessionTimeout=" + configuration.timing().maxSessionMillis());
+        lines.add("clientPortListenBacklog=" + configuration.gateway().backlog());
+        lines.add("serverId=" + (ensemble == null ? 0 : ensemble.self().value()));
+        if (ensemble != null) {
+            ServerLine self = ensemble.own();
+            lines.add("initLimit=" + configuration.initLimit());
+            lines.add("syncLimit=" + configuration.syncLimit());
+            lines.add("electionAlg=3");
+            lines.add("electionPort=" + self.electionPort());
+            lines.add("quorumPort=" + self.peerAddress().port());
+            lines.add("peerType=" + (self.isObserver() ? 1 : 0));
+            lines.add("membership: ");
+            // As in ZooKeeper, there is no line break after the membership.
+            return String.join("\n", lines) + "\n" + node.membershipText();
+        }
+        return String.join("\n", lines) + "\n";
+    }
+
+    @Override
+    public long[] directorySizes() {
+        return new long[] {size(folder.snapshots()), size(folder.journal())};
+    }
+
+    private static long size(Path folder) {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        } catch (IOException e) {
+            return -1;
+        }
+    }
+
+    @Override
+    public List<String> environment() {
+        List<String> lines = new ArrayList<>();
+        lines.add("zookeeper.version=" + version() + ", built on " + builtOn());
+        lines.add("host.name=" + hostName());
+        for (String name : ENVIRONMENT) {
+            lines.add(name + "=" + property(name));
+        }
+        Runtime runtime = Runtime.getRuntime();
+        lines.add("os.memory.free=" + (runtime.freeMemory() >> 20) + "MB");
+        lines.add("os.memory.max=" + (runtime.maxMemory() >> 20) + "MB");
+        lines.add("os.memory.total=" + (runtime.totalMemory() >> 20) + "MB");
+        return lines;
+    }
+
+    private static String property(String name) {
+        @Nullable String value = System.getProperty(name);
+        return value == null ? "<NA>" : value;
+    }
+
+    private static String hostName() {
+        try {
+            return InetAddress.getLocalHost().getCanonicalHostName();
+        } catch (UnknownHostException e) {
+            return "<NA>";
+        }
+    }
+
+    @Override
+    public List<String> session(long session) {
+        synod.replica.Node replica = node.replica();
+        List<String> lines = new ArrayList<>();
+        if (replica != null) {
+            lines.add(hex(session) + ": " + replica.figures().sessionNow(session));
+        }
+        lines.addAll(node.sessionHistory().of(session));
+        return lines;
+    }
+
+    @Override
+    public @Nullable String againstSessionWord() {
+        if (!configuration.rules().requiredSchemes().isEmpty()) {
+            return "enforce.auth.enabled or sessionRequireClientSASLAuth";
+        }
+        // An operator who has written the whitelist has chosen its commands.
+        boolean isWanted = configuration.givenKeys().contains("4lw.commands.whitelist");
+        return configuration.access().isOpen() || isWanted ? null : "synod.admin.open=health";
+    }
+
+    @Override
+    public void resetStats() {
+        synod.replica.Node replica = node.replica();
+        if (replica != null) {
+            replica.figures().resetProposalSizes();
+        }
+    }
+
+    @Override
+    public Executor background() {
+        return background;
+    }
+
+    DataFolder folder() {
+        return folder;
+    }
+}

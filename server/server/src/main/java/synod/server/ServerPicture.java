@@ -1,0 +1,228 @@
+package synod.server;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import synod.feature.console.EventFeed;
+import synod.feature.console.FigureSeries;
+import synod.feature.console.JsonObject;
+import synod.feature.doctor.NearLimit;
+import synod.feature.mirror.MirrorHost;
+import synod.kernel.NodeId;
+import synod.replica.Status;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.gateway.RequestTimes;
+import synod.server.loop.ConnectionBudget;
+import synod.server.loop.NodeHost;
+import synod.server.loop.SavedSnapshot;
+import synod.service.flow.AdmissionStats;
+
+/** Builds the answer of {@code /api/v1/now} once a second, for all pages together. For the event loop only. */
+final class ServerPicture {
+    private static final long BEHIND_SECONDS = 30;
+
+    private final NodeHost node;
+    private final RequestTimes requests;
+    private final Upkeep upkeep;
+    private final MirrorHost mirrors;
+    private final HealthPages health;
+    private final ConnectionBudget connections;
+    private final boolean hasLocks;
+    private final String release = Release.current().version();
+    private final MemberCommands members;
+    private final long startedMillis = System.currentTimeMillis();
+    private final FigureSeries series = new FigureSeries();
+    private final EventFeed feed;
+    private final ServerEvents events;
+
+    /** @param http runs a task on the thread of the HTTP server */
+    ServerPicture(
+            NodeHost node,
+            RequestTimes requests,
+            Upkeep upkeep,
+            MirrorHost mirrors,
+            HealthPages health,
+            ConnectionBudget connections,
+            boolean hasLocks,
+            Executor http) {
+        this.node = node;
+        this.requests = requests;
+        this.upkeep = upkeep;
+        this.mirrors = mirrors;
+        this.health = health;
+        this.connections = connections;
+        this.hasLocks = hasLocks;
+        this.members = new MemberCommands(node, release);
+        this.feed = new EventFeed(http, startedMillis);
+        this.events = new ServerEvents(feed, upkeep);
+    }
+
+    EventFeed feed() {
+        return feed;
+    }
+
+    FigureSeries series() {
+        return series;
+    }
+
+    /** Returns the answer of {@code /api/v1/settings}. The configuration has already hidden its secrets. */
+    static JsonObject settings(ServerConfiguration configuration) {
+        List<JsonObject> settings = new ArrayList<>();
+        for (String line : configuration.effective()) {
+            String[] parts = line.split("=", 2);
+            settings.add(JsonObject.of("key", parts[0])
+                    .with("value", parts[parts.length - 1])
+                    .with("changed", configuration.changed().contains(line)));
+        }
+        return JsonObject.of("settings", settings).with("warnings", configuration.warnings());
+    }
+
+    void onState(PublishedState state) {
+        events.onState(state);
+        long wallMillis = System.currentTimeMillis();
+        long heapBytes =
+                Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+        HealthPages.Problem problem = health.ready(state);
+        SavedSnapshot snapshot = node.lastSnapshot();
+        boolean hasSnapshot = snapshot.wallMillis() > 0;
+        JsonObject storage = upkeep.json()
+                .with("snapshotMillis", hasSnapshot ? Long.valueOf(snapshot.wallMillis()) : null)
+                .with("snapshotZxid", hasSnapshot ? JsonObject.hex(snapshot.zxid()) : null);
+        List<Integer> ids = state.servers().servers().stream()
+                .map(line -> line.id().value())
+                .toList();
+        JsonObject ensemble = JsonObject.of("voters", node.membership().voters().size())
+                .with(
+                        "silentVoters",
+                        state.silentVoters().stream().map(NodeId::value).toList())
+                .with("mayFail", mayFail(state))
+                .with("ids", ids.isEmpty() ? List.of(node.self().value()) : ids);
+        feed.publish(JsonObject.of("timeMillis", wallMillis)
+                .with("server", server(state).with("heapBytes", heapBytes))
+                .with("ensemble", ensemble)
+                .with(
+                        "problem",
+                        problem == null
+                                ? null
+                                : JsonObject.of("reason", problem.reason()).with("text", problem.text()))
+                .with("attention", attention(state, problem))
+                .with("members", state.protocol() == ServerProtocol.ZAB ? null : members.fields())
+                .with("storage", storage)
+                .with("current", point(state, wallMillis, heapBytes)));
+    }
+
+    private JsonObject point(PublishedState state, long wallMillis, long heapBytes) {
+        Status status = state.status();
+        AdmissionStats admission = state.admission();
+        long throttled = state.figures().get("throttled_ops") instanceof Number number ? number.longValue() : 0;
+        long refused = throttled + (admission == null ? 0 : admission.refused());
+        JsonObject gauges = JsonObject.of("outstanding", status == null ? 0 : status.outstanding())
+                .with("waiting", admission == null ? 0 : admission.waitingRequests())
+                .with("connections", status == null ? 0 : status.connections())
+                .with("heapBytes", heapBytes)
+                .with("mirrorLagMillis", mirrors.lagMillis());
+        return series.add(
+                wallMillis,
+                new FigureSeries.Reading(
+                        state.nanos(),
+                        requests.counts(),
+                        requests.failures(),
+                        refused,
+                        node.journalTimes().counts()),
+                gauges);
+    }
+
+    private JsonObject server(PublishedState state) {
+        Status status = state.status();
+        JsonObject server = JsonObject.of("id", node.self().value())
+                .with("release", release)
+                .with("protocol", JsonObject.word(node.protocol()))
+                .with("startedMillis", startedMillis)
+                .with("hasLocks", hasLocks)
+                .with("maxHeapBytes", Runtime.getRuntime().maxMemory())
+                .with(
+                        "overloadStep",
+                        state.admission() == null ? 0 : state.admission().step().number());
+        if (status == null) {
+            return server.with("role", "loading").with("leader", null).with("serving", false);
+        }
+        NodeId leader = status.leader();
+        return server.with("role", JsonObject.word(status.role()))
+                .with("leader", leader == null ? null : Integer.valueOf(leader.value()))
+                .with("serving", status.serving())
+                .with("zxid", JsonObject.hex(status.zxid()))
+                .with("behindSlots", Math.max(0, status.chosenSlot() - status.appliedSlot()))
+                .with("znodes", status.znodes())
+                .with("dataBytes", status.dataBytes())
+                .with("ephemerals", status.ephemerals())
+                .with("sessions", status.sessions() + status.localSessions())
+                .with("connections", status.connections())
+                .with("watches", status.watches())
+                .with("outstanding", status.outstanding());
+    }
+
+    /** Returns the number of further voters that may fail; null if it is unknown, or depends on which of them fail. */
+    private static @Nullable Integer mayFail(PublishedState state) {
+        Status status = state.status();
+        if (status == null || !state.servers().groups().isEmpty()) {
+            return null;
+        }
+        long recovering = state.lags().stream()
+                .filter(lag -> !lag.isVoting() && state.servers().voters().contains(lag.peer()))
+                .count();
+        boolean recoversItself = !status.voting() && status.role() != Status.Role.OBSERVER;
+        long voting = status.voters() - state.silentVoters().size() - recovering - (recoversItself ? 1 : 0);
+        return (int) Math.max(0, voting - (status.voters() / 2 + 1));
+    }
+
+    private List<JsonObject> attention(PublishedState state, HealthPages.@Nullable Problem problem) {
+        List<JsonObject> all = new ArrayList<>();
+        if (problem != null) {
+            String advice = problem.reason().equals("no-quorum")
+                    ? "Start the silent voters, and check the network between the servers."
+                    : "See the log of this server.";
+            all.add(item(true, "This server is not ready: " + problem.text() + ".", advice));
+        }
+        state.silentVoters()
+                .forEach(voter -> all.add(item(
+                        false,
+                        "Server " + voter.value() + " is silent.",
+                        "Start it, or replace it with synod member replace.")));
+        state.lags().stream()
+                .filter(lag -> TimeUnit.NANOSECONDS.toSeconds(lag.nanos()) > BEHIND_SECONDS)
+                .forEach(lag -> all.add(item(
+                        false,
+                        "Server " + lag.peer().value() + " is more than " + BEHIND_SECONDS + " s behind.",
+                        "Check its disk and its network.")));
+        if (upkeep.diskState() != DiskState.OK) {
+            boolean isUrgent = upkeep.diskState() != DiskState.LOW;
+            all.add(item(
+                    isUrgent,
+                    isUrgent ? "The disk is almost full." : "The disk is filling.",
+                    "Free space, or move the data to a larger disk."));
+        }
+        NearLimit.of(state.figures(), connections.used())
+                .forEach(limit -> all.add(item(limit.isReached(), limit.text(), limit.advice())));
+        if (state.admission() != null && state.admission().step().number() > 0) {
+            all.add(item(
+                    false,
+                    "This server is overloaded.",
+                    "Find the busiest clients with synod top, and limit them with synod limits."));
+        }
+        if (state.members().hasNewFile()) {
+            all.add(item(
+                    false,
+                    "The server lines of the configuration are not in force.",
+                    "Give all servers the same lines, see synod member list."));
+        }
+        return all;
+    }
+
+    private static JsonObject item(boolean isCritical, String text, String advice) {
+        return JsonObject.of("level", isCritical ? "critical" : "warning")
+                .with("text", text)
+                .with("advice", advice);
+    }
+}

@@ -1,0 +1,188 @@
+package synod.server;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.feature.backup.TransferException;
+import synod.feature.backup.VoterFolder;
+import synod.journal.DiskFailureException;
+import synod.journal.UnusableFormatException;
+import synod.kernel.HostPort;
+import synod.kernel.NodeId;
+import synod.replica.NodeStorage;
+import synod.replica.ReplicaSettings;
+import synod.replica.log.UnusableStateException;
+import synod.replica.migration.ProtocolFiles;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.replica.zab.ZabData;
+import synod.replica.zab.ZabStart;
+import synod.server.loop.FileDisk;
+import synod.server.loop.PeerSecurity;
+import synod.server.loop.Sockets;
+
+/**
+ * Passes the data of one member from Apache ZooKeeper to Synod, and back. The member keeps its snapshot, its whole log and
+ * its epochs. With less, a write that only this member and the leader have acknowledged could be lost.
+ */
+public final class ServerReplacement {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+
+    private ServerReplacement() {}
+
+    /**
+     * Checks that Synod can use a configuration of Apache ZooKeeper with {@code synod.protocol=zab}. Nothing is changed.
+     *
+     * @param server the number of the server, for a file whose {@code myid} is on another machine
+     * @return the warnings
+     */
+    public static List<String> check(Path file, NodeId server) throws TransferException {
+        return read(file, Integer.toString(server.value())).warnings();
+    }
+
+    private static ServerConfiguration read(Path file, @Nullable String assumedId) throws TransferException {
+        try {
+            String text = PropertiesText.read(file);
+            // The other properties belong to this command, and a server would refuse them.
+            SortedMap<String, String> properties = Main.systemProperties();
+            properties.keySet().removeIf(name -> name.startsWith("synod."));
+            boolean hasProtocol = text.lines().anyMatch(line -> line.strip().matches("synod\\.protocol\\s*=\\s*zab"));
+            return ZooConfig.parse(
+                    hasProtocol ? text : text + "\nsynod.protocol=zab", file.toString(), properties, folder -> {
+                        String myid = DataFolder.readMyId(folder);
+                        return myid == null ? assumedId : myid;
+                    });
+        } catch (ConfigurationException | DataFolderException e) {
+            throw new TransferException(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw new TransferException(file + " cannot be read: " + e);
+        }
+    }
+
+    /**
+     * Opens the folder of a server with {@code synod.protocol=zab}. If Apache ZooKeeper has used it last, this takes over its
+     * data. A crash before the end leaves the folder to Apache ZooKeeper, and the next start begins again.
+     *
+     * @throws DataFolderException if the data cannot be used; Apache ZooKeeper can then still start on them
+     */
+    static DataFolder open(ServerConfiguration configuration, Ensemble ensemble) {
+        DataFolder folder = DataFolder.openBesideApache(
+                configuration.dataDirectory(), configuration.journalDirectory(), ensemble.self());
+        VoterFolder apache = new VoterFolder(configuration.dataDirectory(), configuration.journalDirectory());
+        try {
+            if (apache.belongsToApache()) {
+                takeOver(apache, folder, configuration, ensemble);
+            } else if (!apache.isBlocked()) {
+                if (apache.hasSnapshots()) {
+                    throw new TransferException("they belong to a standalone server. Use synod snapshot import");
+                }
+                // Apache ZooKeeper would start with no data here, and vote.
+                apache.block();
+            }
+            folder.markExchange(false);
+            return folder;
+        } catch (TransferException | IOException | DiskFailureException e) {
+            folder.close();
+            throw new DataFolderException(
+                    "cannot take over the data of Apache ZooKeeper, which are unchanged: " + e.getMessage());
+        }
+    }
+
+    private static void takeOver(
+            VoterFolder apache, DataFolder folder, ServerConfiguration configuration, Ensemble ensemble)
+            throws TransferException, IOException {
+        if (folder.hasOwnData()) {
+            throw new TransferException(folder.root()
+                    + " has data too. Move away the older one of the folders synod and version-2, also in dataLogDir");
+        }
+        // Apache ZooKeeper does not lock its folder, but it always listens on this port.
+        try (ServerSocket election = new ServerSocket()) {
+            try {
+                election.bind(Sockets.resolve(new HostPort(
+                        ensemble.listenForPeers().host(), ensemble.own().electionPort())));
+            } catch (IOException e) {
+                throw new TransferException(
+                        "the election port is not free (" + e.getMessage() + "). Stop that server first");
+            }
+            ZabData data = apache.read();
+            folder.markExchange(true);
+            folder.setAside();
+            try (FileDisk journal = FileDisk.open(folder.journal());
+                    FileDisk snapshots = FileDisk.open(folder.snapshots())) {
+                data.write(
+                        journal, snapshots, Server.journal(configuration).withIdentity(new SecureRandom().nextLong()));
+            }
+            apache.block();
+            log.info(
+                    "took over the data of Apache ZooKeeper: {}. It cannot start on this folder any more",
+                    summary(data));
+        }
+    }
+
+    /**
+     * Gives the data of a stopped server to Apache ZooKeeper, in the same folders.
+     *
+     * @param file the configuration of the server
+     * @return a description of the data
+     */
+    public static String export(Path file) throws TransferException {
+        ServerConfiguration configuration = read(file, null);
+        Ensemble ensemble = Objects.requireNonNull(configuration.ensemble());
+        VoterFolder apache = new VoterFolder(configuration.dataDirectory(), configuration.journalDirectory());
+        if (!apache.isBlocked()) {
+            throw new TransferException(
+                    "Synod has not used " + configuration.dataDirectory() + " last: there is nothing to export");
+        }
+        try (DataFolder folder = DataFolder.openBesideApache(
+                configuration.dataDirectory(), configuration.journalDirectory(), ensemble.self())) {
+            ZabData data = data(folder, configuration, ensemble);
+            folder.markExchange(true);
+            apache.write(data);
+            folder.setAside();
+            folder.markExchange(false);
+            return summary(data);
+        } catch (DataFolderException | UnusableFormatException | UnusableStateException | DiskFailureException e) {
+            throw new TransferException(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw new TransferException("the files cannot be written: " + e);
+        }
+    }
+
+    private static ZabData data(DataFolder folder, ServerConfiguration configuration, Ensemble ensemble)
+            throws TransferException {
+        try (FileDisk journal = FileDisk.open(folder.journal());
+                FileDisk snapshots = FileDisk.open(folder.snapshots())) {
+            ProtocolSwitch last = new ProtocolFiles(journal, snapshots).recover();
+            if (last != null && last.to() == ServerProtocol.PAXOS) {
+                throw new TransferException(
+                        "this server uses Multi-Paxos. Start it, and run synod migrate switch --to zab first");
+            }
+            ReplicaSettings common = ReplicaSettings.defaults(
+                    ensemble.self(),
+                    ensemble.list().membership(),
+                    configuration.timing().tickMillis());
+            ZabStart reader = new ZabStart(
+                    ZabConfiguration.of(configuration, common, PeerSecurity.none())
+                            .replica(),
+                    last);
+            NodeStorage storage = NodeStorage.open(journal, snapshots, Server.journal(configuration), reader);
+            try {
+                return reader.data(storage.opened());
+            } finally {
+                storage.journal().close();
+            }
+        }
+    }
+
+    private static String summary(ZabData data) {
+        return "a snapshot and " + data.log().size() + " later transactions up to zxid 0x"
+                + Long.toHexString(data.lastZxid()) + ", epoch " + data.currentEpoch();
+    }
+}

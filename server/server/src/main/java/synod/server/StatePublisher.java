@@ -1,0 +1,90 @@
+package synod.server;
+
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
+import synod.kernel.NodeId;
+import synod.replica.Node;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.gateway.GatewayReport;
+import synod.server.loop.LimitNames;
+import synod.server.loop.NodeHost;
+import synod.server.loop.Sockets;
+import synod.service.flow.Admission;
+import synod.service.flow.LoadSignal;
+import synod.service.zookeeper.ClientRules;
+
+/** Task of the event loop that publishes the state of the server every second, for the threads that report it. */
+final class StatePublisher implements AutoCloseable {
+    private static final long INTERVAL_MILLIS = 1_000;
+
+    private final Sockets sockets;
+    private final NodeHost node;
+    private final GatewayReport report;
+    private final ClientRules rules;
+    private final HeapMeter heap = new HeapMeter();
+    private volatile PublishedState latest = PublishedState.loading(System.nanoTime());
+    private @Nullable ScheduledFuture<?> task;
+
+    StatePublisher(Sockets sockets, NodeHost node, GatewayReport report, ClientRules rules) {
+        this.rules = rules;
+        this.sockets = sockets;
+        this.node = node;
+        this.report = report;
+    }
+
+    /**
+     * Starts the task. Not for the event loop.
+     *
+     * @param receiver gets each new state, on the event loop
+     */
+    void start(Consumer<PublishedState> receiver) {
+        Runnable turn = () -> {
+            publish();
+            receiver.accept(latest);
+        };
+        task = sockets.loop().scheduleAtFixedRate(turn, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void publish() {
+        Node replica = node.replica();
+        List<NodeId> linked = new ArrayList<>();
+        node.forEachLinkedPeer(linked::add);
+        Admission admission = replica == null ? null : replica.admission();
+        if (admission != null) {
+            admission.onHostLoad(LoadSignal.MEMORY, report.requestMemory());
+            admission.onHostLoad(LoadSignal.HEAP, heap.load());
+        }
+        latest = new PublishedState(
+                System.nanoTime(),
+                node.status(),
+                node.protocol(),
+                report.quickMetrics(),
+                replica == null ? FeatureLevel.NONE : replica.featureLevel(),
+                node.servers(),
+                MemberFigures.of(replica == null ? null : replica.members(), node.self()),
+                linked,
+                node.disconnectedVoters(),
+                node.protocol() == ServerProtocol.PAXOS ? node.stats().peers().lags(System.nanoTime()) : List.of(),
+                admission == null ? null : admission.stats(),
+                replica == null ? LimitNames.NONE : LimitNames.ofEveryone(replica.tree(), rules),
+                node.lastSnapshot().wallMillis());
+    }
+
+    /** Returns the latest state. Any thread may call it. */
+    PublishedState latest() {
+        return latest;
+    }
+
+    @Override
+    public void close() {
+        ScheduledFuture<?> running = task;
+        if (running != null) {
+            running.cancel(false);
+        }
+    }
+}

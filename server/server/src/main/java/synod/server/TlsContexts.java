@@ -1,0 +1,134 @@
+package synod.server;
+
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import synod.server.gateway.SecurePort;
+import synod.server.http.AdminTls;
+import synod.server.loop.Background;
+import synod.server.loop.PeerSecurity;
+import synod.server.loop.Sockets;
+import synod.server.metrics.MetricNames;
+import synod.server.metrics.MetricsText;
+import synod.server.security.PeerTls;
+import synod.server.security.Tls;
+
+/**
+ * TLS contexts of one server. It reads them at the start, and again after the files have changed if the configuration
+ * asks for it.
+ */
+final class TlsContexts implements AutoCloseable {
+    private static final int WATCH_SECONDS = 1;
+
+    private final Background handshakes;
+    private final @Nullable SecurePort clients;
+    private final PeerProtection protection;
+    private final @Nullable PeerTls peers;
+    private final @Nullable AdminTls admin;
+    private @Nullable ScheduledFuture<?> watch;
+
+    private TlsContexts(
+            Background handshakes, @Nullable SecurePort clients, PeerProtection protection, @Nullable AdminTls admin) {
+        this.admin = admin;
+        this.handshakes = handshakes;
+        this.clients = clients;
+        this.protection = protection;
+        this.peers = protection.security().tls();
+    }
+
+    /** @throws synod.client.tls.TlsConfigurationException if a store cannot be used */
+    static TlsContexts open(ServerConfiguration configuration) {
+        Background handshakes = new Background("synod-tls");
+        ClientPortTls ofClients = configuration.clientTls();
+        AdminPortTls ofAdmin = configuration.adminTls();
+        return new TlsContexts(
+                handshakes,
+                ofClients == null
+                        ? null
+                        : new SecurePort(
+                                Tls.open(ofClients.settings(), handshakes),
+                                ofClients.address(),
+                                ofClients.isUnified(),
+                                ofClients.superUser()),
+                new PeerProtection(configuration, handshakes),
+                ofAdmin == null
+                        ? null
+                        : new AdminTls(Tls.open(ofAdmin.settings(), handshakes), ofAdmin.acceptsPlain()));
+    }
+
+    @Nullable
+    SecurePort clients() {
+        return clients;
+    }
+
+    /** Returns TLS and SASL between servers. */
+    PeerSecurity peers() {
+        return protection.security();
+    }
+
+    @Nullable
+    AdminTls admin() {
+        return admin;
+    }
+
+    /** Returns the stores for connections to other ensembles; null if this server has none. */
+    @Nullable
+    Tls ofServers() {
+        if (peers != null) {
+            return peers.tls();
+        }
+        return admin == null ? null : admin.tls();
+    }
+
+    /** Writes the remaining validity of the certificates. Any thread may call it. */
+    void write(MetricsText text) {
+        text.begin(MetricNames.of("synod_certificate_expiry_seconds"));
+        write(text, "client", clients == null ? null : clients.tls());
+        write(text, "quorum", peers == null ? null : peers.tls());
+        write(text, "admin", admin == null ? null : admin.tls());
+    }
+
+    private static void write(MetricsText text, String store, @Nullable Tls tls) {
+        if (tls != null) {
+            text.sample("", (tls.expiryMillis() - System.currentTimeMillis()) / 1_000, "store", store);
+        }
+    }
+
+    /** Starts to check the files for changes, on a background thread. */
+    void watch(Sockets sockets, Background background) {
+        if (isReloaded(clients == null ? null : clients.tls())
+                || isReloaded(peers == null ? null : peers.tls())
+                || isReloaded(admin == null ? null : admin.tls())) {
+            watch = sockets.loop()
+                    .scheduleAtFixedRate(
+                            () -> background.execute(this::reload), WATCH_SECONDS, WATCH_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private static boolean isReloaded(@Nullable Tls tls) {
+        return tls != null && tls.settings().isReloaded();
+    }
+
+    private void reload() {
+        if (clients != null) {
+            clients.tls().reloadIfChanged();
+        }
+        if (peers != null) {
+            peers.tls().reloadIfChanged();
+        }
+        if (admin != null) {
+            admin.tls().reloadIfChanged();
+        }
+    }
+
+    /** Stops the check and the handshakes. Call it after the event loop has ended. */
+    @Override
+    public void close() {
+        ScheduledFuture<?> timer = watch;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        handshakes.close();
+        protection.close();
+    }
+}

@@ -1,0 +1,69 @@
+package synod.server;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
+import synod.kernel.LevelRange;
+import synod.kernel.NodeId;
+import synod.replica.Node;
+import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCommand;
+import synod.server.http.AdminRequest;
+import synod.server.http.AdminRole;
+import synod.server.loop.NodeHost;
+
+/** HTTP commands for the end of a rolling upgrade: the feature level, and the request to raise it. */
+final class UpgradeCommands {
+    private final NodeHost node;
+
+    UpgradeCommands(NodeHost node) {
+        this.node = node;
+    }
+
+    List<AdminCommand> all(AdminCallers callers) {
+        return List.of(
+                new AdminCommand(List.of("upgrade"), false, callers.reading(this::status)),
+                new AdminCommand(List.of("upgrade_finish"), false, callers.only(AdminRole.OPERATOR, this::finish)));
+    }
+
+    private void status(AdminRequest request, Consumer<AdminAnswer> then) {
+        then.accept(AdminAnswer.of(fields()));
+    }
+
+    private void finish(AdminRequest request, Consumer<AdminAnswer> then) {
+        node.finishUpgrade();
+        then.accept(AdminAnswer.of(fields()));
+    }
+
+    private Map<String, @Nullable Object> fields() {
+        Node replica = node.replica();
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        List<Map<String, @Nullable Object>> members = new ArrayList<>();
+        int common = LevelRange.MAX;
+        for (NodeId member : node.membership().all()) {
+            LevelRange levels = levels(member, replica);
+            Map<String, @Nullable Object> server = new LinkedHashMap<>();
+            server.put("id", member.value());
+            server.put("lowest_level", levels == null ? null : levels.lowest());
+            server.put("highest_level", levels == null ? null : levels.highest());
+            members.add(server);
+            common = Math.min(common, levels == null ? FeatureLevel.NONE : levels.highest());
+        }
+        fields.put("feature_level", replica == null ? FeatureLevel.NONE : replica.featureLevel());
+        fields.put("common_level", common == FeatureLevel.NONE ? null : common);
+        fields.put("members", members);
+        return fields;
+    }
+
+    /** Returns the levels that a member supports; null if this server has no connection to it. */
+    private @Nullable LevelRange levels(NodeId member, @Nullable Node replica) {
+        if (member.equals(node.self())) {
+            return FeatureLevel.SUPPORTED;
+        }
+        return replica == null ? null : replica.linkedLevels().get(member);
+    }
+}

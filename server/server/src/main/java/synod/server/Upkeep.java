@@ -1,0 +1,188 @@
+package synod.server;
+
+import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.feature.console.JsonObject;
+import synod.replica.Node;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.loop.Background;
+import synod.server.loop.LimitReason;
+import synod.server.loop.NodeHost;
+import synod.server.loop.Sockets;
+import synod.server.metrics.MetricNames;
+import synod.server.metrics.MetricsText;
+import synod.service.zookeeper.ClientMemory;
+import synod.service.zookeeper.WriteLimit;
+
+/** Regular work of a server besides its clients: it watches the disks, tells the other servers about them, and takes backups. */
+final class Upkeep implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger("disk");
+
+    /** A server has three snapshot files. */
+    private static final int MAX_REPLACEMENTS = 3;
+
+    private final NodeHost node;
+    private final Sockets sockets;
+    private final DiskSpace disks;
+    private final @Nullable BackupSchedule backups;
+    private volatile DiskState state = DiskState.OK;
+    private volatile long lastBackupMillis;
+    private boolean isRefusing;
+    private long replacedSlot;
+    private int replacements;
+    private @Nullable ScheduledFuture<?> task;
+
+    Upkeep(
+            @Nullable BackupSettings settings,
+            DataFolder folder,
+            NodeHost node,
+            Sockets sockets,
+            Background background) {
+        this.node = node;
+        this.sockets = sockets;
+        this.disks = new DiskSpace(folder, background);
+        this.backups = settings == null ? null : new BackupSchedule(settings, node, sockets, disks);
+        node.journalGrowth().limitTo(disks.journal().intervalBytes());
+        node.journalGrowth().reportTo(() -> sockets.loop().execute(this::onJournalGrown));
+    }
+
+    /** Starts the work. Not for the event loop. */
+    void start() {
+        task = sockets.loop().scheduleAtFixedRate(this::tick, 0, 1, TimeUnit.SECONDS);
+    }
+
+    private void tick() {
+        if (disks.refresh(System.nanoTime())) {
+            replaceOutdatedFiles();
+        }
+        updateState();
+        reportToOthers();
+        if (backups != null) {
+            backups.tick(System.currentTimeMillis(), lastBackupMillis);
+        }
+    }
+
+    /** A client can fill a small disk between two ticks, so the journal reports its growth too. */
+    private void onJournalGrown() {
+        boolean wasShort = isShort();
+        updateState();
+        if (isShort() != wasShort) {
+            reportToOthers();
+        }
+    }
+
+    private void updateState() {
+        Node replica = node.replica();
+        if (replica != null) {
+            // The state needs more space in the memory than in a snapshot.
+            ClientMemory memory = replica.figures().memory();
+            disks.onData(memory.data().bytes() + memory.sessions().bytes());
+        }
+        DiskState next = disks.next(state);
+        if (next != state) {
+            report(next);
+            state = next;
+        }
+        long interval = disks.journal().intervalBytes();
+        node.journalGrowth().limitTo(interval);
+        if (node.journalGrowth().bytesSinceSnapshot() >= interval) {
+            node.requestSnapshot();
+        }
+    }
+
+    private boolean isShort() {
+        return state.compareTo(DiskState.RESERVE) >= 0;
+    }
+
+    private void reportToOthers() {
+        lastBackupMillis = node.report(isShort(), backups == null ? 0 : backups.lastMillis());
+        // Servers with ZAB exchange no reports, so each one decides for its own clients.
+        boolean refuses = isShort() && node.protocol() == ServerProtocol.ZAB;
+        if (refuses != isRefusing) {
+            isRefusing = refuses;
+            node.limitWrites(LimitReason.DISK, refuses ? WriteLimit.GROWTH : WriteLimit.NONE);
+        }
+    }
+
+    /** Frees the space of a long journal or of deleted data. More snapshots of the same state than are kept would free nothing. */
+    private void replaceOutdatedFiles() {
+        Node replica = node.replica();
+        if (replica == null || !node.isServing() || !disks.hasOutdatedFiles()) {
+            return;
+        }
+        if (replica.appliedSlot() != replacedSlot) {
+            replacedSlot = replica.appliedSlot();
+            replacements = 0;
+        }
+        if (replacements < MAX_REPLACEMENTS) {
+            replacements++;
+            node.requestSnapshot();
+        }
+    }
+
+    private void report(DiskState next) {
+        switch (next) {
+            case OK -> log.info("there is enough free disk space again");
+            case LOW ->
+                log.warn("the disk is filling: {}. Delete data, free space, or move the data to a larger disk", disks);
+            case RESERVE, FULL ->
+                log.error(
+                        "the disk is almost full: {}. Delete data, or free space. If most servers lack space, or with ZAB this one,"
+                                + " clients can only read and delete",
+                        disks);
+        }
+    }
+
+    DiskState diskState() {
+        return state;
+    }
+
+    /** Returns the time of the last scheduled backup of any server, in milliseconds since 1970; 0 for none. */
+    long lastBackupMillis() {
+        return lastBackupMillis;
+    }
+
+    long backupFailures() {
+        return backups == null ? 0 : backups.failures();
+    }
+
+    /** Returns the fields for {@code /api/v1/now}. */
+    JsonObject json() {
+        JsonObject schedule = JsonObject.of("lastMillis", lastBackupMillis == 0 ? null : Long.valueOf(lastBackupMillis))
+                .with("failures", backupFailures());
+        return disks.json().with("state", JsonObject.word(state)).with("backups", backups == null ? null : schedule);
+    }
+
+    /** Writes the metrics. Any thread may call it. */
+    void write(MetricsText text) {
+        disks.write(text);
+        text.begin(MetricNames.of("synod_disk_state"));
+        DiskState now = state;
+        for (DiskState each : DiskState.values()) {
+            text.sample("", each == now ? 1 : 0, "state", each.name().toLowerCase(java.util.Locale.ROOT));
+        }
+        BackupSchedule schedule = backups;
+        if (schedule != null) {
+            text.begin(MetricNames.of("synod_backup_failures_total"));
+            text.sample("", schedule.failures());
+            if (lastBackupMillis > 0) {
+                text.begin(MetricNames.of("synod_backup_last_success_seconds"));
+                text.sample("", lastBackupMillis / 1000);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        ScheduledFuture<?> running = task;
+        if (running != null) {
+            running.cancel(false);
+        }
+        if (backups != null) {
+            backups.close();
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package synod.server.gateway;
+
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import synod.kernel.Bytes;
+
+/** Remote address of one or more client connections. */
+final class ClientAddress {
+    private final InetAddress address;
+    private final Bytes literal;
+    private int connections;
+
+    /** The sum of {@link ClientConnection#requestBytes} of the connections from this address. */
+    long requestBytes;
+
+    ClientAddress(InetAddress address) {
+        this.address = address;
+        this.literal = literal(address);
+    }
+
+    /**
+     * Returns the address in the form that access control lists use. It omits the zone, which is valid only on this
+     * machine.
+     */
+    private static Bytes literal(InetAddress address) {
+        String text = address.getHostAddress();
+        int zone = text.indexOf('%');
+        return Bytes.wrap((zone < 0 ? text : text.substring(0, zone)).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    InetAddress address() {
+        return address;
+    }
+
+    Bytes literal() {
+        return literal;
+    }
+
+    /** Returns the number of open connections from this address. */
+    int connections() {
+        return connections;
+    }
+
+    void onOpened() {
+        connections++;
+    }
+
+    void onClosed() {
+        connections--;
+    }
+}

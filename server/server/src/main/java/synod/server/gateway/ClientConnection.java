@@ -1,0 +1,529 @@
+package synod.server.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
+import synod.server.loop.FrameCutter;
+import synod.server.loop.MalformedFrameException;
+import synod.tree.Identity;
+import synod.wire.zookeeper.Xid;
+
+/**
+ * Connection of one client. For the event loop only.
+ *
+ * <p>Most connections are idle most of the time. Therefore a connection borrows buffers and queues from the gateway
+ * only while it reads, processes or answers a request.
+ */
+final class ClientConnection implements FrameCutter.Sink {
+    /** The minimum length of a frame: a request header without a body. */
+    private static final int MIN_FRAME_BYTES = 8;
+
+    /** Longer replies get their own buffer. */
+    private static final int MAX_PENDING_BYTES = 32 * 1024;
+
+    /** Long replies are sent in pieces, whose memory is free as soon as each has left. */
+    private static final int PIECE_BYTES = 128 * 1024;
+
+    private static final int NOTIFICATION_XID = -1;
+    private static final int PING_XID = -2;
+
+    private static final int PAUSED_FOR_OUTPUT = 1;
+    private static final int PAUSED_FOR_MEMORY = 2;
+    private static final int PAUSED_BY_REPLICA = 4;
+    private static final int PAUSED_FOREVER = 8;
+
+    /** Phases of a connection. */
+    enum Phase {
+        /** The first four bytes have not arrived. They decide if the client sends a four-letter command or frames. */
+        NEW,
+        /** The client has sent a four-letter command and must send its argument. */
+        ARGUMENT,
+        /** The replica processes the connect request. */
+        CONNECTING,
+        /** The client has a session. */
+        OPEN,
+        /** Further bytes are ignored. The connection closes after its replies have been sent. */
+        CLOSING
+    }
+
+    private static final int FIRST_BYTES = 4;
+
+    private final ClientGateway gateway;
+    private final ClientSocket socket;
+    private final long number;
+    private final ClientAddress clientAddress;
+    private final int port;
+    private final ConnectionStats stats;
+    /** Holds the start of an incomplete frame; null between frames. */
+    private @Nullable FrameCutter cutter;
+
+    private @Nullable ByteBuf pending;
+    /** The identities from the client's certificate. */
+    private List<Identity> identities = List.of();
+
+    private Phase phase = Phase.NEW;
+    /** The received part of the first four bytes. */
+    private int first;
+
+    /** The received part of a command's argument; null if no argument is expected. */
+    private @Nullable ByteBuf argument;
+
+    /** The requests in process and the reservation, as {@link RequestMemory} counts them. */
+    long requestBytes;
+
+    /** The start of a frame without a reservation, as {@link RequestMemory} counts it. */
+    int partialBytes;
+
+    private int unsentBytes;
+    private long sentBytes;
+    private byte firstFilled;
+    private byte pauses;
+    private boolean isKnown;
+    private boolean isFlushPending;
+
+    /** Creates the socket of a connection. */
+    interface SocketFactory<L extends ClientSocket> {
+        L create(ClientConnection connection);
+    }
+
+    ClientConnection(
+            ClientGateway gateway, SocketFactory<?> sockets, long number, ClientAddress clientAddress, int port) {
+        this.gateway = gateway;
+        this.number = number;
+        this.clientAddress = clientAddress;
+        this.port = port;
+        this.stats = new ConnectionStats(gateway.wallMillis());
+        this.socket = sockets.create(this);
+    }
+
+    long number() {
+        return number;
+    }
+
+    ClientSocket socket() {
+        return socket;
+    }
+
+    ClientAddress clientAddress() {
+        return clientAddress;
+    }
+
+    InetAddress address() {
+        return clientAddress.address();
+    }
+
+    ConnectionStats stats() {
+        return stats;
+    }
+
+    /** Returns true if the replica knows this connection. */
+    boolean isKnown() {
+        return isKnown;
+    }
+
+    /** Returns true if the client has no session yet. */
+    boolean isSessionless() {
+        return phase != Phase.OPEN && phase != Phase.CLOSING;
+    }
+
+    /** Sets the identities from the client's certificate, before its first byte. */
+    void onProved(List<Identity> proved) {
+        identities = proved;
+    }
+
+    /** Processes received bytes. The caller releases the buffer. */
+    void onBytes(ByteBuf in) {
+        try {
+            read(in);
+        } catch (MalformedFrameException e) {
+            gateway.onMalformed(this, e);
+            closeNow();
+        }
+    }
+
+    private void read(ByteBuf in) throws MalformedFrameException {
+        if (phase == Phase.CLOSING) {
+            return;
+        }
+        if (firstFilled < FIRST_BYTES) {
+            while (firstFilled < FIRST_BYTES && in.isReadable()) {
+                first = first << 8 | in.readUnsignedByte();
+                firstFilled++;
+            }
+            if (firstFilled < FIRST_BYTES) {
+                return;
+            }
+            if (gateway.answerCommand(this, first)) {
+                if (phase == Phase.ARGUMENT) {
+                    takeArgument(in);
+                }
+                return;
+            }
+            cut(Unpooled.copyInt(first));
+        }
+        if (phase == Phase.ARGUMENT) {
+            takeArgument(in);
+            return;
+        }
+        cut(in);
+        if (phase != Phase.CLOSING) {
+            FrameCutter mine = cutter;
+            gateway.requests()
+                    .onRead(this, mine == null ? 0 : mine.pendingLength(), mine == null ? 0 : mine.pendingBytes());
+        }
+    }
+
+    /** Returns the maximum length of the next read. */
+    int readBytes() {
+        return gateway.requests().readBytes(this);
+    }
+
+    /** Waits for the argument of a four-letter command, which has eight bytes. */
+    void awaitArgument() {
+        phase = Phase.ARGUMENT;
+        argument = Unpooled.buffer(Long.BYTES);
+    }
+
+    private void takeArgument(ByteBuf in) {
+        ByteBuf into = argument;
+        if (into != null) {
+            in.readBytes(into, Math.min(into.writableBytes(), in.readableBytes()));
+            if (!into.isWritable(1)) {
+                argument = null;
+                gateway.answerArgument(this, first, into.readLong());
+            }
+        }
+    }
+
+    private void cut(ByteBuf in) throws MalformedFrameException {
+        FrameCutter mine = cutter == null ? gateway.lendCutter(MIN_FRAME_BYTES) : cutter;
+        mine.accept(in, this);
+        if (mine.isBetweenFrames()) {
+            cutter = null;
+            gateway.takeBack(mine);
+        } else {
+            cutter = mine;
+        }
+    }
+
+    @Override
+    public boolean onFrame(int checksum, Bytes body) {
+        if (phase == Phase.CLOSING) {
+            return false;
+        }
+        if (!gateway.admits(this, body, phase == Phase.NEW)) {
+            closeNow();
+            return false;
+        }
+        boolean isConnect = phase == Phase.NEW;
+        if (isConnect) {
+            phase = Phase.CONNECTING;
+            isKnown = true;
+            gateway.events().onClientConnected(number, clientAddress.literal(), identities);
+            stats.onConnectRequest(body, gateway.events().now(), gateway.arrivals());
+        } else {
+            long now = gateway.events().now();
+            stats.onRequest(body, now, gateway.arrivals());
+            TrafficSampler traffic = gateway.traffic();
+            if (traffic != null) {
+                traffic.onRequest(clientAddress.literal(), stats.session(), body, now);
+            }
+        }
+        gateway.onReceived(this, body, isConnect);
+        return phase != Phase.CLOSING;
+    }
+
+    /** Adds complete frames to the next flush. */
+    void reply(byte[] buffer, int offset, int length) {
+        if (!socket.isOpen()) {
+            return;
+        }
+        count(buffer, offset, length);
+        addUnsent(length);
+        if (length > MAX_PENDING_BYTES) {
+            writePending();
+            writeInPieces(buffer, offset, length);
+        } else {
+            ByteBuf into = pending;
+            if (into == null) {
+                into = socket.buffer(Math.max(512, length));
+                pending = into;
+            }
+            into.writeBytes(buffer, offset, length);
+            if (into.readableBytes() > MAX_PENDING_BYTES) {
+                writePending();
+            }
+        }
+        scheduleFlush();
+    }
+
+    private void writeInPieces(byte[] buffer, int offset, int length) {
+        for (int at = 0; at < length; at += PIECE_BYTES) {
+            int piece = Math.min(PIECE_BYTES, length - at);
+            socket.write(socket.buffer(piece).writeBytes(buffer, offset + at, piece));
+        }
+    }
+
+    private void addUnsent(int bytes) {
+        unsentBytes += bytes;
+        gateway.unsent().add(bytes);
+    }
+
+    /** The network has taken bytes from the socket. */
+    void onSent(int bytes) {
+        // A socket may report writes after it was closed.
+        addUnsent(-Math.min(bytes, unsentBytes));
+        sentBytes += bytes;
+    }
+
+    long unsentBytes() {
+        return unsentBytes;
+    }
+
+    long sentBytes() {
+        return sentBytes;
+    }
+
+    /** Returns false from {@code onWritable(false)} to {@code onWritable(true)}. */
+    boolean isWritable() {
+        return (pauses & PAUSED_FOR_OUTPUT) == 0;
+    }
+
+    private void count(byte[] buffer, int offset, int length) {
+        int at = offset;
+        int end = offset + length;
+        TrafficSampler traffic = gateway.traffic();
+        while (at < end) {
+            int frameLength = intAt(buffer, at);
+            if (frameLength < 16 || frameLength > end - at - 4) {
+                throw new InvariantViolationException("a reply of " + frameLength + " bytes does not fit the "
+                        + (end - at - 4) + " bytes that were handed over");
+            }
+            if (phase == Phase.CONNECTING) {
+                stats.onSession(intAt(buffer, at + 8), longAt(buffer, at + 12));
+                onAnswered(longAt(buffer, at + 12) != 0);
+                phase = Phase.OPEN;
+            } else if (isUnasked(intAt(buffer, at + 4))) {
+                stats.onNotification();
+                gateway.onNotification();
+                if (traffic != null) {
+                    traffic.onEvent(
+                            clientAddress.literal(),
+                            stats.session(),
+                            buffer,
+                            at + 4,
+                            frameLength,
+                            gateway.events().now());
+                }
+            } else {
+                stats.onReply(longAt(buffer, at + 8));
+                if (traffic != null) {
+                    traffic.onReply(stats.session(), intAt(buffer, at + 4), frameLength);
+                }
+                gateway.counters().onAnswer(frameLength, intAt(buffer, at + 4) == Xid.PING);
+                onAnswered(intAt(buffer, at + 16) == 0);
+            }
+            at += 4 + frameLength;
+        }
+    }
+
+    /** Returns true for watch events, and for answers to pings that the client has not sent. */
+    private boolean isUnasked(int xid) {
+        return xid == NOTIFICATION_XID || (xid == PING_XID && !stats.expectsPing());
+    }
+
+    private void onAnswered(boolean isOk) {
+        int bytes = stats.oldestBytes();
+        RequestClass kind = stats.oldestKind();
+        long nanos = stats.answered(gateway.events().now(), gateway.arrivals());
+        gateway.times().add(kind, nanos, isOk);
+        gateway.onAnswered(this, nanos, bytes);
+    }
+
+    /** Stops reading. The connection closes after the reply to a four-letter command. */
+    void stopReading() {
+        pause(PAUSED_FOREVER);
+        phase = Phase.CLOSING;
+    }
+
+    /** Sends the reply to a four-letter command and closes the connection. */
+    void answerAndClose(byte[] text) {
+        if (socket.isOpen()) {
+            addUnsent(text.length);
+            writeInPieces(text, 0, text.length);
+            socket.closeAfterWriting();
+        }
+    }
+
+    /** Closes the connection after its replies have been sent. */
+    void closeAfterReplies() {
+        if (phase != Phase.CLOSING) {
+            phase = Phase.CLOSING;
+            pause(PAUSED_FOREVER);
+            scheduleFlush();
+        }
+    }
+
+    void closeNow() {
+        phase = Phase.CLOSING;
+        socket.close();
+        releaseMemory();
+    }
+
+    /** Gives the memory back at once, so that no other connection is closed for it. */
+    private void releaseMemory() {
+        ByteBuf out = pending;
+        if (out != null) {
+            pending = null;
+            out.release();
+        }
+        cutter = null;
+        addUnsent(-unsentBytes);
+        gateway.requests().forget(this);
+    }
+
+    private void scheduleFlush() {
+        if (!isFlushPending) {
+            isFlushPending = true;
+            gateway.flushLater(this);
+        }
+    }
+
+    /** Sends the replies of this turn. */
+    void flush() {
+        isFlushPending = false;
+        writePending();
+        if (phase == Phase.CLOSING) {
+            socket.closeAfterWriting();
+        } else {
+            socket.flush();
+        }
+    }
+
+    private void writePending() {
+        ByteBuf out = pending;
+        if (out != null) {
+            pending = null;
+            socket.write(out);
+        }
+    }
+
+    /** Stops or resumes reading, because the replica has too many requests of this connection. */
+    void setReading(boolean on) {
+        if (on) {
+            resume(PAUSED_BY_REPLICA);
+            gateway.requests().onResumedByReplica();
+        } else {
+            pause(PAUSED_BY_REPLICA);
+        }
+    }
+
+    boolean isPausedByReplica() {
+        return (pauses & PAUSED_BY_REPLICA) != 0;
+    }
+
+    /** Stops or resumes reading, because there is no memory for further requests of this connection. */
+    void waitForMemory(boolean waits) {
+        if (waits) {
+            pause(PAUSED_FOR_MEMORY);
+            if (cutter != null) {
+                cutter.shrink();
+            }
+        } else if ((pauses & PAUSED_FOR_MEMORY) != 0) {
+            resume(PAUSED_FOR_MEMORY);
+        }
+    }
+
+    private void pause(int reason) {
+        pauses |= (byte) reason;
+        socket.setReading(false);
+    }
+
+    private void resume(int reason) {
+        pauses &= (byte) ~reason;
+        if (pauses == 0 && socket.isOpen()) {
+            socket.setReading(true);
+        }
+    }
+
+    /** Returns ZooKeeper's "interest operations": 1 for reading, 4 for writing. */
+    int interest() {
+        return (pauses == 0 ? 1 : 0) | (socket.isWritable() ? 0 : 4);
+    }
+
+    /** Stops reading while too many bytes wait to be sent. */
+    void onWritable(boolean isWritable) {
+        if (isWritable) {
+            resume(PAUSED_FOR_OUTPUT);
+            if (isKnown) {
+                gateway.events().onClientWritable(number);
+            }
+        } else {
+            pause(PAUSED_FOR_OUTPUT);
+        }
+    }
+
+    /** Releases everything after the socket was closed, by the client or by this server. */
+    void onClosed() {
+        if (phase != Phase.CLOSING) {
+            gateway.counters().onDropped();
+        }
+        phase = Phase.CLOSING;
+        releaseMemory();
+        gateway.onGone(this);
+    }
+
+    void onFailure(Throwable cause) {
+        // Do not log an IOException: it is normal that a client disconnects.
+        if (!(cause instanceof IOException)) {
+            gateway.onFailure(this, cause);
+        }
+        closeNow();
+    }
+
+    static int intAt(byte[] array, int at) {
+        return (array[at] & 0xff) << 24
+                | (array[at + 1] & 0xff) << 16
+                | (array[at + 2] & 0xff) << 8
+                | (array[at + 3] & 0xff);
+    }
+
+    private static long longAt(byte[] array, int at) {
+        return (long) intAt(array, at) << 32 | (intAt(array, at + 4) & 0xffffffffL);
+    }
+
+    /** Returns the figures of the session; null if there is none yet. */
+    @Nullable
+    ConnectedSession session() {
+        return stats.session() == 0
+                ? null
+                : new ConnectedSession(
+                        stats.session(),
+                        number,
+                        clientAddress.literal(),
+                        port,
+                        stats.timeoutMillis(),
+                        stats.establishedMillis(),
+                        stats.answeredNanos(),
+                        stats.outstanding());
+    }
+
+    boolean isSecure() {
+        return socket.isSecure();
+    }
+
+    /** Returns the remote address and port. */
+    String remote() {
+        return clientAddress.address().getHostAddress() + ":" + port;
+    }
+
+    @Override
+    public String toString() {
+        return "/" + remote();
+    }
+}

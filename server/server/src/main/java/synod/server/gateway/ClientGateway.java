@@ -1,0 +1,574 @@
+package synod.server.gateway;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.unix.Socket;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.kernel.Bytes;
+import synod.kernel.HostPort;
+import synod.replica.log.CloseReason;
+import synod.replica.log.ReplyBacklog;
+import synod.server.loop.ClientEvents;
+import synod.server.loop.Clients;
+import synod.server.loop.FrameCutter;
+import synod.server.loop.Latencies;
+import synod.server.loop.MalformedFrameException;
+import synod.server.loop.PortQuota;
+import synod.server.loop.RateLimitedLog;
+import synod.server.loop.Sockets;
+import synod.server.security.TlsOrPlain;
+import synod.service.zookeeper.SaslStep;
+import synod.tree.Identity;
+
+/**
+ * Port for clients. Only the event loop may call these methods, except {@link #start} and {@link #stopAccepting}.
+ *
+ * <p>The gateway stops reading a connection while too many bytes wait to be sent to it, and while {@link RequestMemory} has no
+ * room for it. The replica limits the unsent bytes, which it sees through {@link #backlog}.
+ */
+// Ignore these futures: a failed write or close also closes the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class ClientGateway implements Clients {
+    private static final Logger log = LoggerFactory.getLogger("clients");
+    private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
+
+    /**
+     * With this number of connections to flush, the gateway flushes at once, so that clients can read while others are
+     * served.
+     */
+    private static final int MAX_UNFLUSHED = 128;
+
+    private static final int MAX_UNFLUSHED_BYTES = 4 << 20;
+
+    private final Sockets sockets;
+    private final GatewaySettings settings;
+    private final ClientEvents events;
+    private final FourLetterWords words;
+    private final Latencies latencies = new Latencies();
+    private final GatewayStats counters = new GatewayStats();
+    private final RequestTimes times = new RequestTimes();
+    private @Nullable TrafficSampler traffic;
+    private final Throttle throttle;
+    private final ConnectionTable connections = new ConnectionTable();
+    private final ArrivalPool arrivals = new ArrivalPool();
+    private final EpollSockets epollSockets;
+    private final WriteBufferWaterMark marks;
+    private final ConnectionLimits limits;
+    private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
+    private List<ClientConnection> unflushed = new ArrayList<>();
+    private List<ClientConnection> flushing = new ArrayList<>();
+    private long unflushedBytes;
+    private final UnsentBytes unsent = new UnsentBytes(connections);
+    private final RequestMemory requests;
+    private int outstanding;
+    private final @Nullable SecurePort secure;
+    private final @Nullable PendingLogins logins;
+    private @Nullable FrameCutter spareCutter;
+    private final List<Channel> listeners = new ArrayList<>();
+    private @Nullable ScheduledFuture<?> sweep;
+
+    /** Creates a gateway without TLS and SASL. */
+    public ClientGateway(Sockets sockets, GatewaySettings settings, ClientEvents events, FourLetterData data) {
+        this(sockets, settings, null, null, events, data);
+    }
+
+    /**
+     * Creates a gateway that does not listen yet.
+     *
+     * @param secure the settings for TLS; null for none
+     * @param sasl the settings for SASL logins; null for none
+     * @param data the data for four-letter commands that the gateway does not know itself
+     */
+    public ClientGateway(
+            Sockets sockets,
+            GatewaySettings settings,
+            @Nullable SecurePort secure,
+            @Nullable SaslPort sasl,
+            ClientEvents events,
+            FourLetterData data) {
+        this.sockets = sockets;
+        this.secure = secure;
+        this.settings = settings;
+        this.events = events;
+        this.limits = new ConnectionLimits(settings, counters, this::warn);
+        this.epollSockets = new EpollSockets(sockets.loop(), settings.highWaterBytes());
+        this.marks = new WriteBufferWaterMark(settings.highWaterBytes() / 2, settings.highWaterBytes());
+        this.throttle = new Throttle(settings.throttle(), events, System.nanoTime(), System.nanoTime());
+        this.requests = new RequestMemory(settings, connections, sockets.loop(), this::closeForMemory);
+        this.words = new FourLetterWords(this, data);
+        this.logins = sasl == null ? null : new PendingLogins(sasl, sockets.loop(), this::onLoginStep);
+    }
+
+    /** Sets the part of this port in the connections of the process. Call it before {@link #start}. */
+    public void use(PortQuota quota) {
+        limits.use(quota);
+    }
+
+    /** Returns the source of the gateway's data for the admin server. */
+    public GatewayReport report(FourLetterData data) {
+        return new GatewayReport(this, data);
+    }
+
+    /**
+     * Starts to listen. Not for the event loop.
+     *
+     * @return the ports, which are new if the configuration has port 0
+     * @throws IOException if an address is in use or does not belong to this machine
+     */
+    public OpenPorts start() throws IOException {
+        SecurePort tls = secure;
+        int plainPort = OpenPorts.NONE;
+        int securePort = OpenPorts.NONE;
+        HostPort plain = settings.address();
+        if (plain != null) {
+            plainPort = listen(plain, acceptor(tls));
+        }
+        if (tls != null && tls.address() != null) {
+            securePort = listen(tls.address(), new Acceptor(tls, false));
+        }
+        long interval = settings.handshakeTimeoutMillis();
+        sweep = sockets.loop().scheduleAtFixedRate(this::sweep, interval, interval, TimeUnit.MILLISECONDS);
+        return new OpenPorts(plainPort, securePort);
+    }
+
+    /** Returns the handler for new connections at the port without TLS. */
+    private ChannelHandler acceptor(@Nullable SecurePort tls) {
+        if (tls != null && tls.isUnified()) {
+            // The first byte tells if a client uses TLS. By then the socket needs a Netty channel.
+            return new Acceptor(tls, true);
+        }
+        return sockets.isEpoll() ? new SocketAcceptor() : new Acceptor(null, true);
+    }
+
+    private int listen(HostPort address, ChannelHandler acceptor) throws IOException {
+        // SocketAcceptor takes each socket out of its channel, so the listener's second handler is never used.
+        ChannelHandler taker = acceptor instanceof SocketAcceptor ? acceptor : null;
+        var bound = sockets.listen(address, settings.backlog(), taker, acceptor).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "cannot listen for clients at " + address + ": " + Sockets.reason(bound), bound.cause());
+        }
+        listeners.add(bound.channel());
+        return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    }
+
+    /** Stops accepting connections; the open ones stay. Not for the event loop. */
+    public void stopAccepting() {
+        listeners.forEach(Sockets::closeAndWait);
+        listeners.clear();
+        ScheduledFuture<?> timer = sweep;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    /**
+     * Handler that takes the sockets of new connections out of their Netty channels, to save memory. The channels are
+     * never registered.
+     */
+    private final class SocketAcceptor extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
+            EpollSocketChannel accepted = (EpollSocketChannel) message;
+            Socket socket = (Socket) accepted.fd();
+            InetSocketAddress remote = accepted.remoteAddress();
+            // The client may have disconnected already.
+            ClientAddress clientAddress = remote == null ? null : limits.admit(remote.getAddress());
+            if (remote == null || clientAddress == null) {
+                socket.close();
+                return;
+            }
+            ClientConnection connection =
+                    add(clientAddress, remote.getPort(), made -> new EpollSocket(epollSockets, made, socket));
+            try {
+                accepted.config().setTcpNoDelay(true).setKeepAlive(settings.isKeepAlive());
+            } catch (ChannelException e) {
+                // The client may have disconnected already.
+                log.debug("no options for {}", connection, e);
+            }
+            register((EpollSocket) connection.socket());
+        }
+
+        private void register(EpollSocket socket) {
+            sockets.loop().register(socket).addListener((Future<IoRegistration> registered) -> {
+                if (registered.isSuccess()) {
+                    socket.start(registered.getNow());
+                } else {
+                    log.warn("closed a client connection: cannot register it", registered.cause());
+                    socket.close();
+                }
+            });
+        }
+    }
+
+    private final class Acceptor extends ChannelInitializer<SocketChannel> {
+        private final @Nullable SecurePort tls;
+        private final boolean takesPlain;
+
+        /**
+         * @param tls the settings for TLS; null for none
+         * @param takesPlain true to accept connections without TLS too
+         */
+        Acceptor(@Nullable SecurePort tls, boolean takesPlain) {
+            this.tls = tls;
+            this.takesPlain = takesPlain;
+        }
+
+        @Override
+        protected void initChannel(SocketChannel channel) {
+            InetSocketAddress remote = channel.remoteAddress();
+            // The client may have disconnected already.
+            ClientAddress clientAddress = remote == null ? null : limits.admit(remote.getAddress());
+            if (remote == null || clientAddress == null) {
+                channel.close();
+                return;
+            }
+            channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, marks);
+            channel.config().setKeepAlive(settings.isKeepAlive());
+            ClientConnection connection = add(clientAddress, remote.getPort(), made -> new NettySocket(made, channel));
+            if (tls != null) {
+                Supplier<SslHandler> handler = () -> {
+                    limits.onTls(channel, remote.getAddress());
+                    return tls.tls().accept(channel.alloc(), remote);
+                };
+                channel.pipeline().addLast(takesPlain ? new TlsOrPlain(handler) : handler.get());
+                channel.pipeline().addLast(new Handshake(ClientGateway.this, connection, tls));
+            }
+            channel.pipeline().addLast((NettySocket) connection.socket());
+        }
+    }
+
+    /**
+     * Runs requests in a new session, as if a client had sent them.
+     *
+     * @param requests frames with their lengths and with positive xids
+     * @param then receives the reply to the connect request and the further replies, up to the end of the connection
+     */
+    public void sendLocally(InetAddress from, List<Identity> identities, Bytes requests, Consumer<List<Bytes>> then) {
+        ClientAddress clientAddress = limits.admit(from);
+        if (clientAddress == null) {
+            then.accept(List.of());
+        } else {
+            ClientConnection local =
+                    add(clientAddress, 0, made -> new LocalSocket(sockets.loop(), made, requests, then));
+            ((LocalSocket) local.socket()).start(identities);
+        }
+    }
+
+    private ClientConnection add(ClientAddress clientAddress, int port, ClientConnection.SocketFactory<?> socket) {
+        ClientConnection connection = new ClientConnection(this, socket, connections.nextNumber(), clientAddress, port);
+        connections.put(connection.number(), connection);
+        return connection;
+    }
+
+    private void warn(String subject, String line, Object first, Object second) {
+        long omitted = lineLimit.allows(subject, System.nanoTime());
+        if (omitted >= 0) {
+            log.warn(line + (omitted > 0 ? " (" + omitted + " similar lines omitted)" : ""), first, second);
+        }
+    }
+
+    /** Closes connections that have had no session for too long. */
+    private void sweep() {
+        long oldest = wallMillis() - settings.handshakeTimeoutMillis();
+        connections.forEach(connection -> {
+            if (connection.isSessionless() && connection.stats().establishedMillis() <= oldest) {
+                counters.onSessionlessEnded();
+                connection.closeNow();
+            }
+        });
+    }
+
+    @Override
+    public void reply(long connection, byte[] buffer, int offset, int length) {
+        ClientConnection open = connections.find(connection);
+        if (open != null) {
+            open.reply(buffer, offset, length);
+            unflushedBytes += length;
+            if (unflushed.size() >= MAX_UNFLUSHED || unflushedBytes >= MAX_UNFLUSHED_BYTES) {
+                flushConnections();
+            }
+        }
+    }
+
+    @Override
+    public void close(long connection, CloseReason reason) {
+        ClientConnection open = connections.find(connection);
+        if (open != null) {
+            log.debug("closing {}: {}", open, reason.text());
+            if (reason == CloseReason.AUTHENTICATION_FAILED) {
+                counters.onAuthenticationFailed();
+            }
+            if (reason == CloseReason.NOT_READING) {
+                open.closeNow();
+            } else {
+                open.closeAfterReplies();
+            }
+        }
+    }
+
+    @Override
+    public ReplyBacklog backlog() {
+        return unsent;
+    }
+
+    @Override
+    public void setReading(long connection, boolean on) {
+        ClientConnection open = connections.find(connection);
+        if (open != null) {
+            open.setReading(on);
+        }
+    }
+
+    @Override
+    public void logIn(long connection, Bytes token) {
+        PendingLogins pending = logins;
+        if (pending == null) {
+            throw new IllegalStateException("SASL is not configured");
+        }
+        pending.onToken(connection, token);
+    }
+
+    private void onLoginStep(long number, SaslStep step, String failure) {
+        ClientConnection connection = connections.find(number);
+        if (connection == null) {
+            return;
+        }
+        if (step.outcome() == SaslStep.Outcome.FAILED) {
+            warn("login", "SASL login failed for the client at {}: {}", connection.address(), failure);
+        }
+        events.onSaslStep(number, step);
+    }
+
+    @Override
+    public void closeAll() {
+        connections.forEach(ClientConnection::closeNow);
+    }
+
+    @Override
+    public void flush() {
+        flushConnections();
+        throttle.release(events.now());
+        requests.resume();
+    }
+
+    private void flushConnections() {
+        // A flush can close a connection and thereby add others to the list. They are flushed in the next turn.
+        List<ClientConnection> now = unflushed;
+        unflushed = flushing;
+        flushing = now;
+        unflushedBytes = 0;
+        for (ClientConnection connection : now) {
+            connection.flush();
+        }
+        now.clear();
+    }
+
+    FourLetterWords words() {
+        return words;
+    }
+
+    boolean answerCommand(ClientConnection connection, int first) {
+        return words.answer(connection, word(first), first);
+    }
+
+    void answerArgument(ClientConnection connection, int first, long argument) {
+        words.answerArgument(connection, word(first), argument);
+    }
+
+    private static String word(int first) {
+        byte[] bytes = {(byte) (first >> 24), (byte) (first >> 16), (byte) (first >> 8), (byte) first};
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns true if the request may be processed. Otherwise the caller closes the connection. */
+    boolean admits(ClientConnection connection, Bytes body, boolean isConnect) {
+        if (isConnect && !throttle.admitsConnect(body, events.now())) {
+            warn(
+                    "throttled",
+                    "closed a connection from {}: {}",
+                    connection.address(),
+                    "too many clients connect at once");
+            return false;
+        }
+        if (!throttle.admits(body.length())) {
+            warn("large", "closed a connection from {}: {}", connection.address(), "too many large requests at once");
+            return false;
+        }
+        return true;
+    }
+
+    /** Runs a slow task on another thread and passes its result to the event loop. */
+    void runInBackground(Supplier<String> slow, Consumer<String> then) {
+        words.background().execute(() -> {
+            String text = slow.get();
+            sockets.loop().execute(() -> then.accept(text));
+        });
+    }
+
+    void flushLater(ClientConnection connection) {
+        unflushed.add(connection);
+    }
+
+    RequestMemory requests() {
+        return requests;
+    }
+
+    UnsentBytes unsent() {
+        return unsent;
+    }
+
+    /** Returns the memory of the requests in process; 1 is its limit. */
+    double requestMemory() {
+        return (double) requests.bytes() / settings.maxOutstandingBytes();
+    }
+
+    /** Counts a complete request and passes it to the throttle. */
+    void onReceived(ClientConnection connection, Bytes body, boolean isConnect) {
+        counters.onFrame(body.length(), isConnect);
+        outstanding++;
+        requests.onRequest(connection, body.length());
+        throttle.take(connection, body, events.now());
+    }
+
+    void onAnswered(ClientConnection connection, long nanos, int length) {
+        counters.onSent();
+        throttle.onAnswered(length);
+        outstanding--;
+        requests.onAnswered(connection, length);
+        latencies.add(nanos);
+    }
+
+    void onNotification() {
+        counters.onSent();
+    }
+
+    void onMalformed(ClientConnection connection, MalformedFrameException e) {
+        String advice = e.isTooLong() ? ". jute.maxbuffer sets the maximum" : "";
+        warn("malformed", "closed a connection from {}: {}", connection.address(), e.getMessage() + advice);
+    }
+
+    void onTlsFailure(ClientConnection connection, String reason) {
+        warn("tls " + reason, "closed a connection from {}: TLS handshake failed: {}", connection.address(), reason);
+    }
+
+    private void closeForMemory(ClientConnection connection, String reason) {
+        counters.onClosedForMemory();
+        String limit = ". Requests may use " + (settings.maxOutstandingBytes() >> 20) + " MiB, which follows from -Xmx";
+        warn("memory", "closed a connection from {}: {}", connection.address(), reason + limit);
+        connection.closeNow();
+    }
+
+    void onFailure(ClientConnection connection, Throwable cause) {
+        log.warn("closed a connection from {} after an unexpected error", connection.address(), cause);
+    }
+
+    void onGone(ClientConnection connection) {
+        connections.remove(connection.number());
+        limits.onClosed(connection.clientAddress());
+        throttle.onGone(connection);
+        if (logins != null) {
+            logins.forget(connection.number());
+        }
+        outstanding -= connection.stats().outstanding();
+        if (connection.isKnown()) {
+            events.onClientGone(connection.number());
+        }
+    }
+
+    /** Returns a cutter without pending bytes. Return it with {@link #takeBack} when it is between frames again. */
+    FrameCutter lendCutter(int minFrameBytes) {
+        FrameCutter spare = spareCutter;
+        spareCutter = null;
+        return spare != null ? spare : new FrameCutter(4, minFrameBytes, settings.maxFrameBytes());
+    }
+
+    void takeBack(FrameCutter cutter) {
+        spareCutter = cutter;
+    }
+
+    ArrivalPool arrivals() {
+        return arrivals;
+    }
+
+    GatewaySettings settings() {
+        return settings;
+    }
+
+    ClientEvents events() {
+        return events;
+    }
+
+    long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
+    /** Returns the durations of requests. Any thread may read them. */
+    public RequestTimes times() {
+        return times;
+    }
+
+    /** Begins or ends the samples of the requests. Call it before {@link #start} or on the event loop. */
+    public void setSampling(boolean isOn) {
+        if (isOn != (traffic != null)) {
+            traffic = isOn ? new TrafficSampler(System.nanoTime()) : null;
+        }
+    }
+
+    /** Returns the samples, or null if the gateway takes none. For the event loop only. */
+    public @Nullable TrafficSampler traffic() {
+        return traffic;
+    }
+
+    GatewayStats counters() {
+        return counters;
+    }
+
+    Throttle throttle() {
+        return throttle;
+    }
+
+    int outstanding() {
+        return outstanding;
+    }
+
+    Latencies latencies() {
+        return latencies;
+    }
+
+    ConnectionTable connections() {
+        return connections;
+    }
+
+    void resetStats() {
+        counters.reset();
+        latencies.reset();
+    }
+
+    void resetConnectionStats() {
+        connections.forEach(connection -> connection.stats().reset());
+    }
+}

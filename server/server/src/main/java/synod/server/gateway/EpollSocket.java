@@ -1,0 +1,260 @@
+package synod.server.gateway;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.IoEvent;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoEvent;
+import io.netty.channel.epoll.EpollIoHandle;
+import io.netty.channel.epoll.EpollIoOps;
+import io.netty.channel.unix.FileDescriptor;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Socket of a client that is registered directly with epoll. A Netty channel would use more memory than the rest of an
+ * idle session. The socket holds no buffer while there is nothing to send.
+ *
+ * <p>Events are level-triggered: epoll repeats an event until all bytes are read or written. An event alone never
+ * closes the socket, because it may belong to an earlier socket with the same file descriptor. Only the result of a
+ * read or a write closes it.
+ */
+// Ignore these futures: the tasks report their results themselves.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class EpollSocket implements ClientSocket, EpollIoHandle {
+    private static final int READ = EpollIoOps.EPOLLIN.value();
+    private static final int WRITE = EpollIoOps.EPOLLOUT.value();
+    /** Epoll always reports errors. The flag is set because a registration must not be empty. */
+    private static final int ERROR = EpollIoOps.EPOLLERR.value();
+
+    /** The maximum number of reads per event, so that one busy client does not delay the others. */
+    private static final int READS_AT_ONCE = 16;
+
+    private final EpollSockets shared;
+    private final ClientConnection connection;
+    private final Socket socket;
+    private @Nullable IoRegistration registration;
+    /** The oldest buffer to send; {@link #rest} has the others. */
+    private @Nullable ByteBuf head;
+
+    private @Nullable ArrayDeque<ByteBuf> rest;
+    private int unsent;
+    private int interest;
+    private boolean isReading = true;
+    private boolean isAboveMark;
+    private boolean isClosing;
+    private boolean isClosed;
+
+    EpollSocket(EpollSockets shared, ClientConnection connection, Socket socket) {
+        this.shared = shared;
+        this.connection = connection;
+        this.socket = socket;
+    }
+
+    /** Starts to receive events. */
+    void start(IoRegistration registered) {
+        registration = registered;
+        update(false);
+    }
+
+    @Override
+    public FileDescriptor fd() {
+        return socket;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return !isClosed;
+    }
+
+    @Override
+    public boolean isSecure() {
+        return false;
+    }
+
+    @Override
+    public ByteBuf buffer(int capacity) {
+        return shared.allocator().ioBuffer(capacity);
+    }
+
+    @Override
+    public void handle(IoRegistration source, IoEvent event) {
+        int ops = ((EpollIoEvent) event).ops().value();
+        try {
+            if ((ops & (WRITE | ERROR)) != 0 && head != null) {
+                flush();
+            }
+            if ((ops & ~WRITE) != 0) {
+                read((ops & ~(WRITE | READ)) != 0);
+            }
+        } catch (Throwable e) {
+            connection.onFailure(e);
+        }
+    }
+
+    /** @param isBroken true to read even if reading is stopped, because only a read returns the error */
+    private void read(boolean isBroken) throws IOException {
+        for (int i = 0; i < READS_AT_ONCE && !isClosed && (isReading || isBroken); i++) {
+            int capacity = Math.min(shared.readBytes(), connection.readBytes());
+            ByteBuf in = buffer(capacity);
+            try {
+                int count = receive(in, capacity);
+                if (count < 0) {
+                    close();
+                    return;
+                }
+                if (count > 0) {
+                    in.writerIndex(count);
+                    shared.onRead(count, capacity);
+                    connection.onBytes(in);
+                }
+                if (count < capacity) {
+                    return;
+                }
+            } finally {
+                in.release();
+            }
+        }
+    }
+
+    /** Reads bytes and returns their number: 0 if there are none now, -1 at the end of the stream. */
+    private int receive(ByteBuf in, int capacity) throws IOException {
+        if (in.hasMemoryAddress()) {
+            return socket.recvAddress(in.memoryAddress(), 0, capacity);
+        }
+        ByteBuffer window = in.internalNioBuffer(0, capacity);
+        return socket.recv(window, window.position(), window.limit());
+    }
+
+    @Override
+    public void write(ByteBuf bytes) {
+        if (isClosed) {
+            bytes.release();
+            return;
+        }
+        unsent += bytes.readableBytes();
+        if (head == null) {
+            head = bytes;
+        } else {
+            if (rest == null) {
+                rest = new ArrayDeque<>();
+            }
+            rest.addLast(bytes);
+        }
+        if (!isAboveMark && unsent > shared.highWaterBytes()) {
+            isAboveMark = true;
+            connection.onWritable(false);
+        }
+    }
+
+    @Override
+    public void flush() {
+        try {
+            ByteBuf next = head;
+            while (next != null) {
+                int count = send(next);
+                unsent -= count;
+                connection.onSent(count);
+                next.skipBytes(count);
+                if (next.isReadable()) {
+                    break;
+                }
+                next.release();
+                next = rest == null ? null : rest.pollFirst();
+                head = next;
+            }
+        } catch (IOException e) {
+            connection.onFailure(e);
+            return;
+        }
+        if (head == null) {
+            rest = null;
+            if (isClosing) {
+                close();
+                return;
+            }
+        }
+        update(head != null);
+        if (isAboveMark && unsent < shared.highWaterBytes() / 2) {
+            isAboveMark = false;
+            connection.onWritable(true);
+        }
+    }
+
+    private int send(ByteBuf out) throws IOException {
+        if (out.hasMemoryAddress()) {
+            return socket.sendAddress(out.memoryAddress(), out.readerIndex(), out.writerIndex());
+        }
+        ByteBuffer window = out.internalNioBuffer(out.readerIndex(), out.readableBytes());
+        return socket.send(window, window.position(), window.limit());
+    }
+
+    @Override
+    public void closeAfterWriting() {
+        if (isClosed || isClosing) {
+            return;
+        }
+        isClosing = true;
+        flush();
+        if (!isClosed) {
+            shared.loop().schedule(this::close, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        releaseAll();
+        try {
+            // Cancel first: a new socket can get the same file descriptor as soon as this one is closed.
+            if (registration != null) {
+                registration.cancel();
+            }
+            socket.close();
+        } catch (IOException e) {
+            connection.onFailure(e);
+        }
+        if (shared.loop().isShuttingDown()) {
+            connection.onClosed();
+        } else {
+            shared.loop().execute(connection::onClosed);
+        }
+    }
+
+    private void releaseAll() {
+        if (head != null) {
+            head.release();
+            head = null;
+        }
+        if (rest != null) {
+            rest.forEach(ByteBuf::release);
+            rest = null;
+        }
+        unsent = 0;
+    }
+
+    @Override
+    public void setReading(boolean on) {
+        isReading = on;
+        update((interest & WRITE) != 0);
+    }
+
+    private void update(boolean isWriting) {
+        int wanted = ERROR | (isReading ? READ : 0) | (isWriting ? WRITE : 0);
+        if (wanted != interest && !isClosed && registration != null) {
+            interest = wanted;
+            registration.submit(EpollIoOps.valueOf(wanted));
+        }
+    }
+
+    @Override
+    public boolean isWritable() {
+        return !isClosed && !isAboveMark;
+    }
+}

@@ -1,0 +1,152 @@
+package synod.server.http;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tokens with which callers log in at the HTTP port. Their file has one line for each token: {@code name role salt
+ * hash}. It contains no token, only a salted SHA-256 hash. A token is 256 random bits, so a slow hash is not needed.
+ */
+public final class AdminTokens {
+    /** No tokens. */
+    public static final AdminTokens NONE = new AdminTokens(List.of(), List.of());
+
+    private static final int BYTES = 32;
+    private static final String NAME = "[A-Za-z0-9._@-]{1,64}";
+
+    /**
+     * Stored token.
+     *
+     * @param name the name of its owner, for the audit log
+     */
+    public record Entry(String name, AdminRole role, String salt, String hash) {
+        private String line() {
+            return name + ' ' + role + ' ' + salt + ' ' + hash;
+        }
+    }
+
+    /**
+     * New token.
+     *
+     * @param secret the token itself, which is stored nowhere
+     * @param all all tokens, including the new one
+     */
+    public record Created(String secret, AdminTokens all) {}
+
+    private final List<Entry> entries;
+    private final List<String> problems;
+
+    private AdminTokens(List<Entry> entries, List<String> problems) {
+        this.entries = List.copyOf(entries);
+        this.problems = List.copyOf(problems);
+    }
+
+    /** Reads the text of a file. Wrong lines give no access; {@link #problems} lists them. */
+    public static AdminTokens parse(String text) {
+        List<Entry> entries = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        String[] lines = text.split("\\R", -1);
+        for (int i = 0; i < lines.length; i++) {
+            String line = lines[i].strip();
+            if (line.isEmpty() || line.startsWith("#")) {
+                continue;
+            }
+            String[] fields = line.split("\\s+", -1);
+            AdminRole role = fields.length == 4 ? AdminRole.of(fields[1]) : null;
+            if (role == null || !fields[0].matches(NAME)) {
+                problems.add("line " + (i + 1) + " is not \"name role salt hash\"");
+            } else {
+                entries.add(new Entry(fields[0], role, fields[2], fields[3]));
+            }
+        }
+        return new AdminTokens(entries, problems);
+    }
+
+    /** Returns the text of the file. */
+    public String text() {
+        StringBuilder out = new StringBuilder("# Tokens for the HTTP port. Change this file with: bin/synod token\n");
+        entries.forEach(entry -> out.append(entry.line()).append('\n'));
+        return out.toString();
+    }
+
+    public List<Entry> entries() {
+        return entries;
+    }
+
+    /** Returns one sentence for each line that cannot be read. */
+    public List<String> problems() {
+        return problems;
+    }
+
+    /**
+     * Creates a token.
+     *
+     * @param name the name of its owner; an older token with this name ends
+     * @throws IllegalArgumentException if the name has other characters than letters, digits and {@code . _ @ -}
+     */
+    public Created with(String name, AdminRole role) {
+        return with(name, role, randomText(BYTES));
+    }
+
+    /**
+     * Adds a token that the operator has chosen, in place of an older one with this name.
+     *
+     * @throws IllegalArgumentException if the name is not valid, or if the token is too short to be a good random one
+     */
+    public Created with(String name, AdminRole role, String token) {
+        if (!token.matches("[A-Za-z0-9+/=_-]{32,512}")) {
+            throw new IllegalArgumentException(
+                    "a token needs 32 to 512 random letters or digits, as from \"openssl rand -hex 32\"");
+        }
+        if (!name.matches(NAME)) {
+            throw new IllegalArgumentException(
+                    "a name has 1 to 64 letters, digits or the characters . _ @ -, unlike \"" + name + "\"");
+        }
+        String salted = randomText(BYTES / 2);
+        List<Entry> more = new ArrayList<>(without(name).entries);
+        more.add(new Entry(name, role, salted, hash(salted, token)));
+        return new Created(token, new AdminTokens(more, List.of()));
+    }
+
+    private static String randomText(int length) {
+        byte[] bytes = new byte[length];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+
+    /** Returns the tokens without the one of this owner. */
+    public AdminTokens without(String name) {
+        return new AdminTokens(
+                entries.stream().filter(entry -> !entry.name.equals(name)).toList(), problems);
+    }
+
+    /** Returns the entry of a token, or null if it does not exist. */
+    public @Nullable Entry find(String token) {
+        Entry found = null;
+        for (Entry entry : entries) {
+            // Compare all entries in full, so that the time says nothing about them.
+            if (MessageDigest.isEqual(
+                    hash(entry.salt, token).getBytes(StandardCharsets.US_ASCII),
+                    entry.hash.getBytes(StandardCharsets.UTF_8))) {
+                found = entry;
+            }
+        }
+        return found;
+    }
+
+    static String hash(String salt, String token) {
+        try {
+            byte[] hash =
+                    MessageDigest.getInstance("SHA-256").digest((salt + ' ' + token).getBytes(StandardCharsets.UTF_8));
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package synod.server.http;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import org.jspecify.annotations.Nullable;
+
+/** Detects requests that a page of another site makes with the browser of an operator. */
+final class CrossSite {
+    private CrossSite() {}
+
+    static boolean isForeign(HttpHeaders headers) {
+        @Nullable String site = headers.get("Sec-Fetch-Site");
+        if (site != null && !site.equals("same-origin") && !site.equals("none")) {
+            return true;
+        }
+        @Nullable String origin = headers.get(HttpHeaderNames.ORIGIN);
+        @Nullable String host = headers.get(HttpHeaderNames.HOST);
+        return origin != null && !origin.equals("http://" + host) && !origin.equals("https://" + host);
+    }
+}

@@ -1,0 +1,97 @@
+package synod.server.http;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.client.text.TypedText;
+import synod.server.files.DurableFile;
+
+/** File of {@link AdminTokens}. A running server reads it again after a change. */
+public final class TokenFile {
+    /** The usual name of the file, in the data folder. */
+    public static final String NAME = "admin-tokens";
+
+    private static final String BEARER = "bearer ";
+    private static final Logger log = LoggerFactory.getLogger("admin");
+
+    private final Path path;
+    private String text = "";
+    private boolean isUnreadable;
+    private volatile AdminTokens tokens = AdminTokens.NONE;
+
+    public TokenFile(Path path) {
+        this.path = path;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Returns the tokens of the last {@link #reload}. Any thread may call it. */
+    public AdminTokens tokens() {
+        return tokens;
+    }
+
+    /** Reads the file again. A missing or unreadable file has no tokens. For one thread, not for the event loop. */
+    public void reload() {
+        String latest;
+        try {
+            latest = TypedText.read(path);
+        } catch (NoSuchFileException e) {
+            latest = "";
+        } catch (IOException e) {
+            if (!isUnreadable) {
+                log.warn("nobody can log in with a token: cannot read {} ({})", path, e.toString());
+            }
+            isUnreadable = true;
+            use("");
+            return;
+        }
+        isUnreadable = false;
+        use(latest);
+    }
+
+    /**
+     * Reads the file before a change. A missing file has no tokens.
+     *
+     * @throws IOException if the file is unreadable: a change would delete all its tokens
+     */
+    public AdminTokens read() throws IOException {
+        use(Files.notExists(path) ? "" : TypedText.read(path));
+        return tokens;
+    }
+
+    private void use(String latest) {
+        if (!latest.equals(text)) {
+            text = latest;
+            tokens = AdminTokens.parse(latest);
+            for (String problem : tokens.problems()) {
+                log.warn("ignored a token: {} of {}. Create a new one with bin/synod token", problem, path);
+            }
+        }
+    }
+
+    /**
+     * Replaces the file in one step. It keeps its owner and mode. Only the user of the server may read a new file.
+     *
+     * @throws IOException if the folder cannot be written
+     */
+    public void write(AdminTokens all) throws IOException {
+        // The server has created its folder synod, whereas the data folder itself can be a volume of root.
+        Path ofServer = path.resolveSibling("synod");
+        DurableFile.secret(path)
+                .orNewLike(Files.isDirectory(ofServer) ? ofServer : path.resolveSibling("."))
+                .replace(all.text());
+    }
+
+    /** Returns the token in a header {@code Authorization}; null if there is none, or if it is not valid. */
+    public AdminTokens.@Nullable Entry entryOf(@Nullable String authorization) {
+        return authorization != null && authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? tokens.find(authorization.substring(BEARER.length()).strip())
+                : null;
+    }
+}

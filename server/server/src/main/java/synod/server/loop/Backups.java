@@ -1,0 +1,156 @@
+package synod.server.loop;
+
+import io.netty.channel.SingleThreadEventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.replica.Node;
+
+/**
+ * Source of snapshots for backups. It asks the replica for a new snapshot and reads the file in parts, at the speed of
+ * the receiver. All calls and callbacks run on the event loop.
+ */
+public final class Backups {
+    /** Passes an input to the replica. {@link ReplicaLoop} implements it. */
+    interface Inputs {
+        void take(String kind, long number, Consumer<Node> input);
+    }
+
+    private record Waiting(long slot, Consumer<@Nullable Snapshot> then) {}
+
+    private final SingleThreadEventLoop loop;
+    private final Inputs inputs;
+    private final Supplier<? extends @Nullable Node> replica;
+    private final Supplier<@Nullable SnapshotThread> disk;
+    private final List<Waiting> waiting = new ArrayList<>();
+    private long savedSlot;
+    private long savedZxid;
+
+    Backups(
+            SingleThreadEventLoop loop,
+            Inputs inputs,
+            Supplier<? extends @Nullable Node> replica,
+            Supplier<@Nullable SnapshotThread> disk) {
+        this.loop = loop;
+        this.inputs = inputs;
+        this.replica = replica;
+        this.disk = disk;
+    }
+
+    /** Snapshot whose file is kept until {@link #close}. */
+    public final class Snapshot implements AutoCloseable {
+        private final SnapshotThread thread;
+        private final long slot;
+        private final long zxid;
+        private final long length;
+        private boolean isClosed;
+
+        private Snapshot(SnapshotThread thread, long slot, long zxid, long length) {
+            this.thread = thread;
+            this.slot = slot;
+            this.zxid = zxid;
+            this.length = length;
+        }
+
+        /** Returns the zxid of the last change in the snapshot. */
+        public long zxid() {
+            return zxid;
+        }
+
+        /** Returns the length of the file in bytes. */
+        public long length() {
+            return length;
+        }
+
+        /**
+         * Reads a part of the file.
+         *
+         * @param then receives the part later; it is empty if no more can be read. It is not called if this server
+         *     reloads its data in the meantime
+         */
+        public void read(long offset, int max, Consumer<Bytes> then) {
+            thread.readChunk(
+                    "a backup",
+                    slot,
+                    offset,
+                    max,
+                    chunk -> loop.execute(() -> {
+                        Bytes piece = chunk.total() == length ? chunk.bytes() : Bytes.EMPTY;
+                        then.accept(piece);
+                    }));
+        }
+
+        /** Allows the server to delete the file. */
+        @Override
+        public void close() {
+            if (!isClosed) {
+                isClosed = true;
+                thread.release(slot);
+            }
+        }
+    }
+
+    /**
+     * Requests a snapshot of the current state, or of a later one.
+     *
+     * @param then receives the snapshot later and must close it; null if the disk is full or this server has no state
+     */
+    public void request(Consumer<@Nullable Snapshot> then) {
+        Node node = replica.get();
+        if (node == null) {
+            then.accept(null);
+            return;
+        }
+        long slot = node.appliedSlot();
+        if (slot == savedSlot) {
+            hold(then);
+            return;
+        }
+        waiting.add(new Waiting(slot, then));
+        inputs.take("snapshot requested", slot, Node::onSnapshotWanted);
+    }
+
+    /** Passes a saved snapshot to the callers that wait for it. */
+    void onSaved(long slot, long zxid) {
+        savedSlot = slot;
+        savedZxid = zxid;
+        for (Waiting each : List.copyOf(waiting)) {
+            if (each.slot <= slot) {
+                waiting.remove(each);
+                hold(each.then);
+            }
+        }
+    }
+
+    /** Tells all waiting callers that there is no snapshot. */
+    void onAbandoned() {
+        List<Waiting> all = List.copyOf(waiting);
+        waiting.clear();
+        for (Waiting each : all) {
+            each.then.accept(null);
+        }
+    }
+
+    /** Forgets the saved snapshot, because its file may be deleted. */
+    void onGivenUp() {
+        savedSlot = 0;
+        onAbandoned();
+    }
+
+    private void hold(Consumer<@Nullable Snapshot> then) {
+        SnapshotThread thread = disk.get();
+        if (thread == null) {
+            then.accept(null);
+            return;
+        }
+        long slot = savedSlot;
+        long zxid = savedZxid;
+        thread.hold(
+                slot,
+                length ->
+                        loop.execute(() -> then.accept(length == 0 ? null : new Snapshot(thread, slot, zxid, length))));
+    }
+}

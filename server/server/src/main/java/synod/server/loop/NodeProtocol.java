@@ -1,0 +1,61 @@
+package synod.server.loop;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalSettings;
+import synod.kernel.HostPort;
+import synod.kernel.NodeId;
+
+/** The parts of a node that depend on the protocol between the servers. */
+interface NodeProtocol {
+    /** Returns the event loop's side of the node. */
+    NodeLoop<?> loop();
+
+    /** Sets the connections of the clients of all services, and the host of mirrors. Call it before {@link #install}. */
+    void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors);
+
+    /** Returns the connections to other servers; null if this server is the whole ensemble. */
+    @Nullable
+    ServerLinks links();
+
+    /** Tells that the next {@link #open} finds files that a switch has just written for a disk that it names. */
+    default void expectNewFiles() {}
+
+    /** Opens the files and reads the data. Not for the event loop. */
+    ReplicaFiles open(NodeSettings settings, JournalSettings journal);
+
+    /** Creates the node from the data that {@link #open} has read. For the event loop only. */
+    void install(ReplicaFiles files, JournalThread journal, SnapshotThread snapshots);
+
+    /**
+     * Begins to accept and to open connections to other servers. Not for the event loop.
+     *
+     * @throws IOException if the port is in use
+     */
+    void startLinks() throws IOException;
+
+    /** Closes the connections to other servers for good. Not for the event loop. */
+    void stopLinks();
+
+    /**
+     * Sets the addresses of the other members. For the event loop only. Has no effect if the protocol finds its members itself.
+     */
+    default void setMembers(SortedMap<NodeId, HostPort> others) {}
+
+    /**
+     * Returns the progress of the connected servers, for a server that wants to stop. For the event loop only.
+     *
+     * @param reported the progress that the servers report by themselves with Multi-Paxos
+     */
+    default List<PeerProgress.Lag> askProgress(PeerProgress reported) {
+        return reported.lags(System.nanoTime());
+    }
+
+    /** Returns the connected servers. For the event loop only. */
+    List<NodeId> linked();
+
+    /** Returns the servers without a connection. For the event loop only. */
+    List<NodeId> missing();
+}

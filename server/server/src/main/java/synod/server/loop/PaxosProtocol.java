@@ -1,0 +1,167 @@
+package synod.server.loop;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalSettings;
+import synod.kernel.Bytes;
+import synod.kernel.HostPort;
+import synod.kernel.NodeId;
+import synod.multipaxos.VoterList;
+import synod.replica.ReplicaStart;
+import synod.replica.log.ServerStart;
+import synod.replica.migration.WayBack;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.service.zookeeper.session.SessionSecrets;
+
+/** Node that uses Multi-Paxos. */
+final class PaxosProtocol implements NodeProtocol {
+    private final NodeId self;
+    private final ReplicaLoop loop;
+    private final @Nullable PeerLinks peers;
+
+    /** Not null while the ensemble may return to ZAB. Late servers learn of a switch at the election port. */
+    private @Nullable ElectionLinks elections;
+
+    private @Nullable WayBack wayBack;
+    private boolean hasNewFiles;
+
+    /** The data of the last {@link #open}, for the next {@link #install}. */
+    private volatile @Nullable ReplicaStart start;
+
+    PaxosProtocol(
+            Sockets sockets,
+            NodeSettings settings,
+            NodeLoop.Context process,
+            Background names,
+            @Nullable ProtocolSwitch since) {
+        this.self = settings.replica().self();
+        this.loop = new ReplicaLoop(process);
+        PeerSettings links = settings.peers();
+        if (links == null) {
+            this.peers = null;
+            return;
+        }
+        this.peers = new PeerLinks(
+                sockets,
+                links,
+                VoterList.of(settings.replica().membership()),
+                loop::ensembleId,
+                loop::featureLevel,
+                loop,
+                names,
+                new StartHistory(
+                        settings.journalFolder().toAbsolutePath().resolveSibling("starts"),
+                        names,
+                        process.fatalExit()));
+        loop.connect(peers);
+        ZabNodeSettings zab = settings.zab();
+        if (zab != null && since != null) {
+            elections = new ElectionLinks(sockets, zab.links(), loop, names);
+            loop.connect(elections);
+            wayBack = zab.replica().wayBack(since, loop);
+        }
+    }
+
+    @Override
+    public NodeLoop<?> loop() {
+        return loop;
+    }
+
+    @Override
+    public void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors) {
+        loop.connect(clients);
+        loop.connect(mirrors);
+    }
+
+    @Override
+    public @Nullable ServerLinks links() {
+        return peers;
+    }
+
+    @Override
+    public void expectNewFiles() {
+        hasNewFiles = true;
+    }
+
+    @Override
+    public ReplicaFiles open(NodeSettings settings, JournalSettings journal) {
+        ReplicaStart loader = new ReplicaStart(settings.replica());
+        if (wayBack != null) {
+            loader.allow(wayBack);
+        }
+        if (hasNewFiles) {
+            hasNewFiles = false;
+            loader.skipFirstWait();
+        }
+        ReplicaFiles files = ReplicaFiles.open(settings, journal, loader);
+        start = loader;
+        return files;
+    }
+
+    @Override
+    public void install(ReplicaFiles files, JournalThread journal, SnapshotThread snapshots) {
+        ReplicaStart loader = start;
+        if (loader == null) {
+            throw new IllegalStateException("the files are not open");
+        }
+        start = null;
+        loop.install(
+                (now, wallMillis, coin) ->
+                        loader.start(files.opened(), loop, new ServerStart(self, now, wallMillis, coin, newKey())),
+                files.journal().lastPosition(),
+                journal,
+                snapshots);
+    }
+
+    @Override
+    public void startLinks() throws IOException {
+        if (peers != null) {
+            peers.start();
+        }
+        if (elections != null) {
+            elections.start();
+        }
+    }
+
+    @Override
+    public void stopLinks() {
+        if (peers != null) {
+            peers.stop();
+        }
+        if (elections != null) {
+            elections.stop();
+        }
+    }
+
+    @Override
+    public void setMembers(SortedMap<NodeId, HostPort> others) {
+        if (peers != null) {
+            peers.setMembers(others);
+        }
+    }
+
+    @Override
+    public List<NodeId> linked() {
+        List<NodeId> linked = new ArrayList<>();
+        if (peers != null) {
+            peers.forEachLinked((peer, supported) -> linked.add(peer));
+        }
+        return linked;
+    }
+
+    @Override
+    public List<NodeId> missing() {
+        return peers == null ? List.of() : List.copyOf(peers.missing());
+    }
+
+    /** Does not use the coins of the event loop, because other servers and clients see some of them. */
+    private static Bytes newKey() {
+        byte[] key = new byte[SessionSecrets.KEY_SIZE];
+        new SecureRandom().nextBytes(key);
+        return Bytes.wrap(key);
+    }
+}

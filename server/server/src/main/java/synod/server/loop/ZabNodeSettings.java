@@ -1,0 +1,11 @@
+package synod.server.loop;
+
+import synod.replica.zab.ZabReplicaSettings;
+
+/**
+ * Settings of a node that uses ZAB.
+ *
+ * @param replica the settings of the server
+ * @param links the settings of its connections to other servers
+ */
+public record ZabNodeSettings(ZabReplicaSettings replica, ZabLinkSettings links) {}

@@ -1,0 +1,136 @@
+package synod.server.loop;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalSettings;
+import synod.kernel.NodeId;
+import synod.replica.Node;
+import synod.replica.log.ServerStart;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.zab.ZabReplicaSettings;
+import synod.replica.zab.ZabStart;
+
+/** Node that uses ZAB, the protocol of Apache ZooKeeper. */
+final class ZabProtocol implements NodeProtocol, ServerLinks {
+    private final ZabLoop loop;
+    private final ZabReplicaSettings replica;
+    private final @Nullable ProtocolSwitch since;
+    private final ElectionLinks elections;
+    private final QuorumLinks quorum;
+
+    /** The data of the last {@link #open}, for the next {@link #install}. */
+    private volatile @Nullable ZabStart start;
+
+    ZabProtocol(
+            Sockets sockets,
+            ZabNodeSettings settings,
+            NodeLoop.Context process,
+            Background names,
+            @Nullable ProtocolSwitch since) {
+        this.loop = new ZabLoop(process, settings.links().own());
+        this.replica = settings.replica();
+        this.since = since;
+        this.elections = new ElectionLinks(sockets, settings.links(), loop, names);
+        this.quorum = new QuorumLinks(
+                sockets,
+                settings.links(),
+                loop,
+                names,
+                PeerGuard.of(settings.links().security(), loop));
+        loop.connect(quorum);
+        loop.connect(elections);
+    }
+
+    @Override
+    public NodeLoop<?> loop() {
+        return loop;
+    }
+
+    /** An ensemble that uses ZAB has no other services. */
+    @Override
+    public void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors) {}
+
+    @Override
+    public ServerLinks links() {
+        return this;
+    }
+
+    @Override
+    public ReplicaFiles open(NodeSettings node, JournalSettings journal) {
+        ZabStart loader = new ZabStart(replica, since);
+        ReplicaFiles files = ReplicaFiles.open(node, journal, loader);
+        start = loader;
+        return files;
+    }
+
+    @Override
+    public void install(ReplicaFiles files, JournalThread journal, SnapshotThread snapshots) {
+        ZabStart loader = start;
+        if (loader == null) {
+            throw new IllegalStateException("the files are not open");
+        }
+        start = null;
+        loop.install(
+                (now, wallMillis, coin) ->
+                        loader.start(files.opened(), loop, new ServerStart(replica.self(), now, wallMillis, coin)),
+                files.journal().lastPosition(),
+                journal,
+                snapshots);
+    }
+
+    @Override
+    public void startLinks() throws IOException {
+        quorum.start();
+        elections.start();
+    }
+
+    @Override
+    public void stopLinks() {
+        elections.stop();
+        quorum.stop();
+    }
+
+    @Override
+    public void flush() {
+        quorum.flush();
+    }
+
+    @Override
+    public void closeAll() {
+        quorum.closeAll();
+        elections.closeAll();
+    }
+
+    @Override
+    public List<PeerProgress.Lag> askProgress(PeerProgress reported) {
+        List<PeerProgress.Lag> lags = new ArrayList<>();
+        for (NodeId member : otherMembers()) {
+            boolean isInSync = elections.askInSync(member);
+            if (elections.linked().contains(member)) {
+                lags.add(new PeerProgress.Lag(member, isInSync, 0, 0));
+            }
+        }
+        return lags;
+    }
+
+    @Override
+    public List<NodeId> linked() {
+        return elections.linked();
+    }
+
+    @Override
+    public List<NodeId> missing() {
+        List<NodeId> missing = otherMembers();
+        missing.removeAll(elections.linked());
+        return missing;
+    }
+
+    private List<NodeId> otherMembers() {
+        Node node = loop.current();
+        List<NodeId> others = (node == null ? replica.membership() : node.membership()).all();
+        others.remove(replica.self());
+        return others;
+    }
+}

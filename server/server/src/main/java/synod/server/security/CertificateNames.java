@@ -1,0 +1,77 @@
+package synod.server.security;
+
+import io.netty.util.NetUtil;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+
+/**
+ * The hosts for which a certificate is valid (RFC 2818). Java applies the same rules, but only to the one host that a
+ * connection was dialled with.
+ *
+ * @param names the host names in lower case, which may contain a wildcard
+ * @param addresses the IP addresses
+ */
+public record CertificateNames(List<String> names, List<String> addresses) {
+    private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
+
+    /** Reads the alternative names. The common name counts only if there is no other host name. */
+    public static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
+        List<String> names = new ArrayList<>();
+        List<String> addresses = new ArrayList<>();
+        Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
+        for (List<?> name : alternatives == null ? List.<List<?>>of() : alternatives) {
+            if (name.get(0).equals(DNS_NAME)) {
+                names.add(name.get(1).toString());
+            } else if (name.get(0).equals(IP_ADDRESS)) {
+                addresses.add(name.get(1).toString());
+            }
+        }
+        List<String> used = names.isEmpty() ? commonName(certificate) : names;
+        return new CertificateNames(
+                used.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(), List.copyOf(addresses));
+    }
+
+    private static List<String> commonName(X509Certificate certificate) throws CertificateParsingException {
+        try {
+            List<String> last = List.of();
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (part.getType().equalsIgnoreCase("CN") && part.getValue() instanceof String name) {
+                    last = List.of(name);
+                }
+            }
+            return last;
+        } catch (InvalidNameException e) {
+            throw new CertificateParsingException("the subject cannot be read", e);
+        }
+    }
+
+    /** Returns true if the certificate is valid for a host name or an IP address. It does not ask the DNS. */
+    public boolean includes(String host) {
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        if (address != null) {
+            return addresses.stream()
+                    .anyMatch(own -> Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(own)));
+        }
+        String wanted = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+        return names.stream().anyMatch(name -> matches(name, wanted));
+    }
+
+    /** One wildcard stands for characters of the first label. A name without a further label has none. */
+    private static boolean matches(String name, String host) {
+        int star = name.indexOf('*');
+        if (star < 0 || star > name.indexOf('.')) {
+            return name.equals(host);
+        }
+        return host.matches(Pattern.quote(name.substring(0, star)) + "[^.]*" + Pattern.quote(name.substring(star + 1)));
+    }
+}

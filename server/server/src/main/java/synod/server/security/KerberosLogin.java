@@ -1,0 +1,156 @@
+package synod.server.security;
+
+import java.security.Principal;
+import java.security.PrivilegedActionException;
+import java.security.PrivilegedExceptionAction;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import javax.security.auth.Subject;
+import javax.security.auth.callback.CallbackHandler;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.kerberos.KerberosTicket;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+import javax.security.auth.login.LoginContext;
+import javax.security.auth.login.LoginException;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Login of this server at Kerberos, from one section of the JAAS configuration. Its methods can block. */
+final class KerberosLogin {
+    private static final Logger log = LoggerFactory.getLogger("sasl");
+    private static final String MODULE = "Krb5LoginModule";
+
+    /** The minimum time between two logins. An unreachable KDC must not delay each use of a valid ticket. */
+    private static final Duration PAUSE = Duration.ofSeconds(10);
+
+    private final String place;
+    private final String section;
+    private final List<AppConfigurationEntry> entries;
+    private final InstantSource clock;
+    private volatile Subject subject;
+    private Instant due;
+    private Instant earliest;
+
+    /**
+     * Logs in with the entries of a section that use Kerberos.
+     *
+     * @throws SaslConfigurationException if the login fails
+     */
+    KerberosLogin(String file, String section, List<AppConfigurationEntry> entries, InstantSource clock) {
+        this.place = file + ": section " + section;
+        this.section = section;
+        this.entries = entries;
+        this.clock = clock;
+        try {
+            this.subject = logIn();
+        } catch (LoginException e) {
+            throw new SaslConfigurationException(place + ": cannot log in to Kerberos: " + e.getMessage());
+        }
+        this.due = dueTime(subject, clock.instant());
+        this.earliest = clock.instant();
+    }
+
+    static boolean isUsedBy(AppConfigurationEntry entry) {
+        return entry.getLoginModuleName().endsWith(MODULE);
+    }
+
+    /** Logs in with a whole section. Returns null if it does not use Kerberos. */
+    static @Nullable KerberosLogin of(
+            String file, String section, AppConfigurationEntry[] entries, InstantSource clock) {
+        List<AppConfigurationEntry> own =
+                Arrays.stream(entries).filter(KerberosLogin::isUsedBy).toList();
+        return own.isEmpty() ? null : new KerberosLogin(file, section, own, clock);
+    }
+
+    private Subject logIn() throws LoginException {
+        Configuration own = new Configuration() {
+            @Override
+            public AppConfigurationEntry[] getAppConfigurationEntry(String name) {
+                return entries.toArray(new AppConfigurationEntry[0]);
+            }
+        };
+        CallbackHandler refusal = callbacks -> {
+            throw new UnsupportedCallbackException(callbacks[0], "the login needs a password: use a keytab");
+        };
+        LoginContext context = new LoginContext(section, new Subject(), refusal, own);
+        context.login();
+        if (context.getSubject().getPrincipals().isEmpty()) {
+            throw new LoginException("the login returned no principal");
+        }
+        return context.getSubject();
+    }
+
+    /** Returns the time at which half of the remaining life of the tickets is over. */
+    private static Instant dueTime(Subject subject, Instant now) {
+        return subject.getPrivateCredentials(KerberosTicket.class).stream()
+                .map(ticket -> now.plus(
+                        Duration.between(now, ticket.getEndTime().toInstant()).dividedBy(2)))
+                .min(Instant::compareTo)
+                .orElse(Instant.MAX);
+    }
+
+    /** Logs in again if the tickets are old. Only a server that dials needs tickets. */
+    synchronized void renew() {
+        if (clock.instant().isBefore(due) || clock.instant().isBefore(earliest)) {
+            return;
+        }
+        try {
+            subject = logIn();
+            due = dueTime(subject, clock.instant());
+        } catch (LoginException e) {
+            log.warn("{}: cannot log in to Kerberos again: {}. Using the old tickets", place, e.getMessage());
+        }
+        earliest = clock.instant().plus(PAUSE);
+    }
+
+    /** Makes the tickets old. A ticket stops working when its service gets a new key. */
+    synchronized void distrustTickets() {
+        due = Instant.MIN;
+    }
+
+    /** Returns the name of this server at Kerberos. */
+    KerberosName name() {
+        Principal first = subject.getPrincipals().iterator().next();
+        return KerberosName.parse(first.getName());
+    }
+
+    /** @throws SaslConfigurationException if others cannot ask for a ticket for this principal */
+    KerberosLogin asService() {
+        if (name().host() == null) {
+            throw new SaslConfigurationException(
+                    place + ": cannot log in to Kerberos: the principal must be service/host@REALM, not " + name());
+        }
+        return this;
+    }
+
+    /** Returns the mechanism with which this server accepts one login. */
+    SaslServer accept(CallbackHandler callbacks) throws SaslException {
+        KerberosName own = name();
+        return run(() -> supported(Sasl.createSaslServer("GSSAPI", own.user(), own.host(), null, callbacks)));
+    }
+
+    /** Runs a step of a mechanism with the keys and tickets of this login. */
+    <T> T run(PrivilegedExceptionAction<T> step) throws SaslException {
+        try {
+            return Subject.doAs(subject, step);
+        } catch (PrivilegedActionException e) {
+            throw e.getCause() instanceof SaslException cause ? cause : new SaslException("Kerberos failed", e);
+        }
+    }
+
+    /** Returns a mechanism that Java has created. */
+    static <T> T supported(@Nullable T mechanism) throws SaslException {
+        if (mechanism == null) {
+            throw new SaslException("this Java does not support the mechanism");
+        }
+        return mechanism;
+    }
+}

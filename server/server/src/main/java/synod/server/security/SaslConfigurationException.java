@@ -1,0 +1,11 @@
+package synod.server.security;
+
+/** Thrown if a SASL setting, or the file that it names, cannot be used. */
+public final class SaslConfigurationException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** @param message the key or file, the problem and the next step; never a password */
+    public SaslConfigurationException(String message) {
+        super(message);
+    }
+}

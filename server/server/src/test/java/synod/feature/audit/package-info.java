@@ -1,0 +1,4 @@
+@NullMarked
+package synod.feature.audit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,241 @@
+package synod.feature.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.zip.Adler32;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.replica.transfer.ZooKeeperImport;
+import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.tree.StoredZnode;
+import synod.tree.Acl;
+import synod.tree.Paths;
+import synod.tree.Txn;
+import synod.wire.zookeeper.OpCode;
+import synod.wire.zookeeper.OrderedTransaction;
+import synod.wire.zookeeper.TransactionCodec;
+
+/** Tests of the conversion between backups and data folders of ZooKeeper. {@code TransferIT} uses real servers. */
+final class SavedStateTest {
+    private static final long SESSION = 0x1234567L;
+
+    @TempDir
+    Path folder;
+
+    private static Bytes bytes(String text) {
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Bytes create(long zxid, String path, @Nullable Bytes data, long owner) {
+        Txn create = new Txn.Create(zxid, 1_000 + zxid, Paths.of(path), data, Acl.READ_ONLY, owner, -1, false);
+        return TransactionCodec.encode(new OrderedTransaction(owner, 1, zxid, 1_000 + zxid, OpCode.CREATE, 0, create));
+    }
+
+    private static Bytes open(long zxid, long session) {
+        return TransactionCodec.encode(
+                new OrderedTransaction(session, 0, zxid, 1_000, TransactionCodec.CREATE_SESSION, 30_000, null));
+    }
+
+    private static List<Bytes> transactions() {
+        return List.of(
+                open(1, SESSION),
+                create(2, "/a", bytes("text"), 0),
+                create(3, "/a/null", null, 0),
+                create(4, "/a/live", Bytes.EMPTY, SESSION));
+    }
+
+    private static ZooKeeperState state(List<Bytes> transactions) throws MalformedBytesException {
+        ZooKeeperImport.Log log = ZooKeeperImport.empty().log();
+        for (Bytes transaction : transactions) {
+            log.apply(transaction);
+        }
+        return log.finish(0);
+    }
+
+    private static void writeLog(Path file, List<Bytes> transactions, int reserved) throws IOException {
+        Files.createDirectories(file.getParent());
+        try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
+            out.writeInt(0x5a4b4c47);
+            out.writeInt(2);
+            out.writeLong(0);
+            for (Bytes transaction : transactions) {
+                Adler32 checksum = new Adler32();
+                checksum.update(transaction.array(), transaction.offset(), transaction.length());
+                out.writeLong(checksum.getValue());
+                out.writeInt(transaction.length());
+                out.write(transaction.array(), transaction.offset(), transaction.length());
+                out.writeByte('B');
+            }
+            out.write(new byte[reserved]);
+        }
+    }
+
+    private static List<String> differences(ZooKeeperState one, ZooKeeperState other) {
+        List<String> found = new ArrayList<>();
+        TreeDifference.between(one, other, Paths.ROOT, difference -> found.add(difference.toString()));
+        return found;
+    }
+
+    /** Items 82 and 84: all fields survive both directions. */
+    @Test
+    void exportAndImportKeepEverything() throws Exception {
+        ZooKeeperState state = state(transactions());
+        Path backup = folder.resolve("backup");
+        new SavedState(state, "test").writeBackup(backup);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)))
+                .isEqualTo("rw-------");
+        Path exported = folder.resolve("exported");
+        SavedState.read(backup, null).writeZooKeeper(exported, 3);
+        assertThat(Files.readString(exported.resolve("myid"))).isEqualTo("3\n");
+        assertThat(Files.readString(exported.resolve("version-2/currentEpoch"))).isEqualTo("0");
+        SavedState again = SavedState.read(exported, null);
+        assertThat(differences(state, again.state())).isEmpty();
+        assertThat(again.state().zxid()).isEqualTo(4);
+        assertThat(again.state().sessions().timeoutMillis(SESSION)).isEqualTo(30_000);
+        assertThat(again.state().sessions().password(SESSION))
+                .isEqualTo(state.sessions().password(SESSION));
+        assertThatThrownBy(() -> again.writeBackup(backup)).hasMessageContaining("exists already");
+    }
+
+    /** Item 81: the log continues after the snapshot, and its end can be torn. */
+    @Test
+    void laterTransactionsOfTheLogAreApplied() throws Exception {
+        Path version = folder.resolve("version-2");
+        new SavedState(state(transactions().subList(0, 2)), "test").writeZooKeeper(folder, null);
+        writeLog(version.resolve("log.1"), transactions(), 1_000);
+        assertThat(differences(SavedState.read(folder, null).state(), state(transactions())))
+                .isEmpty();
+        byte[] whole = Files.readAllBytes(version.resolve("log.1"));
+        Files.write(version.resolve("log.1"), java.util.Arrays.copyOf(whole, whole.length - 1_010));
+        assertThat(SavedState.read(folder, null).state().zxid()).isEqualTo(3);
+        whole[40] ^= 1;
+        Files.write(version.resolve("log.1"), whole);
+        assertThatThrownBy(() -> SavedState.read(folder, null))
+                .hasMessageContaining("log.1 cannot be used: its record at byte 16 is damaged: wrong checksum");
+    }
+
+    /** Item 81: a damaged snapshot is ignored if there is an older one. */
+    @Test
+    void olderSnapshotReplacesDamagedOne() throws Exception {
+        new SavedState(state(transactions().subList(0, 2)), "test").writeZooKeeper(folder, null);
+        Path version = folder.resolve("version-2");
+        writeLog(version.resolve("log.1"), transactions(), 0);
+        byte[] good = Files.readAllBytes(version.resolve("snapshot.2"));
+        Files.write(version.resolve("snapshot.3"), java.util.Arrays.copyOf(good, good.length / 2));
+        SavedState read = SavedState.read(folder, null);
+        assertThat(read.source()).contains("snapshot.2 and 2 later transactions", "snapshot.3 cannot be used");
+        assertThat(read.state().zxid()).isEqualTo(4);
+    }
+
+    @Test
+    void missingTransactionsAreRefused() throws Exception {
+        new SavedState(state(transactions().subList(0, 2)), "test").writeZooKeeper(folder, null);
+        Path version = folder.resolve("version-2");
+        writeLog(version.resolve("log.4"), transactions().subList(3, 4), 0);
+        assertThatThrownBy(() -> SavedState.read(folder, null))
+                .hasMessageContainingAll("log.4", "missing between (0,2) and (0,4)", "another server");
+
+        Files.delete(version.resolve("log.4"));
+        Files.writeString(version.resolve("snapshot.4"), "damaged");
+        assertThatThrownBy(() -> SavedState.read(folder, null))
+                .hasMessageContainingAll("snapshot.4 cannot be used", "ends before it, at (0,2)");
+    }
+
+    /** Items 64 and 90. */
+    @Test
+    void everyChangedBitAndEveryMissingByteIsFound() throws Exception {
+        Path backup = folder.resolve("backup");
+        new SavedState(state(transactions()), "test").writeBackup(backup);
+        Path exported = folder.resolve("exported");
+        SavedState.read(backup, null).writeZooKeeper(exported, null);
+        for (Path file : List.of(backup, exported.resolve("version-2/snapshot.4"))) {
+            byte[] good = Files.readAllBytes(file);
+            Random random = new Random(1);
+            // The last 34 bytes of ZooKeeper's snapshot are optional, and an older release does not write them.
+            int checked = file.equals(backup) ? good.length : good.length - 67;
+            Path damaged = folder.resolve(file.getFileName().toString());
+            for (int i = 0; i < 500; i++) {
+                byte[] bad = good.clone();
+                bad[random.nextInt(checked)] ^= (byte) (1 << random.nextInt(8));
+                Files.write(damaged, bad);
+                assertThatThrownBy(() -> SavedState.read(damaged, null)).isInstanceOf(TransferException.class);
+                Files.write(damaged, java.util.Arrays.copyOf(good, random.nextInt(checked)));
+                assertThatThrownBy(() -> SavedState.read(damaged, null)).isInstanceOf(TransferException.class);
+            }
+            Files.write(damaged, good);
+        }
+    }
+
+    @Test
+    void compressedSnapshotIsRead() throws Exception {
+        new SavedState(state(transactions()), "test").writeZooKeeper(folder, null);
+        Path plain = folder.resolve("version-2/snapshot.4");
+        Path packed = folder.resolve("version-2/snapshot.4.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+            Files.copy(plain, out);
+        }
+        Files.delete(plain);
+        assertThat(differences(SavedState.read(folder, null).state(), state(transactions())))
+                .isEmpty();
+    }
+
+    @Test
+    void snappyBlocksHaveLiteralsAndCopies() throws IOException {
+        ByteBuffer in = ByteBuffer.wrap(new byte[] {12, 2 << 2, 'a', 'b', 'c', 2 | 8 << 2, 3, 0});
+        assertThat(new String(SnappyBlocks.decompress(in), StandardCharsets.US_ASCII))
+                .isEqualTo("abcabcabcabc");
+        ByteBuffer before = ByteBuffer.wrap(new byte[] {12, 2 | 8 << 2, 3, 0});
+        assertThatThrownBy(() -> SnappyBlocks.decompress(before)).hasMessageContaining("before its start");
+    }
+
+    /** Item 89. */
+    @Test
+    void differencesNameTheChangedFields() throws Exception {
+        ZooKeeperState before = state(transactions());
+        List<Bytes> more = new ArrayList<>(transactions());
+        Txn set = new Txn.SetData(5, 2_000, Paths.of("/a/null"), bytes("new"), 1);
+        more.add(TransactionCodec.encode(new OrderedTransaction(0, 1, 5, 2_000, OpCode.SET_DATA, 0, set)));
+        assertThat(differences(before, state(more)))
+                .containsExactly(new TreeDifference(
+                                TreeDifference.Change.CHANGED,
+                                Paths.of("/a/null"),
+                                List.of("data", "mzxid", "mtime", "version"))
+                        .toString());
+    }
+
+    @Test
+    void backupAndSnapshotOfZooKeeperShowTheSameZnodes() throws Exception {
+        SavedState saved = new SavedState(state(transactions()), "test");
+        saved.writeBackup(folder.resolve("backup"));
+        saved.writeZooKeeper(folder, null);
+        Path snapshot = folder.resolve("version-2/snapshot.4");
+        List<String> ofBackup = new ArrayList<>();
+        List<String> ofSnapshot = new ArrayList<>();
+        SavedZnodes.visit(folder.resolve("backup"), znode -> ofBackup.add(znode.toString()));
+        SavedZnodes.visit(snapshot, znode -> ofSnapshot.add(znode.toString()));
+        assertThat(ofSnapshot).hasSize(7).containsExactlyInAnyOrderElementsOf(ofBackup);
+
+        byte[] good = Files.readAllBytes(snapshot);
+        Files.write(snapshot, Arrays.copyOf(good, good.length - 100));
+        List<StoredZnode> ofDamaged = new ArrayList<>();
+        assertThatThrownBy(() -> SavedZnodes.visit(snapshot, ofDamaged::add)).hasMessageContaining("it ends at byte");
+        assertThat(ofDamaged).isEmpty();
+    }
+}

@@ -1,0 +1,127 @@
+package synod.feature.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.journal.JournalSettings;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.replica.NodeStorage;
+import synod.replica.snapshot.SnapshotSettings;
+import synod.replica.zab.ZabData;
+import synod.replica.zab.ZabMemory;
+import synod.replica.zab.ZabReplicaSettings;
+import synod.replica.zab.ZabStart;
+import synod.server.loop.FileDisk;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.Caller;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.Tree;
+import synod.tree.Acl;
+import synod.tree.CreateMode;
+import synod.tree.Paths;
+import synod.tree.Request;
+import synod.wire.zookeeper.OrderedTransaction;
+import synod.wire.zookeeper.TransactionCodec;
+import synod.zab.Transaction;
+import synod.zab.ZabSettings;
+import synod.zab.Zxid;
+
+/** Tests which files of Apache ZooKeeper are enough for a voter. */
+class VoterFolderTest {
+    private static List<Transaction> log(long... zxids) {
+        return Arrays.stream(zxids)
+                .mapToObj(zxid -> new Transaction(
+                        zxid,
+                        TransactionCodec.encode(new OrderedTransaction(
+                                zxid, 0, zxid, 0, TransactionCodec.CREATE_SESSION, 4_000, null))))
+                .toList();
+    }
+
+    private static VoterFolder write(Path root, List<Transaction> log) throws Exception {
+        VoterFolder folder = new VoterFolder(root.resolve("data"), root.resolve("log"));
+        folder.block();
+        assertThat(folder.belongsToApache()).isFalse();
+        folder.write(
+                new ZabData(new ZooKeeperState(new Tree(), new Sessions(Sessions.ZOOKEEPER_SECRET), 0, 0), log, 4, 3));
+        assertThat(folder.belongsToApache()).isTrue();
+        return folder;
+    }
+
+    @Test
+    void logAndEpochsSurviveAnUnfinishedSnapshot(@TempDir Path root) throws Exception {
+        List<Transaction> log = log(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(2, 1));
+        VoterFolder folder = write(root, log);
+        Files.writeString(root.resolve("data/version-2/snapshot.100000002"), "ZKSN");
+
+        assertThat(folder.read())
+                .extracting(ZabData::log, ZabData::acceptedEpoch, ZabData::currentEpoch)
+                .containsExactly(log, 4L, 3L);
+    }
+
+    @Test
+    void damagedSnapshotFromALeaderIsRefused(@TempDir Path root) throws Exception {
+        VoterFolder folder = write(root, log(Zxid.of(1, 1), Zxid.of(2, 1)));
+        Files.writeString(root.resolve("data/version-2/snapshot.100000009"), "ZKSN");
+
+        assertThatThrownBy(folder::read).hasMessageContaining("snapshot.100000009 cannot be used");
+    }
+
+    @Test
+    void gapInTheLogIsRefused(@TempDir Path root) throws Exception {
+        assertThatThrownBy(write(root, log(Zxid.of(1, 1), Zxid.of(1, 3)))::read)
+                .hasMessageContaining("missing between (1,1) and (1,3)");
+    }
+
+    /** ZooKeeper continues to change znodes while it writes a snapshot. */
+    @Test
+    void fuzzySnapshotSurvivesTakeoverAndImport(@TempDir Path root) throws Exception {
+        Tree tree = new Tree();
+        tree.execute(
+                new Request.Create(Paths.of("/later"), null, Acl.OPEN, CreateMode.PERSISTENT, false),
+                new Caller(1, List.of()),
+                Zxid.of(1, 3),
+                0,
+                new Changes());
+        VoterFolder folder = new VoterFolder(root.resolve("data"), root.resolve("data"));
+        folder.block();
+        folder.write(new ZabData(
+                new ZooKeeperState(tree, new Sessions(Sessions.ZOOKEEPER_SECRET), Zxid.of(1, 1), 0),
+                log(Zxid.of(1, 2)),
+                1,
+                1));
+
+        try (FileDisk disk = FileDisk.open(root.resolve("synod"))) {
+            folder.read().write(disk, disk, JournalSettings.tiny());
+            ZabStart start = new ZabStart(
+                    new ZabReplicaSettings(
+                            NodeId.of(1),
+                            Membership.ofVoters(1),
+                            0,
+                            ZabSettings.tiny(),
+                            SnapshotSettings.TINY,
+                            ZooKeeperSettings.tiny(),
+                            1_000,
+                            ZabMemory.TINY),
+                    null);
+            NodeStorage storage = NodeStorage.open(disk, disk, JournalSettings.tiny(), start);
+            ZabData taken = start.data(storage.opened());
+            storage.journal().close();
+            assertThat(Objects.requireNonNull(taken.snapshot()).tree().contentDigest())
+                    .isEqualTo(tree.contentDigest());
+            assertThat(taken.lastZxid()).isEqualTo(Zxid.of(1, 2));
+        }
+        Tree imported = SavedState.read(root.resolve("data"), null).state().tree();
+        assertThat(imported.contentDigest()).isEqualTo(tree.contentDigest());
+        assertThat(imported.beginSnapshot().zxid()).isEqualTo(Zxid.of(1, 3));
+    }
+}

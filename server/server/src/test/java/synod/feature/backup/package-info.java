@@ -1,0 +1,4 @@
+@NullMarked
+package synod.feature.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,228 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import synod.journal.DiskFile;
+import synod.kernel.Bytes;
+import synod.replica.LogReplay;
+import synod.server.gateway.Wire;
+import synod.server.loop.FileDisk;
+import synod.service.zookeeper.ChangeTracer;
+import synod.service.zookeeper.ZnodeChange;
+import synod.snapshot.SnapshotFile;
+import synod.tree.Paths;
+import synod.wire.zookeeper.OpCode;
+
+/** Tests of {@code /api/v1/history}, against running servers. */
+final class HistoryApiTest extends ApiTestCase {
+    /** Item 114. */
+    @Test
+    void historyShowsWhoChangedWhatAlsoAfterARestart() throws IOException {
+        Server first = alone("");
+        ok(first, operator, "POST tree/a", "one");
+        ok(first, operator, "POST tree/ab", "other");
+        ok(first, owner, "PUT tree/a?version=0", "two");
+        assertThat(ask(first, owner, "PUT tree/a?version=0").status()).isEqualTo(409);
+        ok(first, admin, "POST tree/a?op=acl&version=0&acl=world:anyone:rw");
+        ok(first, operator, "DELETE tree/a?version=1");
+        close(first);
+        Server server = alone("");
+        ok(server, operator, "POST tree/a", "two");
+        Answer history = ok(server, viewer, "GET history/a?subtree=true");
+        assertThat(history.all("op")).containsExactly("create", "delete", "acl", "set", "create");
+        assertThat(history.all("data")).containsExactly("two", "two", "two", "two", "one", "two", "one");
+        assertThat(history.all("address")).containsOnly("127.0.0.1");
+        assertThat(history.all("session")).allMatch(id -> id.startsWith("0x")).doesNotHaveDuplicates();
+        assertThat(history.body())
+                .contains("\"identities\":[\"digest:ann\",\"token:otto\"]", "\"identities\":[\"token:ada\"]");
+    }
+
+    @Test
+    void endOfASessionIsACause() throws IOException {
+        Server server = alone("");
+        try (Wire wire = session(server)) {
+            byte[] create = create("/e", "mine");
+            create[create.length - 1] = 1;
+            wire.frame(create);
+            wire.frame();
+            wire.frame(ByteBuffer.allocate(8)
+                    .putInt(2)
+                    .putInt(OpCode.CLOSE_SESSION)
+                    .array());
+            wire.frame();
+        }
+        Answer history = ok(server, viewer, "GET history/e");
+        assertThat(history.all("cause")).containsExactly("session_closed", "request");
+        assertThat(history.all("data")).containsExactly("mine", "mine");
+    }
+
+    @Test
+    void pagesDivideOneTransaction() throws IOException {
+        Server server = alone("");
+        writeAll(server, family("/a", 9));
+        ok(server, operator, "DELETE tree/a?recursive=true");
+        Answer page = ok(server, viewer, "GET history/a?subtree=true&limit=7");
+        List<String> paths = new ArrayList<>(page.all("path"));
+        while (!page.field("next").equals("null")) {
+            page = ok(server, viewer, "GET history/a?subtree=true&limit=7&before=" + page.field("next"));
+            paths.addAll(page.all("path"));
+        }
+        assertThat(paths)
+                .hasSize(20)
+                .isEqualTo(ok(server, viewer, "GET history/a?subtree=true").all("path"));
+    }
+
+    @Test
+    void laterAccessListHidesEarlierValues() throws IOException {
+        Server server = alone("");
+        ok(server, owner, "POST tree/a", "gold");
+        ok(server, owner, "POST tree/a?op=acl&version=0&" + PRIVATE);
+        ok(server, owner, "POST tree/b?" + PRIVATE, "gold");
+        ok(server, owner, "PUT tree/b?version=0", "public");
+        ok(server, owner, "POST tree/b?op=acl&version=0&acl=world:anyone:r");
+        assertThat(ok(server, viewer, "GET history/?subtree=true").body()).doesNotContain("gold");
+    }
+
+    @Test
+    void valuesStayHiddenAfterTheirZnodeIsGone() throws IOException {
+        Server server = alone("");
+        ok(server, owner, "POST tree/open", "plain");
+        for (String path : List.of("s", "p", "p/a", "p/b")) {
+            ok(server, owner, "POST tree/" + path, "gold");
+        }
+        String cursor = ok(server, viewer, "GET history/?subtree=true&limit=1").field("next");
+        ok(server, owner, "POST tree/s?op=acl&version=0&" + PRIVATE);
+        ok(server, owner, "POST tree/p?op=acl&version=0&" + PRIVATE);
+        ok(server, owner, "POST tree/s?op=move&to=/t");
+        ok(server, owner, "DELETE tree/p?recursive=true");
+        for (String request : List.of("s", "p?subtree=true", "?subtree=true", "?subtree=true&before=" + cursor)) {
+            assertThat(ok(server, viewer, "GET history/" + request).body()).doesNotContain("gold");
+            assertThat(ok(server, owner, "GET history/" + request).body()).contains("gold");
+        }
+        // A page can lose all its changes, and must still lead to the older ones.
+        List<String> values = new ArrayList<>();
+        for (String next = "0x7fffffffffffffff-0"; !next.equals("null"); ) {
+            Answer page = ok(server, viewer, "GET history/?subtree=true&limit=2&before=" + next);
+            values.addAll(page.all("data"));
+            next = page.field("next");
+        }
+        assertThat(values).contains("plain").doesNotContain("gold");
+    }
+
+    /** The files of a folder. It counts how often they are listed. */
+    private record ListedFolder(Path path, AtomicInteger listings) implements LogReplay.Folder {
+        @Override
+        public List<String> names() {
+            listings.incrementAndGet();
+            return List.of();
+        }
+
+        @Override
+        public DiskFile read(String name) {
+            return FileDisk.readOnly(path.resolve(name));
+        }
+    }
+
+    @Test
+    void replayDoesNotBeginAtASmallFileWithALargeTree() throws IOException {
+        Server server = alone("snapCount=20\n");
+        writeAll(server, family("/many", 500));
+        await(() -> {
+            ok(server, operator, "PUT tree/many?version=-1");
+            return !ok(server, viewer, "GET now?series=false")
+                    .field("snapshotBytes")
+                    .matches("null|-1|[0-9]{1,4}");
+        });
+        close(server);
+        Path snapshot;
+        try (Stream<Path> files = Files.walk(folder)) {
+            snapshot = files.filter(file -> SnapshotFile.slotOf(String.valueOf(file.getFileName())) > 0)
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+        String name = String.valueOf(snapshot.getFileName());
+        LogReplay.Base base = new LogReplay.Base(SnapshotFile.slotOf(name), name);
+        ListedFolder files = new ListedFolder(snapshot.resolveSibling(""), new AtomicInteger());
+        long size = Files.size(snapshot);
+        LogReplay replay = new LogReplay(files, files, base.slot(), bytes -> bytes <= 2 * size);
+        files.listings.set(0);
+        ChangeTracer.Receiver none = new ChangeTracer.Receiver() {
+            @Override
+            public void onChange(ZnodeChange change) {
+                throw new AssertionError(change);
+            }
+
+            @Override
+            public void onHidden(Bytes path) {
+                throw new AssertionError(path);
+            }
+        };
+        assertThat(replay.run(base, 0, new ChangeTracer.Scope(Paths.ROOT, true, acl -> true), none))
+                .isFalse();
+        assertThat(files.listings).as("scans of the journal").hasValue(0);
+    }
+
+    /** A server that has fetched a snapshot has a gap in its journal. */
+    @Test
+    @Tag("full")
+    void everyMemberHasAHistoryAfterSnapshotsAndElections() throws IOException {
+        String settings = sharedTokens() + "snapCount=200\n";
+        List<Server> three = ensemble(settings);
+        ok(three.get(0), operator, "POST tree/a", "one");
+        three.forEach(this::awaitChange);
+        Server leader = awaitLeader();
+        Server other = three.get(leader == three.get(0) ? 1 : 0);
+        close(leader);
+        awaitLeader();
+        awaitReady(other);
+        writeAll(other, family("/many", 2_000));
+        Server back = member(three.indexOf(leader) + 1, settings);
+        await(back::isServing);
+        ok(back, operator, "PUT tree/a?version=0", "two");
+        for (Server server : servers) {
+            await(() -> ok(server, viewer, "GET tree/a").field("data").equals("two"));
+            assertThat(ok(server, viewer, "GET history/a?limit=1").all("data")).containsExactly("one", "two");
+        }
+    }
+
+    private void awaitChange(Server server) {
+        await(() -> ok(server, viewer, "GET history/a").all("op").contains("create"));
+    }
+
+    @Test
+    @Tag("full")
+    void sourceAndMirrorBothHaveAHistory() throws IOException {
+        Server source = alone(SUPER);
+        Path home = folder.resolve("mirror");
+        Files.writeString(Files.createDirectories(home.resolve("mirror-logins")).resolve("main"), "digest:super:test");
+        Server mirror = start("dataDir=" + home + "\n" + SUPER + sharedTokens());
+        await(mirror::isServing);
+        ok(source, operator, "POST tree/a", "one");
+        getAsSuper(
+                mirror,
+                "/commands/mirror_add?name=main&from=127.0.0.1:" + ports(source).adminPort());
+        await(() -> ask(mirror, viewer, "GET tree/a").status() == 200);
+        ok(source, operator, "PUT tree/a?version=0", "two");
+        await(() -> ok(mirror, viewer, "GET tree/a").field("data").equals("two"));
+        assertThat(ok(source, viewer, "GET history/a").all("cause")).containsExactly("request", "request");
+        Answer copied = ok(mirror, viewer, "GET history/a");
+        assertThat(copied.all("cause")).containsExactly("mirror", "mirror");
+        assertThat(copied.all("data")).containsExactly("one", "two", "one");
+        assertThat(ask(mirror, operator, "PUT tree/a?version=1").status()).isIn(403, 503);
+        ok(source, owner, "POST tree/a?op=acl&version=0&" + PRIVATE);
+        ok(source, owner, "DELETE tree/a?version=1");
+        await(() -> ask(mirror, viewer, "GET tree/a").status() == 404);
+        assertThat(ok(mirror, viewer, "GET history/a").all("data")).isEmpty();
+    }
+}

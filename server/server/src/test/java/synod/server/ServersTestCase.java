@@ -1,0 +1,216 @@
+package synod.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import synod.server.gateway.Wire;
+import synod.server.loop.Endings;
+import synod.server.loop.HostEnvironment;
+
+/** Base of tests with servers in this process. */
+@Timeout(300)
+abstract class ServersTestCase {
+    static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
+
+    @TempDir
+    Path folder;
+
+    final Endings endings = new Endings();
+    final List<Server> servers = new ArrayList<>();
+    private final List<String> serverLines = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        for (Server server : servers) {
+            server.close();
+        }
+        assertThat(endings.isEmpty()).isTrue();
+    }
+
+    Server start(String text) throws IOException {
+        return start(text, HostEnvironment.real());
+    }
+
+    Server start(String text, HostEnvironment environment) throws IOException {
+        ServerConfiguration configuration = ZooConfig.parse(
+                "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\nadmin.serverAddress=127.0.0.1\n" + text,
+                "test",
+                new TreeMap<>(),
+                DataFolder::readMyId);
+        Server server = Server.start(configuration, endings, environment);
+        servers.add(server);
+        return server;
+    }
+
+    Server alone(String more) throws IOException {
+        Server server = start("dataDir=" + folder + "\n" + more);
+        await(server::isServing);
+        return server;
+    }
+
+    static void await(BooleanSupplier condition) {
+        long until = System.nanoTime() + 60_000_000_000L;
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime()).isLessThan(until);
+            Thread.onSpinWait();
+        }
+    }
+
+    static String get(int port, String path, String accept) {
+        try (Wire wire = new Wire(port)) {
+            wire.send(("GET " + path + " HTTP/1.1\r\nHost: here\r\nAccept: " + accept + "\r\n\r\n")
+                    .getBytes(StandardCharsets.US_ASCII));
+            return wire.rest();
+        } catch (IOException e) {
+            throw new java.io.UncheckedIOException("no answer from port " + port, e);
+        }
+    }
+
+    static HttpPorts ports(Server server) {
+        HttpPorts ports = server.http();
+        if (ports == null) {
+            throw new AssertionError("the server has no HTTP port");
+        }
+        return ports;
+    }
+
+    static String scrape(Server server) {
+        HttpPorts ports = ports(server);
+        String answer = get(ports.adminPort(), "/metrics", "*/*");
+        assertThat(answer).startsWith("HTTP/1.1 200 OK");
+        return answer.substring(answer.indexOf("\r\n\r\n") + 4);
+    }
+
+    /** Waits until a scrape has this text. */
+    static void awaitLine(Server server, String part) {
+        long until = System.nanoTime() + 60_000_000_000L;
+        String text = scrape(server);
+        while (!text.contains(part)) {
+            if (System.nanoTime() - until > 0) {
+                assertThat(text).contains(part);
+            }
+            text = scrape(server);
+        }
+    }
+
+    static byte[] create(String path, String data) {
+        byte[] name = path.getBytes(StandardCharsets.US_ASCII);
+        byte[] content = data.getBytes(StandardCharsets.US_ASCII);
+        ByteBuffer out = ByteBuffer.allocate(47 + name.length + content.length);
+        out.putInt(1).putInt(1).putInt(name.length).put(name);
+        out.putInt(content.length).put(content);
+        out.putInt(1).putInt(31).putInt(5).put("world".getBytes(StandardCharsets.US_ASCII));
+        out.putInt(6).put("anyone".getBytes(StandardCharsets.US_ASCII)).putInt(0);
+        return out.array();
+    }
+
+    /** Returns a free port below those that the system assigns itself, so that it stays free during a restart. */
+    static int freePort() throws IOException {
+        BindException last = null;
+        for (int port : new SplittableRandom().ints(100, 28_000, 32_000).toArray()) {
+            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                return probe.getLocalPort();
+            } catch (BindException e) {
+                last = e;
+            }
+        }
+        throw new IOException("no free port", last);
+    }
+
+    /** Starts three servers and waits until they serve clients and have published that. */
+    List<Server> ensemble(String more) throws IOException {
+        List<Server> three = new ArrayList<>();
+        for (int number = 1; number <= 3; number++) {
+            three.add(member(number, more));
+        }
+        three.forEach(ServersTestCase::awaitReady);
+        return three;
+    }
+
+    /**
+     * Starts one of three servers, or a fourth one that only its own configuration lists.
+     *
+     * @param more further settings, in which HOME stands for the server's folder
+     */
+    Server member(int number, String more) throws IOException {
+        Set<Integer> free = new HashSet<>();
+        while (serverLines.size() < 4) {
+            int port = freePort();
+            if (free.add(port)) {
+                serverLines.add("server." + free.size() + "=127.0.0.1:" + port + ":" + free.size() + "\n");
+            }
+        }
+        Path home = Files.createDirectories(folder.resolve(Integer.toString(number)));
+        Files.writeString(home.resolve("myid"), Integer.toString(number));
+        return start("synod.heartbeatMillis=300\nsynod.electionTimeoutMillis=3000\ndataDir=" + home + "\n"
+                + String.join("", serverLines.subList(0, Math.max(3, number))) + more.replace("HOME", home.toString()));
+    }
+
+    void close(Server server) {
+        servers.remove(server);
+        server.close();
+    }
+
+    static void awaitReady(Server server) {
+        awaitLine(server, "\nsynod_ready 1\n");
+    }
+
+    Server awaitLeader() {
+        List<Server> leaders = new ArrayList<>();
+        await(() -> leaders.addAll(servers.stream().filter(Server::isLeading).toList()));
+        return leaders.get(0);
+    }
+
+    static String get(Server server, String path) {
+        return get(ports(server).adminPort(), path, "*/*");
+    }
+
+    /** Sends a request as the super user of {@link #SUPER}. */
+    static String getAsSuper(Server server, String path) {
+        return get(ports(server).adminPort(), path, "*/*\r\nAuthorization: digest super:test");
+    }
+
+    /** Returns the request for a new session with the longest timeout. */
+    static byte[] greeting() {
+        return ByteBuffer.allocate(45).putInt(12, Integer.MAX_VALUE).array();
+    }
+
+    /** Opens a session. */
+    static Wire session(Server server) throws IOException {
+        Wire wire = new Wire(server.clientPort());
+        wire.frame(greeting());
+        wire.frame();
+        return wire;
+    }
+
+    /** Creates a znode, and requires success. */
+    static void write(Wire wire, String path, String data) throws IOException {
+        wire.frame(create(path, data));
+        assertThat(ByteBuffer.wrap(wire.frame()).getInt(12)).as(path).isZero();
+    }
+
+    /** Creates a top-level znode with a quota. */
+    static void writeWithQuota(Wire wire, String top) throws IOException {
+        String quota = "/zookeeper/quota" + top;
+        for (String path : List.of(top, quota, quota + "/zookeeper_limits", quota + "/zookeeper_stats")) {
+            write(wire, path, "count=10,bytes=1000");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package synod.server.gateway;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+
+/** Simple client for tests: a blocking socket that sends and receives frames. */
+public final class Wire implements AutoCloseable {
+    private static final int PATIENCE_MILLIS = 10_000;
+
+    private final Socket socket;
+    private final DataInputStream in;
+    private final DataOutputStream out;
+
+    /** Connects to a port of this machine. */
+    public Wire(int port) throws IOException {
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    /** Uses a connected socket, and closes it at the end. */
+    public Wire(Socket connected) throws IOException {
+        socket = connected;
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setTcpNoDelay(true);
+        in = new DataInputStream(socket.getInputStream());
+        out = new DataOutputStream(socket.getOutputStream());
+    }
+
+    /** Sends bytes without a length prefix. */
+    public void send(byte[] bytes) throws IOException {
+        out.write(bytes);
+        out.flush();
+    }
+
+    /** Sends a frame: the length and the body. */
+    public void frame(byte[] body) throws IOException {
+        out.writeInt(body.length);
+        out.write(body);
+        out.flush();
+    }
+
+    /** Returns the body of the next frame. */
+    public byte[] frame() throws IOException {
+        byte[] body = new byte[in.readInt()];
+        in.readFully(body);
+        return body;
+    }
+
+    /** Returns all text until the server closes the connection. */
+    public String rest() throws IOException {
+        return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns true if the server closes the connection without sending another byte. */
+    public boolean isClosedByServer() throws IOException {
+        try {
+            return in.read() < 0;
+        } catch (java.net.SocketException e) {
+            // A reset connection is closed too.
+            return true;
+        }
+    }
+
+    /** Sends a four-letter command and returns the reply. */
+    public static String word(int port, String word) throws IOException {
+        try (Wire wire = new Wire(port)) {
+            wire.send(word.getBytes(StandardCharsets.US_ASCII));
+            return wire.rest();
+        }
+    }
+
+    /** Returns the local port. */
+    public int localPort() {
+        return socket.getLocalPort();
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,5 +1,0 @@
-/** Replaces small files so that a crash leaves the old or the new content, and the server can still read them. */
-@NullMarked
-package synod.files;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package synod.runtime;
-
-/** Reasons to refuse writes of clients. */
-public enum LimitReason {
-    /** The audit log cannot be written. */
-    AUDIT,
-    /** The disks have little free space. */
-    DISK
-}

@@ -1,8 +1,0 @@
-/**
- * Files that move data in and out of ensembles without a running server: backups, and the data folders of ZooKeeper. The
- * formats of the states are in {@code synod.replica.transfer}.
- */
-@NullMarked
-package synod.transfer;
-
-import org.jspecify.annotations.NullMarked;

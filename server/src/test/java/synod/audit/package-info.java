@@ -1,4 +1,0 @@
-@NullMarked
-package synod.audit;
-
-import org.jspecify.annotations.NullMarked;

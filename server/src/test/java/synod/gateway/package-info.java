@@ -1,5 +1,0 @@
-/** Tests of the client port with real loopback sockets and a simple node. */
-@NullMarked
-package synod.gateway;
-
-import org.jspecify.annotations.NullMarked;

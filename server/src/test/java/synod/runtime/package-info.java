@@ -1,5 +1,0 @@
-/** Tests of the runtime with real threads, real loopback sockets and disks that fail. */
-@NullMarked
-package synod.runtime;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** TLS with certificates that are made when the tests run. */
-@NullMarked
-package synod.security;
-
-import org.jspecify.annotations.NullMarked;

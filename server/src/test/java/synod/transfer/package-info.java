@@ -1,4 +1,0 @@
-@NullMarked
-package synod.transfer;
-
-import org.jspecify.annotations.NullMarked;

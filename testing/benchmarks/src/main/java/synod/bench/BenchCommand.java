@@ -1,0 +1,552 @@
+package synod.bench;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.openjdk.jmh.profile.GCProfiler;
+import org.openjdk.jmh.runner.Runner;
+import org.openjdk.jmh.runner.RunnerException;
+import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
+import org.openjdk.jmh.runner.options.OptionsBuilder;
+import org.openjdk.jmh.runner.options.TimeValue;
+import synod.bench.abuse.AbuseBench;
+import synod.bench.abuse.Greed;
+import synod.bench.load.BareServer;
+import synod.bench.load.GeneratorProcess;
+import synod.bench.load.LoadGenerator;
+import synod.bench.load.LoadPlan;
+import synod.bench.load.LoadScenario;
+import synod.bench.locks.LockBench;
+import synod.bench.mirror.MirrorBench;
+import synod.bench.system.Contender;
+import synod.bench.trial.Trial;
+import synod.bench.trial.TrialSettings;
+import synod.bench.trial.Trials;
+
+/** Implements {@code bin/synod bench}. */
+public final class BenchCommand {
+    private static final String USAGE = """
+            Usage: bin/synod bench compare [--quick] [OPTIONS] [SCENARIO|TRIAL...]
+                   bin/synod bench grow [OPTIONS] [AXIS...]
+                   bin/synod bench flow|top [OPTIONS] [get|set|mix]
+                   bin/synod bench pages [OPTIONS]
+                   bin/synod bench locks [OPTIONS] [compare|fail-over]
+                   bin/synod bench mirror [OPTIONS] lag|cost
+                   bin/synod bench abuse [OPTIONS] [KIND...]
+                   bin/synod bench load [NAME=VALUE...]
+                   bin/synod bench micro [--quick] [PATTERN]
+                   bin/synod bench storm [--pictures DIR] [--seeds N] [SCENARIO...]
+
+            compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about 55 minutes, 9 with --quick.
+                      Scenarios of load: set, get, mix, one, far, peek, create.
+                      Trials: heap, restart, snapshot, sessions, watchers, members (servers join and leave), and
+                      three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,
+                      then SIGCONT).
+                      Without arguments it runs all of them and rewrites the results in docs/reference/benchmarks.md.
+              --baseline DIR      also measure another build of Synod; DIR is the root folder of its checkout
+              --rounds N          interleaved rounds (5, of trials 3; quick 1)
+              --seconds N         measured time of each scenario and round (6; quick 3)
+              --warm-up N         seconds of load after each start (15; quick 6)
+              --nodes N[,N]       ensemble sizes of the scenarios (1,3)
+              --connections N     connections of the scenarios (12, or 1 with one outstanding request);
+                                  256 requests stay outstanding
+              --payload BYTES     size of the scenarios' values (100)
+              --znodes N          size of the large tree (1000000; quick 100000)
+              --sessions N        idle sessions, and watching sessions (10000; quick 1000)
+              --trials N          how often each of kill, terminate and stop runs, in all rounds (10; quick 2)
+              --systems A,B[,C]   two or three of apache, baseline, synod (apache,synod; with --baseline all three).
+                                  For ensembles also zab (Synod with ZAB), and mixed (one such server among Apache's).
+                                  The report compares the last one with the others: two builds of Synod in
+                                  percent with the noise, different products as a ratio.
+                                  The same system twice shows the noise of the method.
+              --java-options S    Java options of the servers (-Xms1g -Xmx1g -XX:+UseG1GC)
+              --folder DIR        parent of the servers' folders (target/bench); must not be in memory
+              --output FILE       write the tables to FILE and the charts next to it
+            grow      Repeats the comparison with one dimension larger at a time: servers, connections, values,
+                      children (set and get with up to a million children of one znode); about 10 minutes a round.
+                      Options: those above from --baseline to --warm-up, --payload, and from --systems on.
+                      Default of --java-options: -Xms2g -Xmx2g -XX:+UseG1GC -XX:+AlwaysPreTouch.
+                      Without arguments it runs all of them and rewrites their tables in docs/reference/benchmarks.md.
+            load      Runs the load generator once against running servers. Names: servers=HOST:PORT[,...]
+                      scenario= keys= connections= payload= warm-up=MILLIS measure=MILLIS pids=PID[,...]
+                      device=/sys/dev/block/M:N/stat run=
+            storm     Overloads simulated servers, with and without flow control. bin/synod bench storm --help lists the
+                      scenarios.
+            flow      Measures the processor time per request of one server with and without flow control, at a fixed rate;
+                      about 9 minutes. The default scenario is mix.
+                      --rate N           requests per second (half of the highest rate)
+                      --rounds N         interleaved pairs (10)
+                      Also --seconds, --warm-up, --payload, --java-options and --folder.
+            top       The same for the samples and figures behind synod top, while it watches. The default rate is 20000.
+            pages     Measures the processor time of an idle server with and without ten open pages of the console.
+                      Options: --rounds, --seconds, --warm-up, --java-options and --folder.
+            mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
+                      slow, stopped or gone, and without one. They take about 3 and 7 minutes.
+                      --rate N           writes per second (20000)
+                      --rounds N         interleaved rounds (10)
+                      Also --seconds (3), --warm-up (15), --java-options and --folder.
+            locks     compare (default): latency, fairness and late writes of the lock service, Curator and etcd. It needs etcd
+                      on the PATH. fail-over: kills the master of many sessions. They take 7 and 2 minutes.
+                      --sessions N       sessions of the fail-over (10000)
+                      --unary            one gRPC call per KeepAlive, instead of one stream per connection
+                      Also --rounds, --seconds (at most 30), --warm-up, --java-options and --folder.
+            abuse     Runs a seeded mix of greedy clients next to polite ones, on three servers of each system. Exits with 1 if a
+                      server of Synod ends, a polite session ends, or a polite call fails or waits for more than 2 s.
+                      Kinds (all): reads, pipelined-reads, multi-reads, writes, creates, deaf-watchers, watches, sessions,
+                      half-frames, idle, limited.
+                      --seed N           decides the order and the sizes (1)
+                      --seconds N        duration for each system (600)
+                      --systems A[,B]    any of apache, baseline, synod, zab (apache,synod); baseline needs --baseline DIR
+                      --java-options S   (-Xmx256m, with the collector options of bin/synod)
+                      Also --folder. The logs of the servers stay there.
+            micro     Runs the JMH benchmarks, with the allocated bytes per operation. PATTERN selects some of them.
+
+            Examples: bin/synod bench compare --quick set
+                      bin/synod bench compare --rounds 1 --trials 10 kill terminate stop
+                      bin/synod bench compare --baseline ../synod-old --rounds 3 set one
+                      bin/synod bench load servers=127.0.0.1:2181 scenario=mix measure=10000
+            """;
+
+    /** Options of both {@code compare} and {@code grow}. */
+    private static final Set<String> SHARED = Set.of(
+            "--baseline",
+            "--rounds",
+            "--seconds",
+            "--warm-up",
+            "--payload",
+            "--systems",
+            "--java-options",
+            "--folder",
+            "--output",
+            "--home");
+
+    /** The options of the servers whose processor times are compared. A compiler thread that ends would hide its time. */
+    private static final String COST_OPTIONS =
+            "-Xms512m -Xmx512m -XX:+UseG1GC -XX:+AlwaysPreTouch -XX:-UseDynamicNumberOfCompilerThreads";
+
+    private static final int OK = 0;
+    private static final int FAILED = 1;
+    private static final int WRONG_USAGE = 2;
+
+    private BenchCommand() {}
+
+    /**
+     * Runs a benchmark.
+     *
+     * @param args the arguments after {@code bench}
+     * @param out receives progress and results
+     * @return 0, 1 if a benchmark failed, or 2 if an argument is wrong
+     */
+    public static int run(String[] args, PrintStream out) {
+        List<String> words = Arrays.asList(args);
+        List<String> rest = words.isEmpty() ? words : words.subList(1, words.size());
+        if (rest.contains("--help") || rest.contains("-h")) {
+            out.print(USAGE);
+            return OK;
+        }
+        try {
+            return switch (words.isEmpty() ? "" : words.get(0)) {
+                case "compare" -> compare(rest, out);
+                case "grow" -> grow(rest, out);
+                case "mirror" -> mirror(rest, out);
+                case "flow", "top", "pages" -> cost(words.isEmpty() ? "" : words.get(0), rest, out);
+                case "locks" -> locks(rest, out);
+                case "abuse" -> abuse(rest, out);
+                case "load" -> load(rest, out);
+                case "micro" -> micro(rest, out);
+                case "bare" -> BareServer.serve(Path.of(rest.get(0)), System.in, out);
+                case "generate" -> GeneratorProcess.serve(System.in, out);
+                case "--help", "-h", "help" -> {
+                    out.print(USAGE);
+                    yield OK;
+                }
+                default -> {
+                    out.print(USAGE);
+                    yield WRONG_USAGE;
+                }
+            };
+        } catch (IllegalArgumentException e) {
+            out.println("synod bench: " + e.getMessage());
+            return WRONG_USAGE;
+        } catch (IOException e) {
+            out.println("synod bench: " + e.getMessage());
+            return FAILED;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            out.println("synod bench: interrupted");
+            return FAILED;
+        }
+    }
+
+    private static int load(List<String> words, PrintStream out) throws IOException {
+        out.println(LoadGenerator.run(LoadPlan.parse(String.join(" ", words))).summary());
+        return OK;
+    }
+
+    private static int cost(String feature, List<String> words, PrintStream out)
+            throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of(
+                        "--rate",
+                        "--rounds",
+                        "--seconds",
+                        "--warm-up",
+                        "--payload",
+                        "--java-options",
+                        "--folder",
+                        "--home"),
+                Set.of());
+        String id = options.words().isEmpty() ? "mix" : String.join(" ", options.words());
+        if (!Set.of("get", "set", "mix").contains(id)) {
+            throw new IllegalArgumentException(feature + " takes one of get, set and mix, not \"" + id + "\"");
+        }
+        Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
+        synod.checkBuilt();
+        Comparison.Settings settings = settings(
+                options,
+                List.of(synod),
+                List.of(LoadScenario.of(id).orElseThrow()),
+                options.count("--rounds", 10),
+                options.text("--java-options", COST_OPTIONS));
+        if (feature.equals("pages")) {
+            PagesCost.run(settings, out);
+        } else if (feature.equals("top")) {
+            new TopCost(settings, options.count("--rate", 20_000)).run(out);
+        } else {
+            new FlowCost(settings, options.count("--rate", 0)).run(out);
+        }
+        return OK;
+    }
+
+    private static int mirror(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of("--rate", "--rounds", "--seconds", "--warm-up", "--java-options", "--folder", "--home"),
+                Set.of());
+        Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
+        synod.checkBuilt();
+        Comparison.Settings settings = settings(
+                options,
+                List.of(synod),
+                List.of(),
+                options.count("--rounds", 10),
+                options.text("--java-options", COST_OPTIONS));
+        MirrorBench bench = new MirrorBench(
+                synod,
+                settings.folder(),
+                settings.javaOptions(),
+                options.count("--rate", 20_000),
+                settings.rounds(),
+                options.count("--seconds", 3),
+                settings.warmUpSeconds());
+        switch (String.join(" ", options.words())) {
+            case "lag" -> bench.lag(out);
+            case "cost" -> bench.cost(out);
+            default -> throw new IllegalArgumentException("mirror takes lag or cost");
+        }
+        return OK;
+    }
+
+    private static int locks(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of("--rounds", "--seconds", "--warm-up", "--sessions", "--java-options", "--folder", "--home"),
+                Set.of("--unary"));
+        String part = options.words().isEmpty() ? "compare" : String.join(" ", options.words());
+        Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
+        synod.checkBuilt();
+        LockBench bench = new LockBench(
+                synod,
+                synod.home().resolve(options.text("--folder", "target/bench")),
+                List.of(options.text("--java-options", "-Xms1g -Xmx1g -XX:+UseG1GC")
+                        .strip()
+                        .split("\\s+", -1)),
+                options.count("--rounds", 5),
+                options.count("--warm-up", part.equals("compare") ? 100 : 10),
+                options.count("--seconds", 3),
+                out);
+        try {
+            switch (part) {
+                case "compare" -> bench.compare();
+                case "fail-over" -> bench.failOver(options.count("--sessions", 10_000), !options.has("--unary"));
+                default -> throw new IllegalArgumentException("locks takes compare or fail-over, not \"" + part + "\"");
+            }
+            return OK;
+        } catch (IOException | InterruptedException | IllegalArgumentException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException("a client has failed: " + e, e);
+        }
+    }
+
+    private static int abuse(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of("--seed", "--seconds", "--systems", "--baseline", "--java-options", "--folder", "--home"),
+                Set.of());
+        List<Greed> kinds = Greed.named(options.words());
+        Path home = home(options);
+        AbuseBench bench = new AbuseBench(
+                kinds,
+                options.count("--seed", 1),
+                options.count("--seconds", 600),
+                List.of(options.text("--java-options", AbuseBench.JAVA_OPTIONS)
+                        .strip()
+                        .split("\\s+", -1)),
+                home.resolve(options.text("--folder", "target/bench")));
+        return bench.compare(systems(options, home), out) ? OK : FAILED;
+    }
+
+    private static int micro(List<String> words, PrintStream out) throws IOException {
+        Options options = Options.parse(words, Set.of(), Set.of("--quick"));
+        boolean isQuick = options.has("--quick");
+        ChainedOptionsBuilder runs = new OptionsBuilder()
+                .forks(1)
+                .warmupIterations(isQuick ? 3 : 6)
+                .warmupTime(TimeValue.seconds(1))
+                .measurementIterations(isQuick ? 1 : 5)
+                .measurementTime(TimeValue.seconds(1))
+                .addProfiler(GCProfiler.class)
+                .jvmArgs("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC");
+        for (String pattern : options.words().isEmpty() ? List.of("synod.bench.micro") : options.words()) {
+            runs.include(pattern);
+        }
+        try {
+            int done = new Runner(runs.build()).run().size();
+            out.println(done + " micro-benchmarks done");
+            return OK;
+        } catch (RunnerException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static int grow(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(words, SHARED, Set.of("--quick"));
+        List<Growth.Axis> axes = new ArrayList<>();
+        for (String id : options.words()) {
+            axes.add(Growth.Axis.of(id)
+                    .orElseThrow(() ->
+                            new IllegalArgumentException("no axis \"" + id + "\"; there are " + Growth.Axis.ids())));
+        }
+        Comparison.Settings settings = settings(
+                options,
+                List.of(LoadScenario.SET, LoadScenario.GET),
+                options.count("--rounds", 1),
+                options.text("--java-options", "-Xms2g -Xmx2g -XX:+UseG1GC -XX:+AlwaysPreTouch"));
+        Files.createDirectories(settings.folder());
+        Growth growth = Growth.run(settings, axes.isEmpty() ? List.of(Growth.Axis.values()) : axes, out);
+        Machine machine = Machine.describe(settings.home(), settings.folder());
+        String text = growth.markdown(Report.origin(command("grow", words), today(), machine, settings.javaOptions()));
+        out.println();
+        out.print(text);
+        Optional<Path> output = output(options, settings.home());
+        if (output.isPresent()) {
+            Growth.write(text, output.get());
+            out.println("\nWritten to " + output.get() + ".");
+        }
+        growth.failure().ifPresent(reason -> out.println("\nsynod bench: a point failed: " + reason));
+        return growth.failure().isPresent() ? FAILED : OK;
+    }
+
+    private static String today() {
+        return LocalDate.now(ZoneOffset.UTC).toString();
+    }
+
+    /** Returns the command line, which becomes part of the results. */
+    private static String command(String verb, List<String> words) {
+        return "bin/synod bench " + verb + (words.isEmpty() ? "" : " " + String.join(" ", words));
+    }
+
+    /** Returns the file for the results: the value of {@code --output}, or docs/reference/benchmarks.md if there are no arguments. */
+    private static Optional<Path> output(Options options, Path home) {
+        String named = options.text("--output", options.isEmpty() ? "docs/reference/benchmarks.md" : "");
+        return named.isEmpty() ? Optional.empty() : Optional.of(home.resolve(named));
+    }
+
+    private static int compare(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Set<String> names = new HashSet<>(SHARED);
+        names.addAll(Set.of("--nodes", "--connections", "--znodes", "--sessions", "--trials"));
+        Options options = Options.parse(words, names, Set.of("--quick"));
+        for (String id : options.words()) {
+            if (LoadScenario.of(id).isEmpty() && Trial.of(id).isEmpty()) {
+                throw new IllegalArgumentException("no scenario and no trial \"" + id + "\"; there are "
+                        + LoadScenario.ids() + ", " + Trial.ids());
+            }
+        }
+        Comparison.Settings settings = settings(
+                options,
+                Stream.of(LoadScenario.values())
+                        .filter(each -> isNamed(options, each.id))
+                        .toList(),
+                options.count("--rounds", options.has("--quick") ? 1 : 5),
+                options.text("--java-options", "-Xms1g -Xmx1g -XX:+UseG1GC"));
+        TrialSettings trialSettings = trialSettings(options, settings);
+        Files.createDirectories(settings.folder());
+        Machine machine = Machine.describe(settings.home(), settings.folder());
+        if (machine.fileSystem().equals("tmpfs")) {
+            out.println("Note: " + settings.folder() + " is in memory, so an fsync costs nothing here.");
+        }
+        Comparison.Outcome outcome =
+                settings.scenarios().isEmpty() ? new Comparison.Outcome(List.of()) : Comparison.run(settings, out);
+        Trials.Outcome trials = Trials.run(trialSettings, settings.contenders(), out);
+        Report report = new Report(
+                settings,
+                outcome,
+                trialSettings,
+                trials,
+                machine,
+                baseline(settings),
+                command("compare", words),
+                today());
+        out.println();
+        out.print(report.markdown());
+        Optional<Path> output = output(options, settings.home());
+        if (output.isPresent()) {
+            report.writeTo(output.get());
+            out.println("\nWritten to " + output.get() + ", with the charts next to it.");
+        }
+        for (Trials.Failure failure : trials.failures()) {
+            out.println("\nsynod bench: a trial failed: " + failure.firstLine() + "; see the logs above");
+        }
+        return trials.failures().isEmpty() ? OK : FAILED;
+    }
+
+    private static Comparison.Settings settings(
+            Options options, List<LoadScenario> scenarios, int rounds, String javaOptions) {
+        return settings(options, contenders(options, home(options)), scenarios, rounds, javaOptions);
+    }
+
+    private static Comparison.Settings settings(
+            Options options, List<Contender> contenders, List<LoadScenario> scenarios, int rounds, String javaOptions) {
+        boolean isQuick = options.has("--quick");
+        Path home = home(options);
+
+        List<Integer> sizes = new ArrayList<>();
+        for (String size : options.text("--nodes", "1,3").split(",", -1)) {
+            if (!size.matches("[1-9]")) {
+                throw new IllegalArgumentException("--nodes takes sizes from 1 to 9, not \"" + size + "\"");
+            }
+            sizes.add(Integer.valueOf(size));
+        }
+        return new Comparison.Settings(
+                contenders,
+                sizes,
+                scenarios,
+                rounds,
+                options.has("--connections") ? options.count("--connections", 1) : 0,
+                Comparison.KEYS,
+                options.count("--payload", 100),
+                options.count("--warm-up", isQuick ? 6 : 15),
+                options.count("--seconds", isQuick ? 3 : 6),
+                List.of(javaOptions.strip().split("\\s+", -1)),
+                home,
+                home.resolve(options.text("--folder", "target/bench")));
+    }
+
+    /**
+     * Returns the systems to compare.
+     *
+     * @throws IllegalArgumentException if the options contradict each other, or if a system is not built
+     */
+    static List<Contender> contenders(Options options, Path home) {
+        List<Contender> contenders = systems(options, home);
+        if (contenders.size() < 2 || contenders.size() > 3) {
+            throw new IllegalArgumentException("--systems takes two or three systems");
+        }
+        return contenders;
+    }
+
+    private static List<Contender> systems(Options options, Path home) {
+        String baseline = options.text("--baseline", "");
+        List<Contender> contenders = new ArrayList<>();
+        for (String id : options.text("--systems", baseline.isEmpty() ? "apache,synod" : "apache,baseline,synod")
+                .split(",", -1)) {
+            Contender.Kind kind = Contender.Kind.of(id)
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "no system \"" + id + "\"; there are " + Contender.Kind.ids()));
+            boolean isBaseline = kind == Contender.Kind.BASELINE;
+            if (isBaseline && baseline.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "the system baseline needs --baseline DIR, the root of its checkout");
+            }
+            Contender contender = new Contender(
+                    kind, isBaseline ? Path.of(baseline).toAbsolutePath().normalize() : home);
+            contender.checkBuilt();
+            contenders.add(contender);
+        }
+        if (!baseline.isEmpty() && contenders.stream().noneMatch(each -> each.kind() == Contender.Kind.BASELINE)) {
+            throw new IllegalArgumentException("--baseline has no effect: add baseline to --systems");
+        }
+        return contenders;
+    }
+
+    /** Returns the commit and the folder of the baseline. Empty if there is no baseline. */
+    private static String baseline(Comparison.Settings settings) throws IOException {
+        for (Contender each : settings.contenders()) {
+            if (each.kind() == Contender.Kind.BASELINE) {
+                Path folder = settings.home().toAbsolutePath().normalize().relativize(each.home());
+                return "commit " + Machine.readCommit(each.home()) + ", folder `" + folder + "`";
+            }
+        }
+        return "";
+    }
+
+    private static TrialSettings trialSettings(Options options, Comparison.Settings settings) {
+        boolean isQuick = options.has("--quick");
+        return new TrialSettings(
+                Stream.of(Trial.values())
+                        .filter(each -> isNamed(options, each.id))
+                        .toList(),
+                options.count("--rounds", isQuick ? 1 : 3),
+                options.count("--znodes", isQuick ? 100_000 : 1_000_000),
+                options.count("--sessions", isQuick ? 1_000 : 10_000),
+                options.count("--trials", isQuick ? 2 : 10),
+                settings.javaOptions(),
+                settings.folder());
+    }
+
+    /** Returns true if this scenario or trial should run. Without names all of them run. */
+    private static boolean isNamed(Options options, String id) {
+        return options.words().isEmpty() || options.words().contains(id);
+    }
+
+    /** Returns the root of this project: the value of {@code --home}, or found from the working folder or these classes. */
+    private static Path home(Options options) {
+        String named = options.text("--home", "");
+        if (!named.isEmpty()) {
+            return Path.of(named).toAbsolutePath();
+        }
+        for (Path start : List.of(Path.of("").toAbsolutePath(), ownLocation())) {
+            for (Path folder = start; folder != null; folder = folder.getParent()) {
+                if (Files.exists(folder.resolve("testing/benchmarks/pom.xml"))) {
+                    return folder;
+                }
+            }
+        }
+        throw new IllegalArgumentException("cannot find the project; name its root folder with --home");
+    }
+
+    private static Path ownLocation() {
+        try {
+            return Path.of(BenchCommand.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException("cannot find the project; name its root folder with --home", e);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package synod.rules;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Part of the project: its packages, and the other parts that it may use. */
+@SuppressWarnings("ImmutableEnumChecker") // List.of and Set.of return immutable collections.
+public enum Part {
+    /** Types that all other parts share. */
+    KERNEL(List.of("synod.kernel"), Set.of()),
+    /** Values and codecs that clients and servers share. */
+    PROTOCOL(List.of("synod.tree", "synod.registry", "synod.wire", "synod.transactions.xa"), Set.of("KERNEL")),
+    /** Protocol cores. */
+    CONSENSUS(List.of("synod.paxos", "synod.multipaxos", "synod.zab"), Set.of("KERNEL")),
+    /** Journal and snapshot files behind the disk port. */
+    STORAGE(List.of("synod.journal", "synod.snapshot"), Set.of("KERNEL", "CONSENSUS")),
+    /** The services that the log carries. They do not depend on a protocol. */
+    SERVICES(List.of("synod.service"), Set.of("KERNEL", "PROTOCOL", "STORAGE", "REPLICA")),
+    /** Complete deterministic server. */
+    REPLICA(
+            List.of("synod.replica", "synod.members"),
+            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES")),
+    /** Commit protocols and transactional stores. */
+    COMMIT(List.of("synod.commit", "synod.transactions"), Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE")),
+    /** Simulated clusters and their checkers. */
+    SIMULATOR(
+            List.of("synod.sim", "synod.check"),
+            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES", "REPLICA", "COMMIT", "RESILIENCE")),
+    /** The lab, which draws runs of the protocols. */
+    LAB(
+            List.of("synod.lab"),
+            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES", "REPLICA", "COMMIT", "SIMULATOR")),
+    /** The playground and the build of the site. Other parts use only the finished files. */
+    PLAYGROUND(List.of("synod.playground"), Set.of("SIMULATOR", "LAB")),
+    /** Protection of callers. It needs no other part, so that any application can use it. */
+    RESILIENCE(List.of("synod.resilience"), Set.of()),
+    /** Classes that protoc generates from the schema of the lock service. */
+    LOCK_PROTOCOL(List.of("synod.locks"), Set.of()),
+    /** The check of sequencers. It needs no other part, so that any resource can use it. */
+    LOCK_VERIFIER(List.of("synod.fencing"), Set.of()),
+    /** The Java clients. */
+    CLIENT(List.of("synod.client"), Set.of("KERNEL", "PROTOCOL", "RESILIENCE", "LOCK_PROTOCOL", "LOCK_VERIFIER")),
+    /** The transaction manager for Jakarta Transactions. */
+    JTA(List.of("synod.jta"), Set.of("KERNEL", "PROTOCOL", "CLIENT")),
+    /** Threads, sockets, disks and clocks. */
+    SERVER(
+            List.of("synod.server", "synod.feature"),
+            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES", "REPLICA", "CLIENT")),
+    /** The gRPC port of the lock service, in an optional library. */
+    LOCK_GATEWAY(
+            List.of("synod.lockgateway"),
+            Set.of("KERNEL", "PROTOCOL", "SERVICES", "REPLICA", "SERVER", "LOCK_PROTOCOL", "LOCK_VERIFIER")),
+    /** Benchmarks. */
+    BENCHMARKS(
+            List.of("synod.bench"),
+            Set.of(
+                    "KERNEL",
+                    "PROTOCOL",
+                    "CONSENSUS",
+                    "STORAGE",
+                    "SERVICES",
+                    "REPLICA",
+                    "SERVER",
+                    "CLIENT",
+                    "LOCK_PROTOCOL",
+                    "LOCK_VERIFIER")),
+    /** Command line. No other production code may use the simulator. */
+    CLI(
+            List.of("synod.cli"),
+            Set.of(
+                    "KERNEL",
+                    "PROTOCOL",
+                    "CONSENSUS",
+                    "STORAGE",
+                    "SERVICES",
+                    "REPLICA",
+                    "SIMULATOR",
+                    "LAB",
+                    "SERVER",
+                    "CLIENT",
+                    "COMMIT",
+                    "BENCHMARKS",
+                    "LOCK_VERIFIER")),
+    /** The program that builds a release. */
+    DISTRIBUTION(List.of("synod.distribution"), Set.of()),
+    /** Rules of this module, for tests only. */
+    RULES(List.of("synod.rules"), Set.of());
+
+    private final List<String> packages;
+    private final Set<String> uses;
+
+    Part(List<String> packages, Set<String> uses) {
+        this.packages = packages;
+        this.uses = uses;
+    }
+
+    /** Returns the part that contains a package, or empty if no part does. */
+    public static Optional<Part> of(String packageName) {
+        for (Part part : values()) {
+            for (String root : part.packages) {
+                if (packageName.equals(root) || packageName.startsWith(root + ".")) {
+                    return Optional.of(part);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Checks that a class in one package may use a class in another. Every package may use libraries. */
+    public static boolean mayUse(String from, String to) {
+        Optional<Part> user = of(from);
+        Optional<Part> used = of(to);
+        return !isSynod(to)
+                || (user.isPresent()
+                        && used.isPresent()
+                        && (user.equals(used)
+                                || user.get().uses.contains(used.get().name())));
+    }
+
+    /** Checks that this part must be deterministic. That is true for all parts above {@link #SIMULATOR} in this list. */
+    public boolean isDeterministic() {
+        return compareTo(SIMULATOR) < 0;
+    }
+
+    private static boolean isSynod(String name) {
+        return name.equals("synod") || name.startsWith("synod.");
+    }
+}

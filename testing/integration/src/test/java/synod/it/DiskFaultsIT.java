@@ -1,0 +1,150 @@
+package synod.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import synod.it.audit.Load;
+import synod.it.cluster.Backup;
+import synod.it.cluster.Cluster;
+import synod.it.cluster.ClusterLogs;
+import synod.it.cluster.Ports;
+import synod.it.cluster.Product;
+import synod.it.cluster.ServerProcess;
+import synod.it.cluster.Shape;
+import synod.server.loop.ExitCode;
+
+/** Disks of single servers fail, are slow or become full, while clients write. */
+@Tag("full")
+@ExtendWith(ClusterLogs.class)
+class DiskFaultsIT {
+    private static final Shape THREE = new Shape(Product.FAULTY, 3);
+    private static final int TICK_MILLIS = 1_000;
+    private static final int BEFORE = 100;
+    private static final int AFTER = 10;
+
+    private static ServerProcess victim(Cluster cluster, int number) {
+        return number % 2 == 0 ? cluster.awaitLeader() : cluster.awaitFollower();
+    }
+
+    private static void await(String what, java.util.concurrent.Callable<Boolean> condition) {
+        Awaitility.await(what)
+                .pollInterval(Duration.ofMillis(50))
+                .atMost(Cluster.MAX_WAIT)
+                .until(condition);
+    }
+
+    /** After an error, the server must not use the file again and must not acknowledge any write. */
+    @Test
+    void failedWriteOrFsyncEndsTheServer() throws Exception {
+        List<String> faults = List.of(
+                "fail-fsync 1",
+                "fail-fsync 2",
+                "fail-fsync 10",
+                "fail-fsync 100",
+                "fail-write 1",
+                "fail-snapshot-fsync 1",
+                "fail-folder-fsync 1");
+        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of("snapCount=400"));
+                Load load = Load.start(cluster, 11)) {
+            for (int i = 0; i < faults.size(); i++) {
+                load.awaitAcknowledged(BEFORE);
+                ServerProcess victim = victim(cluster, i);
+                victim.expectEnd();
+                victim.inject(faults.get(i));
+                await("server " + victim.id() + " ends after " + faults.get(i), () -> !victim.isAlive());
+                assertThat(victim.awaitEnd()).as(faults.get(i)).isEqualTo(ExitCode.DISK.code());
+                assertThat(victim.countInLog("used again after a failure"))
+                        .as(faults.get(i))
+                        .isZero();
+                load.awaitAcknowledged(AFTER);
+                cluster.startAll();
+                cluster.awaitServing();
+                load.awaitAcknowledged(AFTER);
+                load.assertIdleSessionsLive();
+            }
+            load.audit();
+        }
+    }
+
+    @Test
+    void aSlowDiskOfOneServerDoesNotBlockWrites() throws Exception {
+        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of());
+                Load load = Load.start(cluster, 12)) {
+            for (int millis : new int[] {50, 500, 5_000}) {
+                for (int i = 0; i < 2; i++) {
+                    load.awaitAcknowledged(BEFORE);
+                    ServerProcess victim = victim(cluster, i);
+                    boolean wasLeader = i % 2 == 0;
+                    victim.inject("slow " + millis);
+                    load.awaitAcknowledged(AFTER);
+                    if (wasLeader && millis == 5_000) {
+                        await("another server leads", () -> !victim.mode().equals("leader"));
+                    }
+                    load.awaitAcknowledged(BEFORE);
+                    victim.inject("slow 0");
+                    load.assertIdleSessionsLive();
+                }
+            }
+            cluster.awaitServing();
+            load.audit();
+        }
+    }
+
+    /** Only the server with the full disk stops writing. It continues when there is free space. */
+    @Test
+    void aServerWithAFullDiskWaitsForSpace() throws Exception {
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        try (Cluster cluster = startWithHttp(ports);
+                Load load = Load.start(cluster, 13)) {
+            for (int i = 0; i < 2; i++) {
+                load.awaitAcknowledged(BEFORE);
+                ServerProcess victim = victim(cluster, i);
+                long logged = victim.countInLog("disk full");
+                victim.inject("full");
+                await("server " + victim.id() + " logs the full disk", () -> victim.countInLog("disk full") > logged);
+                load.awaitAcknowledged(AFTER);
+                victim.inject("room");
+                cluster.awaitServing();
+                load.assertIdleSessionsLive();
+            }
+            load.awaitAcknowledged(BEFORE);
+            List<Long> logged = cluster.servers().stream()
+                    .map(server -> server.countInLog("cannot write journal, disk full"))
+                    .toList();
+            cluster.servers().forEach(server -> server.inject("full"));
+            await("two servers cannot write their journals", () -> {
+                int full = 0;
+                for (int i = 0; i < logged.size(); i++) {
+                    full += cluster.servers().get(i).countInLog("cannot write journal, disk full") > logged.get(i)
+                            ? 1
+                            : 0;
+                }
+                return full >= 2;
+            });
+            for (int port : ports) {
+                assertThat(URI.create("http://127.0.0.1:" + port + "/health/live")
+                                .toURL()
+                                .openStream())
+                        .hasContent("{\"status\":\"pass\"}\n");
+            }
+            cluster.servers().forEach(server -> server.inject("room"));
+            cluster.awaitServing();
+            load.awaitAcknowledged(AFTER);
+            load.audit();
+        }
+    }
+
+    private static Cluster startWithHttp(List<Integer> ports) {
+        Cluster cluster = Cluster.prepare(THREE, List.of("tickTime=" + TICK_MILLIS, "snapCount=400"));
+        for (ServerProcess server : cluster.servers()) {
+            Backup.settings(ports.get(server.id() - 1)).forEach(server::configure);
+        }
+        return cluster.startAndWait();
+    }
+}

@@ -1,0 +1,188 @@
+package synod.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import synod.it.audit.Load;
+import synod.it.cluster.Clients;
+import synod.it.cluster.Cluster;
+import synod.it.cluster.ClusterLogs;
+import synod.it.cluster.Product;
+import synod.it.cluster.ServerProcess;
+import synod.it.cluster.Shape;
+import synod.server.loop.ExitCode;
+
+/** Clocks, memory, logs and data folders of servers fail, and operators restart servers, while clients write. */
+@Tag("full")
+@ExtendWith(ClusterLogs.class)
+class MachineFaultsIT {
+    private static final Shape THREE = new Shape(Product.FAULTY, 3);
+    private static final int TICK_MILLIS = 1_000;
+    private static final int BEFORE = 100;
+    private static final int AFTER = 10;
+    private static final long HOUR = 3_600_000;
+
+    /** Session timeouts do not depend on the wall clock. */
+    @Test
+    void wrongWallClocksEndNoSession() throws Exception {
+        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of());
+                Load load = Load.start(cluster, 31)) {
+            for (long hours : new long[] {1, -1, 24, -24}) {
+                load.awaitAcknowledged(BEFORE);
+                String fault = "wall " + hours * HOUR;
+                if (Math.abs(hours) == 1) {
+                    cluster.awaitLeader().inject(fault);
+                } else {
+                    cluster.servers().forEach(server -> server.inject(fault));
+                }
+                load.awaitAcknowledged(BEFORE);
+                load.assertIdleSessionsLive();
+            }
+            load.audit();
+        }
+    }
+
+    /** A voter that lost its disk does not vote until the other voters have confirmed its new generation. */
+    @Test
+    void aServerThatLostItsDiskRecovers() throws Exception {
+        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of("snapCount=400"));
+                Load load = Load.start(cluster, 32)) {
+            for (int i = 0; i < 2; i++) {
+                load.awaitAcknowledged(3 * BEFORE);
+                ServerProcess victim = i % 2 == 0 ? cluster.awaitLeader() : cluster.awaitFollower();
+                victim.kill();
+                victim.wipe();
+                long before = victim.countInLog("votes again");
+                load.awaitAcknowledged(AFTER);
+                cluster.startAll();
+                Awaitility.await("server " + victim.id() + " votes again")
+                        .atMost(Cluster.MAX_WAIT)
+                        .until(() -> victim.countInLog("votes again") > before);
+                cluster.awaitServing();
+                load.awaitAcknowledged(AFTER);
+                load.assertIdleSessionsLive();
+            }
+            load.audit();
+        }
+    }
+
+    /** The others know a later start of the server. It joins again with an empty folder. */
+    @Test
+    void aServerWithAnOldBackupStops() throws Exception {
+        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of("snapCount=400"));
+                Load load = Load.start(cluster, 36)) {
+            load.awaitAcknowledged(BEFORE);
+            ServerProcess victim = cluster.awaitFollower();
+            victim.kill();
+            victim.saveData();
+            victim.start();
+            cluster.awaitServing();
+            load.awaitAcknowledged(10 * BEFORE);
+            victim.kill();
+            victim.restoreData();
+            load.awaitAcknowledged(AFTER);
+            for (String witness : List.of("server ", "another server")) {
+                victim.start();
+                victim.expectEnd();
+                assertThat(victim.awaitEnd()).isEqualTo(ExitCode.DATA_FOLDER.code());
+                assertThat(victim.logTail(20)).contains("is an old copy: " + witness);
+            }
+            victim.wipe();
+            victim.start();
+            cluster.awaitServing();
+            // The leader is down. If the restored server voted for entries that it does not have, writes could be lost.
+            cluster.awaitLeader().kill();
+            load.awaitAcknowledged(BEFORE);
+            cluster.startAll();
+            cluster.awaitServing();
+            load.awaitAcknowledged(AFTER);
+            load.audit();
+        }
+    }
+
+    @Test
+    void aRollingRestartLosesNoSession() throws Exception {
+        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of());
+                Load load = Load.start(cluster, 33)) {
+            for (ServerProcess server : cluster.servers()) {
+                load.awaitAcknowledged(BEFORE);
+                assertThat(server.stop())
+                        .as("exit code of server " + server.id())
+                        .isZero();
+                load.awaitAcknowledged(AFTER);
+                server.start();
+                cluster.awaitServing();
+                load.assertIdleSessionsLive();
+            }
+            load.audit();
+        }
+    }
+
+    /** Writes far more lines than the pipe and the queue of the log can contain. */
+    @Test
+    void anUnreadLogPipeDoesNotBlockTheServer() throws Exception {
+        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of())) {
+            for (ServerProcess server : cluster.servers()) {
+                server.kill();
+                server.useUnreadLogPipe();
+            }
+            cluster.startAll();
+            cluster.awaitServing();
+            try (Load load = Load.start(cluster, 34)) {
+                load.awaitAcknowledged(BEFORE);
+                cluster.servers().forEach(server -> server.inject("log 50000"));
+                load.awaitAcknowledged(3 * BEFORE);
+                cluster.awaitServing();
+                load.audit();
+            }
+        }
+    }
+
+    /** A server that is out of memory must end, and not remain a voter that never responds. */
+    @Test
+    void aServerOutOfMemoryEndsAndRecoversAfterARestart() throws Exception {
+        try (Cluster cluster = Cluster.start(THREE, TICK_MILLIS, List.of())) {
+            ServerProcess victim = cluster.awaitFollower();
+            victim.kill();
+            // The limits keep clients from filling the heap, so this server gets a collector that frees nothing.
+            victim.javaOptions(
+                    "-Xmx256m",
+                    "-XX:-UseSerialGC",
+                    "-XX:+UnlockExperimentalVMOptions",
+                    "-XX:+UseEpsilonGC",
+                    "-XX:+ExitOnOutOfMemoryError");
+            victim.start();
+            cluster.awaitServing();
+            victim.expectEnd();
+            ZooKeeper zk = Clients.connect(cluster.connectString());
+            byte[] data = new byte[500_000];
+            int lost = 0;
+            zk.create("/large", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            for (int i = 0; i < 2_000 && victim.isAlive(); i++) {
+                try {
+                    zk.setData("/large", data, -1);
+                } catch (KeeperException.ConnectionLossException elsewhere) {
+                    // This client was connected to the killed server, and connects to another one next.
+                    lost++;
+                }
+            }
+            assertThat(victim.awaitEnd()).isNotZero();
+            assertThat(lost)
+                    .as("connections lost, to the one server without memory")
+                    .isLessThanOrEqualTo(1);
+            victim.javaOptions("-Xmx256m");
+            cluster.startAll();
+            cluster.awaitServing();
+            zk.create("/after", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            zk.close();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package synod.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.tools.ToolProvider;
+
+/**
+ * A release after the present one, made from its source. It supports one more feature level. From that level on, it refuses
+ * to change the data of {@link #PROTECTED}.
+ */
+final class NextRelease {
+    static final String PROTECTED = "/protected";
+
+    private static final Path ROOT = Path.of("../..");
+
+    private NextRelease() {}
+
+    /** Compiles the changed classes into a folder. */
+    static Path compile(Path folder) throws IOException {
+        Path sources = Files.createDirectories(folder.resolve("sources"));
+        Path classes = Files.createDirectories(folder.resolve("classes"));
+        List<String> arguments = new ArrayList<>(List.of(
+                "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"), "-d", classes.toString()));
+        arguments.add(edit(
+                sources,
+                "libraries/protocol/src/main/java/synod/kernel/FeatureLevel.java",
+                "new LevelRange(FIRST, SECOND)",
+                "new LevelRange(FIRST, SECOND + 1)"));
+        arguments.add(edit(
+                sources,
+                "core/replica/src/main/java/synod/service/zookeeper/ZooKeeperCommands.java",
+                "tree.execute(request, caller, zxid, turn.timeMillis(), changes)",
+                """
+                turn.featureLevel() > 2
+                        && request instanceof Request.SetData set
+                        && new String(set.path().toArray()).equals("%s")
+                    ? tree.apply(new Txn.Failed(zxid, turn.timeMillis(), ErrorCode.BAD_ARGUMENTS), changes)
+                    : tree.execute(request, caller, zxid, turn.timeMillis(), changes)
+                """.formatted(PROTECTED)));
+        int result = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(new String[0]));
+        assertThat(result).as("exit code of javac").isZero();
+        return classes;
+    }
+
+    private static String edit(Path sources, String file, String before, String after) throws IOException {
+        String text = Files.readString(ROOT.resolve(file));
+        assertThat(text).containsOnlyOnce(before);
+        Path edited = sources.resolve(Path.of(file).getFileName());
+        return Files.writeString(edited, text.replace(before, after)).toString();
+    }
+}

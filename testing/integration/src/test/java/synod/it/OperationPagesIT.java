@@ -1,0 +1,159 @@
+package synod.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.it.cluster.JavaCommand;
+
+/**
+ * Runs the commands of the task pages, such as {@code docs/operate/backup.md}. A comment before each block gives it a name. The
+ * scripts in the resources stage the failures, and run the blocks on one machine with free ports.
+ */
+@Tag("full")
+class OperationPagesIT {
+    private static final Path DOCS = Path.of("../../docs");
+    private static final Path SCRIPTS = Path.of("src/test/resources/operation-pages");
+
+    /** A block of commands with its name. Blocks that name a language are examples, and do not run. */
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^(?:<!-- test: (\\S+) -->\n)?```(\\w*)\n(.*?)^```$");
+
+    private static final int SERVERS = 5;
+    private static final int MAX_MINUTES = 15;
+
+    @TempDir
+    Path folder;
+
+    private final Random random = new Random();
+
+    /** Returns four digits that make a free port with each number of a server. */
+    private String freePorts(Collection<String> taken) {
+        while (true) {
+            int first = 1_100 + random.nextInt(2_000);
+            boolean isFree = !taken.contains(Integer.toString(first));
+            for (int number = 1; number <= SERVERS; number++) {
+                try (ServerSocket socket = new ServerSocket(10 * first + number)) {
+                    isFree &= socket.isBound();
+                } catch (IOException e) {
+                    isFree = false;
+                }
+            }
+            if (isFree) {
+                return Integer.toString(first);
+            }
+        }
+    }
+
+    /** Writes each block of the pages into a file, and returns their names. */
+    private List<String> writeSteps(List<String> pages) throws IOException {
+        Path steps = Files.createDirectories(folder.resolve("steps"));
+        List<String> names = new ArrayList<>();
+        for (String page : pages) {
+            for (MatchResult block : BLOCK.matcher(Files.readString(DOCS.resolve(page)))
+                    .results()
+                    .toList()) {
+                if (block.group(2).isEmpty()) {
+                    assertThat(block.group(1))
+                            .as("the name of %s in %s", block.group(), page)
+                            .isNotNull();
+                    Files.writeString(steps.resolve(block.group(1)), block.group(3), StandardOpenOption.CREATE_NEW);
+                    names.add(block.group(1));
+                }
+            }
+        }
+        return names;
+    }
+
+    private void writeCommand() throws IOException {
+        Path command = Files.createDirectories(folder.resolve("bin")).resolve("synod");
+        String java = String.join("' '", JavaCommand.of("-Xmx256m", "synod.cli.Main"));
+        Files.writeString(command, "#!/bin/sh\nexec '" + java + "' \"$@\"\n");
+        assertThat(command.toFile().setExecutable(true)).isTrue();
+    }
+
+    private void stopServers() throws IOException {
+        try (Stream<Path> servers = Files.list(folder)) {
+            for (Path server : servers.toList()) {
+                Path lock = server.resolve("synod/lock");
+                if (Files.exists(lock)) {
+                    String id = Files.readString(lock).strip();
+                    ProcessHandle.of(Long.parseLong(id)).ifPresent(process -> {
+                        process.destroyForcibly();
+                        process.onExit().join();
+                    });
+                }
+            }
+        }
+    }
+
+    @Test
+    void allCommandsWork() throws Exception {
+        run(
+                "ensemble.sh",
+                writeSteps(List.of(
+                        "install/production.md",
+                        "operate/security.md",
+                        "operate/monitoring.md",
+                        "operate/members.md",
+                        "operate/backup.md",
+                        "operate/upgrade.md",
+                        "operate/troubleshooting.md",
+                        "move/migrate.md")));
+    }
+
+    @Test
+    void commandsForMirrorsWork() throws Exception {
+        writeSteps(List.of("operate/security.md", "operate/backup.md"));
+        run("mirror.sh", writeSteps(List.of("operate/mirrors.md")));
+    }
+
+    /** Runs a script, which must use all these steps. */
+    private void run(String script, List<String> steps) throws Exception {
+        writeCommand();
+        Files.copy(SCRIPTS.resolve("machines.sh"), folder.resolve("machines.sh"));
+        Path done = Files.createDirectory(folder.resolve("done"));
+        Path output = folder.resolve("output");
+        ProcessBuilder builder = new ProcessBuilder(
+                        "bash", "-x", SCRIPTS.resolve(script).toAbsolutePath().toString())
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        Map<String, String> ports = new TreeMap<>();
+        for (String kind : List.of("CLIENT", "ADMIN", "PEER")) {
+            ports.put(kind, freePorts(ports.values()));
+        }
+        builder.environment().putAll(ports);
+        builder.environment().put("PATH", folder.resolve("bin") + File.pathSeparator + System.getenv("PATH"));
+        Process shell = builder.start();
+        try {
+            assertThat(shell.waitFor(MAX_MINUTES, TimeUnit.MINUTES))
+                    .as(Files.readString(output))
+                    .isTrue();
+            assertThat(shell.exitValue()).as(Files.readString(output)).isZero();
+            assertThat(steps)
+                    .isNotEmpty()
+                    .allSatisfy(step -> assertThat(done.resolve(step)).exists());
+        } finally {
+            shell.descendants().forEach(ProcessHandle::destroyForcibly);
+            shell.destroyForcibly();
+            stopServers();
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package synod.it.browser;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.it.Commands;
+import synod.it.cluster.Clients;
+import synod.it.cluster.ServerProcess;
+import synod.server.http.AdminRole;
+
+/** Stops servers and changes the members of an ensemble, and reads the console in Chromium. */
+@Tag("full")
+@SuppressWarnings("try") // The library's close may be interrupted.
+final class ConsoleEnsembleIT {
+    @TempDir
+    Path folder;
+
+    private static void awaitVerdict(ConsoleTab tab, String text) {
+        tab.await("document.querySelector('.verdict').textContent.includes(" + ConsoleTab.quoted(text) + ")");
+    }
+
+    private static void photograph(ConsoleTab tab, String name) throws Exception {
+        tab.photograph(Files.createDirectories(Path.of("target", "console")).resolve(name + ".png"));
+        assertThat(tab.accessibilityFindings()).isEmpty();
+    }
+
+    /** Items 116 and 117. */
+    @Test
+    void pageFollowsFailuresWithoutAReload() throws Exception {
+        try (ConsoleTab tab = ConsoleTab.start(folder);
+                ConsoleServers servers = new ConsoleServers(folder, 3)) {
+            ServerProcess leader = servers.cluster().awaitLeader();
+            List<ServerProcess> others = servers.cluster().servers().stream()
+                    .filter(server -> !server.equals(leader))
+                    .toList();
+            ServerProcess shown = others.get(0);
+            servers.logIn(tab, shown);
+            tab.value("window.isFirstLoad = true");
+            awaitVerdict(tab, "3 of 3 vote, one may fail.");
+
+            tab.go("now?member=" + leader.id());
+            tab.await("document.querySelector('.member.leader').textContent.includes('Shown here')");
+            long killed = System.nanoTime();
+            leader.kill();
+            awaitVerdict(tab, "No contact with server " + leader.id());
+            tab.go("now");
+            tab.awaitText("Server " + leader.id() + " is silent.");
+            awaitVerdict(
+                    tab,
+                    "2 of 3 vote, none may fail. Server "
+                            + servers.cluster().awaitLeader().id() + " leads.");
+            System.out.println(
+                    "the page named the new leader " + (System.nanoTime() - killed) / 1_000_000 + " ms after the kill");
+
+            others.get(1).kill();
+            awaitVerdict(tab, "Server " + shown.id() + " has no leader.");
+            tab.await("document.querySelector('main.is-stale')");
+            photograph(tab, "now-without-leader");
+            tab.go("data?path=/zookeeper");
+            assertThat(tab.text()).contains("has no leader", "Details");
+
+            // The server sees the others return while the page has no contact with it.
+            tab.go("events");
+            shown.pause();
+            awaitVerdict(tab, "No contact with the server since");
+            photograph(tab, "events-without-contact");
+            leader.start();
+            others.get(1).start();
+            shown.resume();
+            tab.go("now");
+            awaitVerdict(tab, "3 of 3 vote, one may fail.");
+            tab.go("events");
+            List<String> kept = tab.list(
+                    "fetch('api/v1/now', {headers: {'X-Synod-Key': localStorage.getItem('synod.key')}})"
+                            + ".then(answer => answer.json()).then(now => now.events.map(event => new Date(event.timeMillis).toISOString()))");
+            assertThat(kept).hasSizeGreaterThan(5);
+            for (String time : kept) {
+                tab.await("document.querySelectorAll('.events time[datetime=\"" + time + "\"]').length === "
+                        + kept.stream().filter(time::equals).count());
+            }
+            assertThat(tab.value("window.isFirstLoad").asBoolean()).isTrue();
+
+            // A restart ends the login. The page keeps the events of the earlier run.
+            shown.kill();
+            shown.start();
+            tab.awaitText("Your login has ended");
+            tab.fill("Or enter a token", servers.token("ada", AdminRole.VIEWER));
+            tab.press("Enter");
+            tab.await(
+                    "[...document.querySelectorAll('.events .badge')].filter(badge => badge.textContent === 'start').length === 2");
+        }
+    }
+
+    /** Returns the preview in the open dialog, in the words of the command. */
+    private static String preview(ConsoleTab tab) {
+        tab.await("document.querySelector('.effect')");
+        List<String> cells = tab.texts(".effect td:not(.main)");
+        return "voters " + cells.get(0) + " -> " + cells.get(1) + " quorum " + cells.get(2) + " -> " + cells.get(3)
+                + " may fail: " + cells.get(4) + " -> " + cells.get(5) + " "
+                + String.join("", tab.texts(".effect .warning"));
+    }
+
+    private void assertSamePreview(ConsoleTab tab, ConsoleServers servers, String verb, String argument)
+            throws Exception {
+        String printed = new Commands(folder, "")
+                .run("", "member", verb, argument, "--dry-run", "--admin", servers.address(servers.first()))
+                .out();
+        // The time of silence grows between the two previews.
+        assertThat(printed.substring(printed.indexOf("voters")).replaceAll("for \\d+ s", ""))
+                .isEqualToNormalizingWhitespace(preview(tab).replaceAll("for \\d+ s", ""));
+    }
+
+    /** Item 120. */
+    @Test
+    void changeOfMembersHasThePreviewAndTheRulesOfTheCommand() throws Exception {
+        try (ConsoleTab tab = ConsoleTab.start(folder);
+                ConsoleServers servers = new ConsoleServers(folder, 3);
+                ZooKeeper client = Clients.connect(servers.first().address(), 60_000, event -> {})) {
+            servers.logIn(tab, servers.first());
+            tab.go("members");
+            int next = servers.cluster().awaitLeader().id() == 1 ? 2 : 1;
+            tab.click("Lead: server " + next);
+            tab.confirm("Transfer");
+            tab.awaitText("Server " + next + " leads now.");
+            assertThat(servers.cluster().awaitLeader().id()).isEqualTo(next);
+
+            tab.click("Add a server");
+            tab.fill("Line of the new server", "4=127.0.0.1:1:2");
+            assertSamePreview(tab, servers, "add", "4=127.0.0.1:1:2");
+            assertThat(tab.text()).contains("Server 4 is not connected");
+            tab.fill("Line of the new server", "2=127.0.0.1:1:2");
+            tab.awaitText("Server 2 is a member already");
+            tab.click("Cancel");
+
+            for (String verb : List.of("Demote", "Promote")) {
+                tab.click(verb + ": server 3");
+                assertSamePreview(tab, servers, verb.equals("Demote") ? "demote" : "promote", "3");
+                tab.confirm(verb);
+                tab.await("!document.querySelector('dialog')");
+                assertThat(config(client))
+                        .containsPattern("server.3=.*:" + (verb.equals("Demote") ? "observer" : "participant"));
+            }
+
+            servers.cluster().servers().get(2).kill();
+            awaitVerdict(tab, "2 of 3 vote");
+            tab.click("Remove: server 2");
+            assertSamePreview(tab, servers, "remove", "2");
+            assertThat(tab.text()).contains("there would be NO quorum");
+            assertThat(tab.texts("dialog button[aria-disabled=true]")).containsExactly("Remove");
+            tab.click("Cancel");
+            tab.click("Remove: server 3");
+            tab.confirm("Remove");
+            tab.awaitText("Server 3 is not needed any more");
+            assertThat(config(client)).contains("server.1=", "server.2=").doesNotContain("server.3=");
+        }
+    }
+
+    private static String config(ZooKeeper client) throws Exception {
+        client.sync("/");
+        return new String(client.getConfig(false, null), UTF_8);
+    }
+}

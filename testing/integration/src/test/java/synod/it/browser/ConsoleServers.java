@@ -1,0 +1,119 @@
+package synod.it.browser;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import synod.it.cluster.Cluster;
+import synod.it.cluster.Ports;
+import synod.it.cluster.Product;
+import synod.it.cluster.ServerProcess;
+import synod.it.cluster.Shape;
+import synod.server.http.AdminRole;
+import synod.server.http.AdminTokens;
+import synod.server.http.LoginLinks;
+import synod.server.http.TokenFile;
+
+/** Real servers with HTTP ports and one shared file of tokens. */
+final class ConsoleServers implements AutoCloseable {
+    private static final int CREATES_PER_MULTI = 2_000;
+
+    private final Cluster cluster;
+    private final TokenFile tokens;
+    private final List<Integer> ports = new ArrayList<>();
+
+    /**
+     * Starts the servers and waits until they serve clients.
+     *
+     * @param folder receives the file of tokens
+     */
+    ConsoleServers(Path folder, int size, String... settings) throws IOException {
+        this.tokens = new TokenFile(folder.resolve(TokenFile.NAME));
+        this.cluster = Cluster.prepare(new Shape(Product.SYNOD, size), List.of(settings));
+        IntStream.range(0, size).forEach(each -> ports.add(Ports.free()));
+        String all = IntStream.range(0, size)
+                .mapToObj(i -> (i + 1) + ":" + ports.get(i))
+                .collect(Collectors.joining(","));
+        for (ServerProcess server : cluster.servers()) {
+            Path file = server.folder().resolve("zoo.cfg");
+            String lines = String.join(
+                    "\n",
+                    "admin.serverAddress=127.0.0.1",
+                    "admin.serverPort=" + port(server),
+                    "synod.admin.tokens=" + tokens.path(),
+                    "synod.admin.serverPorts=" + all,
+                    "maxSessionTimeout=600000");
+            Files.writeString(file, Files.readString(file).replace("admin.enableServer=false", lines));
+        }
+        cluster.startAndWait();
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    ServerProcess first() {
+        return cluster.servers().get(0);
+    }
+
+    int port(ServerProcess server) {
+        return ports.get(server.id() - 1);
+    }
+
+    String address(ServerProcess server) {
+        return "127.0.0.1:" + port(server);
+    }
+
+    /** Returns a link as {@code bin/synod login} prints it. */
+    String link(String address, String name, AdminRole role) throws IOException {
+        return new LoginLinks(tokens.path()).create("http://" + address, name, role, Instant.now());
+    }
+
+    /** Logs a tab in as an administrator, and waits for the first picture. */
+    void logIn(ConsoleTab tab, ServerProcess server) throws IOException {
+        tab.load(link(address(server), "ada", AdminRole.ADMIN));
+        tab.awaitText("Latest events");
+    }
+
+    /** Creates a token and returns it. */
+    String token(String name, AdminRole role) throws IOException {
+        tokens.reload();
+        AdminTokens.Created created = tokens.tokens().with(name, role);
+        tokens.write(created.all());
+        return created.secret();
+    }
+
+    /** Edits the file of tokens, as an operator may. */
+    void replaceInTokens(String old, String fresh) throws IOException {
+        tokens.write(AdminTokens.parse(Files.readString(tokens.path()).replace(old, fresh)));
+    }
+
+    /** Creates a znode with this many children, named {@code n000000} and so on. */
+    static void createChildren(ZooKeeper client, String parent, int count)
+            throws KeeperException, InterruptedException {
+        client.create(parent, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        for (int first = 0; first < count; first += CREATES_PER_MULTI) {
+            client.multi(IntStream.range(first, Math.min(count, first + CREATES_PER_MULTI))
+                    .mapToObj(i -> Op.create(
+                            parent + "/n" + Integer.toString(1_000_000 + i).substring(1),
+                            new byte[0],
+                            ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                            CreateMode.PERSISTENT))
+                    .toList());
+        }
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -1,0 +1,195 @@
+package synod.it.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.marcnuri.helm.Helm;
+import com.marcnuri.helm.LintResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import synod.cli.shell.JsonText;
+import synod.feature.doctor.KubernetesChecks;
+
+/** Items 103 and 104: the output of the chart. With {@code -Dsynod.rewrite=true} the test writes the kept files. */
+final class ChartTest {
+    static final Path PAGE = Path.of("../../docs/install/kubernetes.md");
+
+    private static final Path MANIFESTS = Path.of("../../deploy/kubernetes/synod.yaml");
+    private static final Path KEPT = Path.of("src/test/resources/chart");
+    private static final String OWN_SECRET = "adminSecret: synod-admin\n";
+
+    private static void compare(Path file, String text) throws IOException {
+        if (Boolean.getBoolean("synod.rewrite")) {
+            Files.writeString(file, text);
+        }
+        assertThat(text).as("%s; -Dsynod.rewrite=true writes it", file).isEqualTo(Files.readString(file));
+    }
+
+    @Test
+    void plainManifestsAreTheChartWithoutItsHook() throws IOException {
+        String objects = Stream.of(RenderedChart.of(OWN_SECRET).text().split("(?m)^---\n", -1))
+                .filter(object -> !object.isBlank() && !object.contains("helm.sh/hook"))
+                .map(object ->
+                        "---\n" + object.replaceAll("(?m)^# Source: .*\n", "").strip() + "\n")
+                .collect(Collectors.joining());
+        compare(
+                MANIFESTS,
+                "# Three servers in the namespace synod: see docs/install/kubernetes.md.\n"
+                        + "# This is the output of deploy/helm/synod. ChartTest keeps both equal.\n" + objects);
+    }
+
+    /** Keeps only the values that differ from the defaults, one per line. */
+    @Test
+    void switchesChangeTheKeptValues() throws IOException {
+        List<String> defaults = lines(RenderedChart.of(OWN_SECRET));
+        List<String> all = lines(RenderedChart.of(Files.readString(KEPT.resolve("all-values.yaml"))));
+        Stream<String> removed =
+                defaults.stream().filter(line -> !all.contains(line)).map(line -> "- " + line + "\n");
+        Stream<String> added =
+                all.stream().filter(line -> !defaults.contains(line)).map(line -> "+ " + line + "\n");
+        compare(KEPT.resolve("all-changes.txt"), Stream.concat(removed, added).collect(Collectors.joining()));
+    }
+
+    private static List<String> lines(RenderedChart chart) {
+        List<String> lines = new ArrayList<>();
+        for (JsonNode object : chart.objects()) {
+            flatten(
+                    object.at("/kind").asText() + "/"
+                            + object.at("/metadata/name").asText() + " ",
+                    object,
+                    lines);
+        }
+        return lines;
+    }
+
+    private static void flatten(String path, JsonNode node, List<String> lines) {
+        if (node.isTextual()) {
+            node.asText().lines().forEach(line -> lines.add(path + " " + line));
+        } else if (node.isValueNode() || node.toString().length() < 150) {
+            lines.add(path + " " + node);
+        } else if (node.isArray()) {
+            node.forEach(element -> flatten(path + "[]", element, lines));
+        } else {
+            node.fields().forEachRemaining(field -> flatten(path + "." + field.getKey(), field.getValue(), lines));
+        }
+    }
+
+    @Test
+    void probesBudgetServicesAndGraceFitAnEnsemble() throws IOException {
+        RenderedChart chart = RenderedChart.of("");
+        JsonNode set = chart.servers().at("/spec");
+        JsonNode container = set.at("/template/spec/containers/0");
+        assertThat(set.at("/podManagementPolicy").asText()).isEqualTo("Parallel");
+        assertThat(set.at("/persistentVolumeClaimRetentionPolicy/whenScaled").asText())
+                .isEqualTo("Retain");
+        assertThat(set.at("/template/spec/terminationGracePeriodSeconds").asInt())
+                .isEqualTo(60);
+        assertThat(container.findValuesAsText("path"))
+                .containsExactly("/health/started", "/health/live", "/health/ready");
+        assertThat(container.at("/startupProbe/periodSeconds").asInt()
+                        * container.at("/startupProbe/failureThreshold").asInt())
+                .isEqualTo(3600);
+        assertThat(chart.object("Service", set.at("/serviceName").asText())
+                        .at("/spec/publishNotReadyAddresses")
+                        .asBoolean())
+                .isTrue();
+        assertThat(chart.object("Service", "synod").at("/spec").has("publishNotReadyAddresses"))
+                .isFalse();
+        JsonNode budget = chart.object("PodDisruptionBudget", "synod").at("/spec");
+        assertThat(budget.fieldNames()).toIterable().containsExactly("maxUnavailable", "selector");
+        assertThat(budget.at("/maxUnavailable").asInt()).isOne();
+        assertThat(budget.at("/selector/matchLabels"))
+                .isEqualTo(set.at("/template/metadata/labels"))
+                .isNotEqualTo(chart.object("Job", "synod-shrink").at("/spec/template/metadata/labels"));
+        assertThat(chart.object("Job", "synod-shrink")
+                        .at("/metadata/annotations/helm.sh~1hook")
+                        .asText())
+                .isEqualTo("pre-upgrade,pre-rollback");
+        assertThat(KubernetesChecks.of(JsonText.parse(chart.json()), 20_000).findings())
+                .isEmpty();
+        LintResult lint = new Helm(RenderedChart.CHART).lint().strict().call();
+        assertThat(lint.isFailed()).as("%s", lint.getMessages()).isFalse();
+    }
+
+    @Test
+    void alertsAndDashboardAreThoseOfTheRelease() throws IOException {
+        RenderedChart chart = RenderedChart.of("{prometheusRule: true, dashboard: true}");
+        assertThat(chart.object("PrometheusRule", "synod")
+                        .at("/spec/groups/0/rules")
+                        .findValuesAsText("alert"))
+                .isEqualTo(matches(
+                        "- alert: (\\w+)", Files.readString(Path.of("../../deploy/prometheus/synod-rules.yaml"))));
+        assertThat(chart.object("ConfigMap", "synod-dashboard")
+                        .at("/data/synod.json")
+                        .asText())
+                .isEqualTo(Files.readString(Path.of("../../deploy/grafana/synod.json")));
+    }
+
+    @Test
+    void nonsenseIsRefusedWithASentence() {
+        Map.of(
+                        "replicas: 4", "replicas must be one of the following: 1, 3, 5, 7, 9",
+                        "replicaCount: 3", "Additional property replicaCount is not allowed",
+                        "storage: {size: 10}", "storage.size: Invalid type. Expected: string, given: integer",
+                        "ports: {client: 80}", "ports.client: Must be greater than or equal to 1024",
+                        "ports: {client: 8080}", "the four values of ports must differ",
+                        "tls: {servers: true}", "set either tls.secret or tls.issuer.name",
+                        "tls: {plainClients: false}", "no client could connect",
+                        "config: {server.4: 'a:1:2'}", "config must not have server.4",
+                        "config: {dataDir: /x}", "config must not have dataDir")
+                .forEach((values, sentence) ->
+                        assertThatThrownBy(() -> RenderedChart.of(values)).hasMessageContaining(sentence));
+    }
+
+    @Test
+    void theCheckOfServersCannotBeWeakenedWhileClientsHaveCertificates() {
+        for (String line :
+                List.of("hostnameVerification: false", "clientHostnameVerification: false", "clientAuth: want")) {
+            String values = "tls: {servers: true, clients: true, secret: keys}\nconfig: {ssl.quorum." + line + "}";
+            assertThatThrownBy(() -> RenderedChart.of(values)).hasMessageContaining("would pass as a server's");
+        }
+    }
+
+    /** Renders the chart with the values of each Helm command and example. {@link ChartIT} runs the commands in pods. */
+    @Test
+    void valuesOfThePageAreValid() throws IOException {
+        String page = Files.readString(PAGE);
+        List<String> examples = matches("(?s)```yaml\n(.*?)```", page);
+        assertThat(examples).isNotEmpty();
+        for (String values : examples) {
+            assertThat(RenderedChart.of(values).servers())
+                    .isNotEqualTo(RenderedChart.of("").servers());
+        }
+        List<String> commands = matches("(?m)^helm (?:install|upgrade|template) synod (.*)$", page);
+        assertThat(commands).hasSizeGreaterThan(2);
+        for (String command : commands) {
+            var template = new Helm(Path.of("../..", command.split(" ", -1)[0]))
+                    .template()
+                    .withName("synod");
+            for (String value : matches("--set (\\S+)", command)) {
+                template.set(value.split("=", 2)[0], value.split("=", 2)[1]);
+            }
+            assertThat(template.call()).contains("kind: StatefulSet");
+        }
+        assertThat(matches("(deploy/[\\w/.]*\\w)", page))
+                .allSatisfy(path -> assertThat(Path.of("../..", path)).exists());
+    }
+
+    private static List<String> matches(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map((MatchResult match) -> match.group(1))
+                .toList();
+    }
+}

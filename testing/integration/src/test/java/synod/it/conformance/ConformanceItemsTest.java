@@ -1,0 +1,177 @@
+package synod.it.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import synod.commit.CommitRule;
+import synod.multipaxos.LogRule;
+import synod.multipaxos.MembershipRule;
+import synod.paxos.PaxosRule;
+
+/** Compares the pages in {@code testing/integration/conformance} with the tests that are named after their items. */
+class ConformanceItemsTest {
+    private static final Path ROOT = Path.of("../..");
+    private static final Path PAGES = ROOT.resolve("testing/integration/conformance");
+    private static final String NOT_YET = "not yet";
+
+    /** A row of a table: an item, or a range of items that have no tests yet; its rule; its tests. */
+    private static final Pattern ROW =
+            Pattern.compile("(?m)^\\| (\\w+)(?:–(\\d+))? \\| [^|]+ \\| (?!Test )([^|]+) \\|$");
+
+    private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+(?:Test|IT))`");
+    private static final Pattern CLIENT_TEST = Pattern.compile("void item(\\d{3})[A-Z]");
+    private static final Pattern COMMIT_TEST = Pattern.compile("void c(\\d{2,3})_");
+    private static final Pattern FLOW_TEST = Pattern.compile("void r(\\d{2})_");
+
+    /** The source of each test class, by its simple name. */
+    private static final Map<String, String> TESTS = tests();
+
+    private static Map<String, String> tests() {
+        Map<String, String> tests = new TreeMap<>();
+        try (Stream<Path> modules = Files.list(ROOT)) {
+            for (Path sources :
+                    modules.map(module -> module.resolve("src/test/java")).toList()) {
+                if (Files.isDirectory(sources)) {
+                    try (Stream<Path> files = Files.walk(sources)) {
+                        for (Path file : files.filter(Files::isRegularFile).toList()) {
+                            tests.put(file.getFileName().toString().replace(".java", ""), Files.readString(file));
+                        }
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot read the sources of the tests", e);
+        }
+        return tests;
+    }
+
+    /** The last column of each row, by the item or the items of the row. */
+    private static Map<String, String> rows(String page) throws IOException {
+        Map<String, String> rows = new TreeMap<>();
+        for (MatchResult row : matches(ROW, Files.readString(PAGES.resolve(page)))) {
+            List<String> items = List.of(row.group(1));
+            if (row.group(2) != null) {
+                items = numbers(Integer.parseInt(row.group(1)), Integer.parseInt(row.group(2)));
+            }
+            for (String item : items) {
+                assertThat(rows.put(item, row.group(3)))
+                        .as("an earlier row of item %s", item)
+                        .isNull();
+            }
+        }
+        return rows;
+    }
+
+    private static List<String> numbers(int first, int last) {
+        return IntStream.rangeClosed(first, last).mapToObj(Integer::toString).toList();
+    }
+
+    private static List<MatchResult> matches(Pattern pattern, String text) {
+        return pattern.matcher(text).results().toList();
+    }
+
+    private static Set<String> named(String column) {
+        return matches(NAMED_TEST, column).stream()
+                .map(match -> match.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The names of the test classes by the item that their methods are named after. */
+    private static Map<String, Set<String>> classes(Pattern method) {
+        Map<String, Set<String>> classes = new TreeMap<>();
+        TESTS.forEach((name, source) -> {
+            for (MatchResult match : matches(method, source)) {
+                String item = Integer.toString(Integer.parseInt(match.group(1)));
+                classes.computeIfAbsent(item, key -> new TreeSet<>()).add(name);
+            }
+        });
+        return classes;
+    }
+
+    private static void assertNamesTheTests(Map<String, String> rows, int items, Pattern method) {
+        Map<String, Set<String>> classes = classes(method);
+        assertThat(rows.keySet()).containsExactlyInAnyOrderElementsOf(numbers(1, items));
+        assertThat(rows.keySet()).containsAll(classes.keySet());
+        rows.forEach((item, column) -> {
+            if (classes.containsKey(item)) {
+                assertThat(named(column)).as("tests of item %s", item).isEqualTo(classes.get(item));
+            } else if (!column.equals(NOT_YET)) {
+                assertThat(named(column)).as("tests of item %s", item).isNotEmpty();
+            }
+        });
+    }
+
+    @Test
+    void clientProtocolPageNamesTheTests() throws IOException {
+        Map<String, String> rows = rows("zookeeper-client.md");
+        assertNamesTheTests(rows, 230, CLIENT_TEST);
+        assertThat(rows.values()).noneMatch(column -> column.contains(NOT_YET));
+    }
+
+    @Test
+    void atomicCommitPageNamesTheTests() throws IOException {
+        Map<String, String> rows = rows("atomic-commit.md");
+        for (CommitRule rule : CommitRule.values()) {
+            Pattern method = Pattern.compile("void " + rule.id().toLowerCase(Locale.ROOT) + "[A-Z]");
+            Set<String> tests = new TreeSet<>();
+            TESTS.forEach((name, source) -> {
+                if (source.startsWith("package synod.commit")
+                        && method.matcher(source).find()) {
+                    tests.add(name);
+                }
+            });
+            assertThat(tests).as("tests of rule %s", rule.id()).isNotEmpty();
+            assertThat(named(String.valueOf(rows.remove(rule.id()))))
+                    .as("tests of rule %s", rule.id())
+                    .isEqualTo(tests);
+        }
+        assertNamesTheTests(rows, 112, COMMIT_TEST);
+    }
+
+    @Test
+    void flowControlPageNamesTheTests() throws IOException {
+        assertNamesTheTests(rows("resilience.md"), 98, FLOW_TEST);
+    }
+
+    @Test
+    void paxosPageHasEveryRule() throws IOException {
+        List<String> rules = new ArrayList<>();
+        Stream.of(PaxosRule.values()).map(PaxosRule::id).forEach(rules::add);
+        Stream.of(LogRule.values()).map(LogRule::id).forEach(rules::add);
+        Stream.of(MembershipRule.values()).map(MembershipRule::id).forEach(rules::add);
+        assertThat(rows("paxos.md").keySet()).containsExactlyInAnyOrderElementsOf(rules);
+    }
+
+    @Test
+    void allNamedTestsExist() throws IOException {
+        try (Stream<Path> pages = Files.list(PAGES)) {
+            for (Path page : pages.toList()) {
+                assertThat(TESTS.keySet()).as("%s", page).containsAll(named(Files.readString(page)));
+            }
+        }
+    }
+
+    @Test
+    void clientProtocolItemsHaveOneTestEach() {
+        List<String> items = TESTS.values().stream()
+                .flatMap(source -> matches(CLIENT_TEST, source).stream())
+                .map(match -> match.group(1))
+                .toList();
+        assertThat(items).hasSizeGreaterThan(200).doesNotHaveDuplicates();
+    }
+}

@@ -1,0 +1,313 @@
+package synod.jtatests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import javax.sql.XADataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
+import org.mariadb.jdbc.MariaDbDataSource;
+import org.postgresql.xa.PGXADataSource;
+import synod.client.Call;
+import synod.client.Client;
+import synod.client.Event;
+import synod.client.NotConnectedException;
+import synod.client.Servers;
+import synod.client.Transport;
+import synod.jta.TransactionSettings;
+import synod.registry.GlobalId;
+import synod.registry.OutcomeEntry;
+import synod.registry.RegistryCommand;
+import synod.registry.RegistryRequest;
+
+/** Three Synod servers, PostgreSQL and MariaDB in a temporary folder. All tests of this module share them. */
+final class Machines {
+    static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
+    /** The libraries of the servers. Those of the tests have an older Netty. */
+    static final String SYNOD = System.getProperty(
+            "synod.classpath",
+            ROOT + "/server/cli/target/lib/*" + File.pathSeparator + ROOT + "/server/cli/target/lib/shell/*");
+
+    private static final String MARIADB = "/usr/sbin/mariadbd";
+    private static @Nullable Machines shared;
+
+    final Path folder = Files.createTempDirectory("synod-jta");
+    final Map<String, Program> running = new ConcurrentHashMap<>();
+    final String postgres;
+    final String mariadb;
+    final String servers;
+    private final Map<String, List<String>> commands = new TreeMap<>();
+    private final int[] ports = new int[11];
+    private final AtomicInteger names = new AtomicInteger();
+
+    /** Returns the running machines. Skips the test if a database is not installed. */
+    static synchronized Machines get() throws Exception {
+        Assumptions.assumeTrue(
+                postgresPrograms() != null && new File(MARIADB).exists(), "needs postgresql and mariadb-server-core");
+        if (shared == null) {
+            shared = new Machines();
+        }
+        shared.startAll();
+        return shared;
+    }
+
+    private static @Nullable String postgresPrograms() {
+        File[] versions =
+                new File("/usr/lib/postgresql").listFiles(version -> new File(version, "bin/initdb").exists());
+        return versions == null || versions.length == 0 ? null : versions[0] + "/bin/";
+    }
+
+    private Machines() throws Exception {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::remove));
+        choosePorts();
+        run("sh", "-c", "chmod 777 .");
+        boolean isRoot = System.getProperty("user.name").equals("root");
+        // PostgreSQL does not run as root.
+        String as = (isRoot ? "exec runuser -u postgres -- " : "exec ") + postgresPrograms();
+        run("sh", "-c", as + "initdb --no-sync -A trust -U postgres pg");
+        commands.put(
+                "postgres",
+                List.of(
+                        "sh",
+                        "-c",
+                        as + "postgres -D pg -h 127.0.0.1 -k '' -p " + ports[0]
+                                + " -c max_prepared_transactions=200 -c max_connections=300"
+                                // A session that sets synchronous_commit waits in its commit for a standby that does
+                                // not exist.
+                                + " -c synchronous_standby_names=nobody -c synchronous_commit=local"));
+        postgres = "jdbc:postgresql://127.0.0.1:" + ports[0] + "/postgres?user=postgres";
+        Files.createDirectory(folder.resolve("maria"));
+        // New files of InnoDB survive a kill only after one clean shutdown.
+        run(
+                "sh",
+                "-c",
+                MARIADB
+                        + " --no-defaults --bootstrap --datadir=$PWD/maria --innodb-log-file-size=16M --user=$(id -un) </dev/null");
+        commands.put(
+                "mariadb",
+                List.of(
+                        MARIADB,
+                        "--no-defaults",
+                        "--datadir=" + folder.resolve("maria"),
+                        "--skip-grant-tables",
+                        "--bind-address=127.0.0.1",
+                        "--port=" + ports[1],
+                        "--socket=" + folder.resolve("maria.sock"),
+                        "--max-connections=300",
+                        "--innodb-log-file-size=16M",
+                        "--user=" + System.getProperty("user.name")));
+        mariadb = "jdbc:mariadb://127.0.0.1:" + ports[1] + "/bank?user=root&createDatabaseIfNotExist=true";
+        servers = IntStream.rangeClosed(2, 4)
+                .mapToObj(i -> "127.0.0.1:" + ports[i])
+                .collect(Collectors.joining(","));
+        for (int n = 1; n <= 3; n++) {
+            Path data = Files.createDirectory(folder.resolve("s" + n));
+            Files.writeString(data.resolve("myid"), n + "\n");
+            StringBuilder file =
+                    new StringBuilder("tickTime=1000\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n"
+                            + "clientPortAddress=127.0.0.1\nclientPort=" + ports[1 + n] + "\ndataDir=" + data + "\n");
+            for (int peer = 1; peer <= 3; peer++) {
+                file.append("server." + peer + "=127.0.0.1:" + ports[4 + peer] + ":" + ports[7 + peer] + "\n");
+            }
+            Files.writeString(folder.resolve("s" + n + ".cfg"), file);
+        }
+    }
+
+    /** Takes ports below those of outgoing connections, which could take the port of a killed server. */
+    private void choosePorts() {
+        int port = 28_000 + (int) (ProcessHandle.current().pid() % 200) * 20;
+        for (int i = 0; i < ports.length; port++) {
+            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                ports[i++] = probe.getLocalPort();
+            } catch (IOException e) {
+                assertThat(port).as("no free port: %s", e).isLessThan(32_700);
+            }
+        }
+    }
+
+    String name(String prefix) {
+        return prefix + names.incrementAndGet();
+    }
+
+    Path log(String prefix) {
+        return folder.resolve(name(prefix) + ".log");
+    }
+
+    String run(String... command) throws IOException, InterruptedException {
+        return new Program(log("run"), Map.of(), List.of(command)).finish();
+    }
+
+    /** Runs {@code bin/synod tx}, and returns its output and its exit code. */
+    String tx(String arguments) throws IOException, InterruptedException {
+        return run("sh", "-c", synodCommand() + " tx " + arguments + " --server " + servers + "; echo exit $?");
+    }
+
+    static String synodCommand() {
+        return "'" + Program.JAVA + "' -XX:TieredStopAtLevel=1 -cp '" + SYNOD + "' synod.cli.Main";
+    }
+
+    /** Starts everything that is not running, and waits until it serves. */
+    void startAll() throws Exception {
+        for (String name : List.of("s1", "s2", "s3")) {
+            if (!running.containsKey(name)) {
+                running.put(name, Program.java(log(name + "-"), SYNOD, List.of("synod.server.Main", name + ".cfg")));
+            }
+        }
+        for (String name : commands.keySet()) {
+            Program.await(name, () -> {
+                // A database refuses to start while a child of the killed one is still ending.
+                if (!running.containsKey(name) || !program(name).isAlive()) {
+                    Files.deleteIfExists(folder.resolve(name.equals("postgres") ? "pg/postmaster.pid" : "maria.sock"));
+                    running.put(name, new Program(log(name), Map.of(), Objects.requireNonNull(commands.get(name))));
+                }
+                return number(name.equals("postgres") ? postgres : mariadb, "SELECT 1") == 1;
+            });
+        }
+        Program.await(
+                "three servers",
+                () -> mode(1).contains("Mode:") && mode(2).contains("Mode:") && mode(3).contains("Mode:"));
+    }
+
+    Program program(String name) {
+        return Objects.requireNonNull(running.get(name));
+    }
+
+    void kill(String... names) {
+        for (String name : names) {
+            Objects.requireNonNull(running.remove(name)).close();
+        }
+    }
+
+    String leader() throws IOException {
+        return mode(1).contains("Mode: leader") ? "s1" : mode(2).contains("Mode: leader") ? "s2" : "s3";
+    }
+
+    private String mode(int server) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports[1 + server])) {
+            socket.setSoTimeout(10_000);
+            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    TransactionSettings.Builder settings(String realm) {
+        return TransactionSettings.builder(servers, realm);
+    }
+
+    /** Returns the first page of the entries of a realm. */
+    List<OutcomeEntry> entries(String realm) throws InterruptedException, IOException {
+        Client.Listener deaf = new Client.Listener() {
+            @Override
+            public void onEvent(Event event) {}
+
+            @Override
+            public void onState(Client.State state, String detail) {}
+        };
+        try (Client client = Client.connect(Servers.parse(servers), Transport.PLAIN, 20_000, List.of(), deaf)) {
+            return client.call(Call.registry(new RegistryRequest(realm, new RegistryCommand.Read(GlobalId.FIRST))))
+                    .entries();
+        } catch (NotConnectedException e) {
+            throw new IOException(e);
+        }
+    }
+
+    static XADataSource xa(String url) throws SQLException {
+        if (url.startsWith("jdbc:mariadb")) {
+            return new MariaDbDataSource(url);
+        }
+        PGXADataSource source = new PGXADataSource();
+        source.setUrl(url);
+        return source;
+    }
+
+    static void execute(String url, String... statements) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    static void update(DataSource source, String sql) throws SQLException {
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    static List<String> column(String url, String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            List<String> values = new ArrayList<>();
+            while (rows.next()) {
+                values.add(rows.getString(1));
+            }
+            return values;
+        }
+    }
+
+    static long number(String url, String sql) throws SQLException {
+        return Long.parseLong(column(url, sql).get(0));
+    }
+
+    int preparedAtPostgres() throws SQLException {
+        return column(postgres, "SELECT gid FROM pg_prepared_xacts").size();
+    }
+
+    int prepared() throws SQLException {
+        return preparedAtPostgres() + column(mariadb, "XA RECOVER").size();
+    }
+
+    /** Creates a table with accounts of 0 in a database. */
+    static void createAccounts(String url, String table, int count) throws SQLException {
+        execute(
+                url,
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, balance bigint)",
+                "INSERT INTO " + table + " VALUES "
+                        + IntStream.range(0, count)
+                                .mapToObj(id -> "(" + id + ", 0)")
+                                .collect(Collectors.joining(",")));
+    }
+
+    private void remove() {
+        try {
+            if (running.containsKey("postgres")) {
+                // A killed server would leave its shared memory behind.
+                run("sh", "-c", "kill -QUIT $(head -1 pg/postmaster.pid) || true");
+                Program.await(
+                        "the end of PostgreSQL", () -> !program("postgres").isAlive());
+            }
+            running.values().forEach(Program::close);
+            if (!Boolean.getBoolean("synod.keep")) {
+                new ProcessBuilder("rm", "-rf", folder.toString()).start().waitFor();
+            }
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException("cannot remove " + folder, e);
+        }
+    }
+}
