@@ -14,17 +14,7 @@ public record RegistryRequest(String realm, RegistryCommand command) {
     /** The parent of the znodes whose access lists protect the realms. */
     public static final String REALMS = "/synod-transactions";
 
-    private static final int OPEN = 1;
-    private static final int CLOSE = 2;
-    private static final int DECIDE = 3;
-    private static final int RESOLVE = 4;
-    private static final int REPORT = 5;
-    private static final int SWEEP = 6;
-    private static final int READ = 7;
-    private static final int ABORT = 8;
-    private static final int FORGET = 9;
-    private static final int DELEGATE = 10;
-    private static final int SETTLE = 11;
+    private static final RegistryCommand.Kind[] KINDS = RegistryCommand.Kind.values();
 
     /** Returns the path of the znode of a realm. */
     public static String path(String realm) {
@@ -35,54 +25,89 @@ public record RegistryRequest(String realm, RegistryCommand command) {
     public Bytes encode() {
         ByteWriter out = new ByteWriter(128);
         out.writeText(realm);
-        if (command instanceof RegistryCommand.Open open) {
-            out.writeByte(OPEN);
-            out.writeText(open.instance());
-            out.writeLong(open.nonce());
-        } else if (command instanceof RegistryCommand.Close close) {
-            out.writeByte(CLOSE);
-            close.epoch().write(out);
-        } else if (command instanceof RegistryCommand.Decide decide) {
-            out.writeByte(DECIDE);
-            decide.id().write(out);
-            out.writeList(decide.branches(), BranchRecord::write);
-        } else if (command instanceof RegistryCommand.Delegate delegate) {
-            out.writeByte(DELEGATE);
-            delegate.id().write(out);
-            out.writeList(delegate.branches(), BranchRecord::write);
-            out.writeText(delegate.marker());
-        } else if (command instanceof RegistryCommand.Settle settle) {
-            out.writeByte(SETTLE);
-            settle.id().write(out);
-            out.writeBoolean(settle.isCommitted());
-        } else if (command instanceof RegistryCommand.Resolve resolve) {
-            out.writeByte(RESOLVE);
-            resolve.sender().write(out);
-            out.writeList(resolve.ids(), GlobalId::write);
-        } else if (command instanceof RegistryCommand.Report report) {
-            out.writeByte(REPORT);
-            report.sender().write(out);
-            out.writeList(report.branches(), (progress, to) -> {
-                progress.id().write(to);
-                to.writeBoolean(progress.isCommitted());
-                progress.branch().write(to);
-            });
-        } else if (command instanceof RegistryCommand.Read read) {
-            out.writeByte(READ);
-            read.after().write(out);
-        } else if (command instanceof RegistryCommand.Abort abort) {
-            out.writeByte(ABORT);
-            abort.id().write(out);
-            out.writeText(abort.note());
-        } else if (command instanceof RegistryCommand.Forget forget) {
-            out.writeByte(FORGET);
-            forget.id().write(out);
-            out.writeText(forget.resource());
-            out.writeText(forget.note());
-        } else {
-            out.writeByte(SWEEP);
+        out.writeByte(code(command.kind()));
+        switch (command.kind()) {
+            case OPEN -> {
+                RegistryCommand.Open open = (RegistryCommand.Open) command;
+                out.writeText(open.instance());
+                out.writeLong(open.nonce());
+            }
+            case CLOSE -> ((RegistryCommand.Close) command).epoch().write(out);
+            case DECIDE -> {
+                RegistryCommand.Decide decide = (RegistryCommand.Decide) command;
+                decide.id().write(out);
+                out.writeList(decide.branches(), BranchRecord::write);
+            }
+            case DELEGATE -> {
+                RegistryCommand.Delegate delegate = (RegistryCommand.Delegate) command;
+                delegate.id().write(out);
+                out.writeList(delegate.branches(), BranchRecord::write);
+                out.writeText(delegate.marker());
+            }
+            case SETTLE -> {
+                RegistryCommand.Settle settle = (RegistryCommand.Settle) command;
+                settle.id().write(out);
+                out.writeBoolean(settle.isCommitted());
+            }
+            case RESOLVE -> {
+                RegistryCommand.Resolve resolve = (RegistryCommand.Resolve) command;
+                resolve.sender().write(out);
+                out.writeList(resolve.ids(), GlobalId::write);
+            }
+            case REPORT -> {
+                RegistryCommand.Report report = (RegistryCommand.Report) command;
+                report.sender().write(out);
+                out.writeList(report.branches(), RegistryRequest::write);
+            }
+            case SWEEP -> {
+                // It has no fields.
+            }
+            case READ -> ((RegistryCommand.Read) command).after().write(out);
+            case ABORT -> {
+                RegistryCommand.Abort abort = (RegistryCommand.Abort) command;
+                abort.id().write(out);
+                out.writeText(abort.note());
+            }
+            case FORGET -> {
+                RegistryCommand.Forget forget = (RegistryCommand.Forget) command;
+                forget.id().write(out);
+                out.writeText(forget.resource());
+                out.writeText(forget.note());
+            }
         }
         return out.toBytes();
+    }
+
+    private static void write(RegistryCommand.Progress progress, ByteWriter out) {
+        progress.id().write(out);
+        out.writeBoolean(progress.isCommitted());
+        progress.branch().write(out);
+    }
+
+    /** Returns the byte for a kind. Journals contain it, so it never changes. */
+    private static int code(RegistryCommand.Kind kind) {
+        return switch (kind) {
+            case OPEN -> 1;
+            case CLOSE -> 2;
+            case DECIDE -> 3;
+            case RESOLVE -> 4;
+            case REPORT -> 5;
+            case SWEEP -> 6;
+            case READ -> 7;
+            case ABORT -> 8;
+            case FORGET -> 9;
+            case DELEGATE -> 10;
+            case SETTLE -> 11;
+        };
+    }
+
+    private static RegistryCommand.Kind kind(int code) throws MalformedBytesException {
+        for (RegistryCommand.Kind kind : KINDS) {
+            if (code(kind) == code) {
+                return kind;
+            }
+        }
+        throw new MalformedBytesException("command " + code + " of the outcome registry");
     }
 
     /** Reads a request, and checks its names and sizes. */
@@ -94,8 +119,7 @@ public record RegistryRequest(String realm, RegistryCommand command) {
     }
 
     private static RegistryCommand command(ByteReader in) throws MalformedBytesException {
-        int kind = in.readByte();
-        return switch (kind) {
+        return switch (kind(in.readByte())) {
             case OPEN -> new RegistryCommand.Open(RegistryLimits.readName(in), in.readLong());
             case CLOSE -> new RegistryCommand.Close(EpochId.read(in));
             case DECIDE -> new RegistryCommand.Decide(GlobalId.read(in), prepared(in));
@@ -111,7 +135,6 @@ public record RegistryRequest(String realm, RegistryCommand command) {
             case READ -> new RegistryCommand.Read(GlobalId.read(in));
             case ABORT -> new RegistryCommand.Abort(GlobalId.read(in), in.readText());
             case FORGET -> new RegistryCommand.Forget(GlobalId.read(in), in.readText(), in.readText());
-            default -> throw new MalformedBytesException("command " + kind + " of the outcome registry");
         };
     }
 

@@ -63,10 +63,11 @@ final class RegistryClients implements ClientSide, ServiceCalls.Served {
     }
 
     private static int permission(RegistryCommand command) {
-        if (command instanceof RegistryCommand.Abort || command instanceof RegistryCommand.Forget) {
-            return Acl.ADMIN;
-        }
-        return command instanceof RegistryCommand.Read ? Acl.READ : Acl.WRITE;
+        return switch (command.kind()) {
+            case ABORT, FORGET -> Acl.ADMIN;
+            case READ -> Acl.READ;
+            case OPEN, CLOSE, DECIDE, DELEGATE, SETTLE, RESOLVE, REPORT, SWEEP -> Acl.WRITE;
+        };
     }
 
     @Override

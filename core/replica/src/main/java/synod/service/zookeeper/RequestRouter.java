@@ -196,13 +196,11 @@ final class RequestRouter {
 
     /** Returns true for the requests that take effect without waiting for the deferred ones. */
     private static boolean mayPassReads(ClientRequest request) {
-        ClientRequest.Kind kind = request.kind();
-        return kind == ClientRequest.Kind.WRITE
-                || kind == ClientRequest.Kind.CLOSE_SESSION
-                || kind == ClientRequest.Kind.SERVICE_CALL
-                || kind == ClientRequest.Kind.RECONFIG
-                || kind == ClientRequest.Kind.AUTH
-                || kind == ClientRequest.Kind.SASL;
+        return switch (request.kind()) {
+            case WRITE, CLOSE_SESSION, SERVICE_CALL, RECONFIG, AUTH, SASL -> true;
+            case UNKNOWN, REFUSED, EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_ALL_CHILDREN_NUMBER, GET_EPHEMERALS, MULTI_READ, PING,
+                    SET_WATCHES, ADD_WATCH, CHECK_WATCHES, REMOVE_WATCHES, WHO_AM_I, SYNC -> false;
+        };
     }
 
     /** Sets the way to the sources of mirrors, and the receiver of the frames that arrive during a wait for them. */

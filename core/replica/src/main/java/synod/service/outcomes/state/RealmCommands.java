@@ -39,30 +39,36 @@ final class RealmCommands {
     }
 
     RegistryReply execute(RegistryCommand command, long session, LongPredicate isSessionOpen) {
-        if (command instanceof RegistryCommand.Open open) {
-            sweep(isSessionOpen);
-            open(open.instance(), session);
-        } else if (command instanceof RegistryCommand.Close close) {
-            close(close.epoch());
-        } else if (command instanceof RegistryCommand.Decide decide) {
-            rulings.add(decide(decide, ""));
-        } else if (command instanceof RegistryCommand.Delegate delegate) {
-            rulings.add(decide(new RegistryCommand.Decide(delegate.id(), delegate.branches()), delegate.marker()));
-        } else if (command instanceof RegistryCommand.Settle settle) {
-            rulings.add(settle(settle));
-        } else if (command instanceof RegistryCommand.Resolve resolve) {
-            resolve.ids().forEach(id -> answer(id, resolve(id, id.epoch().equals(resolve.sender()), "")));
-        } else if (command instanceof RegistryCommand.Report report) {
-            report.branches().forEach(progress -> report(report.sender(), progress));
-        } else if (command instanceof RegistryCommand.Read read) {
-            read(read.after());
-        } else if (command instanceof RegistryCommand.Abort abort) {
-            answer(abort.id(), resolve(abort.id(), true, RegistryLimits.printable(abort.note())));
-        } else if (command instanceof RegistryCommand.Forget forget) {
-            forget(forget);
-        } else {
-            sweep(isSessionOpen);
-            epochs = realm.epochs();
+        switch (command.kind()) {
+            case OPEN -> {
+                sweep(isSessionOpen);
+                open(((RegistryCommand.Open) command).instance(), session);
+            }
+            case CLOSE -> close(((RegistryCommand.Close) command).epoch());
+            case DECIDE -> rulings.add(decide((RegistryCommand.Decide) command, ""));
+            case DELEGATE -> {
+                RegistryCommand.Delegate delegate = (RegistryCommand.Delegate) command;
+                rulings.add(decide(new RegistryCommand.Decide(delegate.id(), delegate.branches()), delegate.marker()));
+            }
+            case SETTLE -> rulings.add(settle((RegistryCommand.Settle) command));
+            case RESOLVE -> {
+                RegistryCommand.Resolve resolve = (RegistryCommand.Resolve) command;
+                resolve.ids().forEach(id -> answer(id, resolve(id, id.epoch().equals(resolve.sender()), "")));
+            }
+            case REPORT -> {
+                RegistryCommand.Report report = (RegistryCommand.Report) command;
+                report.branches().forEach(progress -> report(report.sender(), progress));
+            }
+            case SWEEP -> {
+                sweep(isSessionOpen);
+                epochs = realm.epochs();
+            }
+            case READ -> read(((RegistryCommand.Read) command).after());
+            case ABORT -> {
+                RegistryCommand.Abort abort = (RegistryCommand.Abort) command;
+                answer(abort.id(), resolve(abort.id(), true, RegistryLimits.printable(abort.note())));
+            }
+            case FORGET -> forget((RegistryCommand.Forget) command);
         }
         RegistryRule.BOUNDED.check(realm.items() <= allowedItems, realm.name);
         return new RegistryReply(realm.lastOrder, rulings, entries, epochs);
