@@ -57,7 +57,7 @@ public final class Services {
                 session -> services.zookeeper().sessions().contains(session),
                 () -> services.zookeeper().memory(),
                 loaded -> services.commands()
-                        .handOverRegistry(loaded.handover(services.zookeeper().shipping()::isReadOnly))));
+                        .handOverRegistry(loaded.handover())));
         HostedService<VoterCapacities> capacities =
                 services.add(new CapacityService(settings.limits().stateBytes()));
         services.others = new StateMemory.Others() {

@@ -26,16 +26,6 @@ final class ZnodeFences implements LockFences {
     }
 
     @Override
-    public boolean isReadOnly() {
-        return zookeeper.get().state().shipping().isReadOnly();
-    }
-
-    @Override
-    public boolean isReplaced() {
-        return zookeeper.get().state().shipping().isFrozen();
-    }
-
-    @Override
     public long leap(long timeMillis) {
         return zookeeper.get().leapFences(timeMillis);
     }

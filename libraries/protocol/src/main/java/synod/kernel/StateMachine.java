@@ -26,6 +26,16 @@ public interface StateMachine {
      */
     default void restoreMembership(Membership membership, boolean isFirst) {}
 
+    /**
+     * The ensemble has another write mode from this command on. Unless it is {@link WriteMode#WRITABLE}, a service must refuse the
+     * writes of its clients. With {@link WriteMode#FROZEN} it must also take back the rights that it has granted, because another
+     * ensemble grants them now.
+     */
+    void onWriteMode(Turn turn, WriteMode mode);
+
+    /** Passes the present write mode to a loaded state, before its first command. The digest does not change. */
+    void restoreWriteMode(WriteMode mode);
+
     /** Returns 64 bits that depend on everything applied so far. */
     long digest();
 

@@ -1,5 +1,6 @@
 package synod.replica.capacity;
 
+import synod.kernel.WriteMode;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -76,6 +77,13 @@ public final class VoterCapacities implements StateMachine {
             smallest = Math.min(smallest, each);
         }
     }
+
+    /** The capacities describe the servers of this ensemble, so they may change in every mode. */
+    @Override
+    public void onWriteMode(Turn turn, WriteMode mode) {}
+
+    @Override
+    public void restoreWriteMode(WriteMode mode) {}
 
     @Override
     public long digest() {

@@ -1,5 +1,6 @@
 package synod.replica.log;
 
+import synod.kernel.WriteMode;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,6 +32,9 @@ public final class StateMachines implements StateMachine {
     private StateMachines(List<HostedService<?>> services) {
         this.services = services;
         services.forEach(service -> machines[service.id()] = service.state());
+        if (machines[Service.ZOOKEEPER] instanceof WriteModeSource source) {
+            source.reportWriteModeTo(this);
+        }
     }
 
     @Override
@@ -67,6 +71,16 @@ public final class StateMachines implements StateMachine {
     @Override
     public void restoreMembership(Membership membership, boolean isFirst) {
         services.forEach(service -> service.state().restoreMembership(membership, isFirst));
+    }
+
+    @Override
+    public void onWriteMode(Turn turn, WriteMode mode) {
+        services.forEach(service -> service.state().onWriteMode(turn, mode));
+    }
+
+    @Override
+    public void restoreWriteMode(WriteMode mode) {
+        services.forEach(service -> service.state().restoreWriteMode(mode));
     }
 
     @Override

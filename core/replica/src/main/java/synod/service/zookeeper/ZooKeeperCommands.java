@@ -1,5 +1,7 @@
 package synod.service.zookeeper;
 
+import synod.replica.log.WriteModeSource;
+import synod.kernel.WriteMode;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
@@ -35,7 +37,7 @@ import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.RequestDecoder;
 
 /** The commands of the ZooKeeper service. {@link RequestWriter} has their layout. */
-public final class ZooKeeperCommands implements StateMachine {
+public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     private final ZooKeeperState state;
     private final Tree tree;
     private final Sessions sessions;
@@ -157,6 +159,19 @@ public final class ZooKeeperCommands implements StateMachine {
     }
 
     @Override
+    public void reportWriteModeTo(StateMachine services) {
+        services.restoreWriteMode(state.shipping().writeMode());
+        shipping.reportWriteModeTo(services::onWriteMode);
+    }
+
+    /** The mode comes from the state of this service, so it needs no copy. */
+    @Override
+    public void onWriteMode(Turn turn, WriteMode mode) {}
+
+    @Override
+    public void restoreWriteMode(WriteMode mode) {}
+
+    @Override
     public long digest() {
         return state.digest();
     }
@@ -225,7 +240,7 @@ public final class ZooKeeperCommands implements StateMachine {
         return state.zxid();
     }
 
-    /** Stops and starts the lock service together with the writes of this ensemble, from now on. */
+    /** Lets the lock service take the place of a predecessor after each switch, from now on. */
     public void handOver(LockHandover locks) {
         shipping.handOver(locks);
     }

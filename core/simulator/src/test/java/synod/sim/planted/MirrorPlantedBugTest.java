@@ -107,9 +107,7 @@ final class MirrorPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a fenced site keeps the holders of its locks",
-                        "ShippingMachine",
-                        "locks.stop();",
-                        "locks.delay(0);"),
+                        "LockHandover", "            stop();", "            delay(0);"),
                 PlantedBug.of(
                         "a successor grants locks at once",
                         "ShippingMachine",

@@ -1,5 +1,6 @@
 package synod.sim.world;
 
+import synod.kernel.WriteMode;
 import java.util.List;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
@@ -68,6 +69,13 @@ final class CounterService implements Service<CounterService.Counter> {
             sum = operation == CLEAR ? 0 : sum + (isSecond ? 2 : 1);
             listener.onApplied(count);
         }
+
+        /** The counter belongs to one ensemble: no mirror continues it. */
+        @Override
+        public void onWriteMode(Turn turn, WriteMode mode) {}
+
+        @Override
+        public void restoreWriteMode(WriteMode mode) {}
 
         @Override
         public long digest() {

@@ -27,16 +27,6 @@ public interface LockFences {
     /** Returns the version of the fence of a lock, which is odd while the lock is exclusively held; -1 if there is no fence. */
     int version(Bytes lock);
 
-    /** Returns true if another ensemble takes the writes: this one is a whole mirror, or a fenced source. */
-    default boolean isReadOnly() {
-        return false;
-    }
-
-    /** Returns true if this ensemble is read-only for longer than the pause of a switch. Its nodes are then outdated. */
-    default boolean isReplaced() {
-        return false;
-    }
-
     /** Marks all fences as free, with versions above those that the origin of restored data can have used. Returns the new zxid. */
     default long leap(long timeMillis) {
         return 0;

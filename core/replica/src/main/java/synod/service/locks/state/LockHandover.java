@@ -1,5 +1,8 @@
 package synod.service.locks.state;
 
+import synod.kernel.FeatureLevel;
+import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -19,6 +22,7 @@ public final class LockHandover {
     private final LockState state;
     private final LockFences fences;
     private final Consumer<LockSession> ended;
+    private WriteMode mode = WriteMode.WRITABLE;
 
     LockHandover(LockState state, LockFences fences, Consumer<LockSession> ended) {
         this.state = state;
@@ -26,8 +30,24 @@ public final class LockHandover {
         this.ended = ended;
     }
 
+    void onWriteMode(Turn turn, WriteMode next) {
+        mode = next;
+        if (next == WriteMode.FROZEN && turn.featureLevel() >= FeatureLevel.SECOND) {
+            stop();
+        }
+    }
+
+    void restoreWriteMode(WriteMode present) {
+        mode = present;
+    }
+
+    /** Returns true if clients must neither take locks nor change nodes. */
+    boolean isReadOnly() {
+        return mode != WriteMode.WRITABLE;
+    }
+
     /** Ends all sessions with their locks and waiting requests. The delay of the cell then covers a client that misses this. */
-    public void stop() {
+    void stop() {
         delay(endSessions());
     }
 
@@ -84,9 +104,9 @@ public final class LockHandover {
         return state.ensemble;
     }
 
-    /** See {@link LockFences#isReplaced}. */
+    /** Returns true if this ensemble is read-only for longer than the pause of a switch. Its nodes are then outdated. */
     public boolean isReplaced() {
-        return fences.isReplaced();
+        return mode == WriteMode.FROZEN;
     }
 
     /** Begins a delay of the cell. It is not shorter than the running one. */

@@ -1,5 +1,6 @@
 package synod.service.locks.state;
 
+import synod.kernel.WriteMode;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -74,6 +75,16 @@ public final class LockTable implements StateMachine {
         observer.onLeadership();
     }
 
+    @Override
+    public void onWriteMode(Turn turn, WriteMode mode) {
+        handover.onWriteMode(turn, mode);
+    }
+
+    @Override
+    public void restoreWriteMode(WriteMode mode) {
+        handover.restoreWriteMode(mode);
+    }
+
     /** Returns true for the commands of clients that take a lock or change a node. Holders can always release. */
     private static boolean isWrite(LockCommand.Kind kind) {
         return switch (kind) {
@@ -92,7 +103,7 @@ public final class LockTable implements StateMachine {
     }
 
     private LockStatus apply(LockCommand command) {
-        if (isWrite(command.kind()) && fences.isReadOnly()) {
+        if (isWrite(command.kind()) && handover.isReadOnly()) {
             return LockStatus.READ_ONLY;
         }
         if (isWrite(command.kind()) && state.delay.refuses(command)) {

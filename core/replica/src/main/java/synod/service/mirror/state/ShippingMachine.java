@@ -1,5 +1,7 @@
 package synod.service.mirror.state;
 
+import java.util.function.BiConsumer;
+import synod.kernel.WriteMode;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.Turn;
@@ -20,6 +22,7 @@ public final class ShippingMachine {
     private final ChangeRecorder recorder;
     private @Nullable LockHandover locks;
     private @Nullable RegistryHandover registry;
+    private BiConsumer<Turn, WriteMode> services = (turn, mode) -> {};
 
     /** Connects a state to the rest of the service. */
     public ShippingMachine(ShippingState state, ShippingHost host) {
@@ -39,7 +42,12 @@ public final class ShippingMachine {
         recorder.observer = observer;
     }
 
-    /** Registers the lock service, which grants locks only while this ensemble takes writes. */
+    /** Registers the receiver of each new write mode. */
+    public void reportWriteModeTo(BiConsumer<Turn, WriteMode> receiver) {
+        services = receiver;
+    }
+
+    /** Registers the lock service, which must wait for the clients of a predecessor. */
     public void handOver(LockHandover service) {
         locks = service;
     }
@@ -70,6 +78,7 @@ public final class ShippingMachine {
      * @param coin 64 random bits that were submitted with it
      */
     public void apply(Turn turn, long coin, ShippingCommand command) {
+        WriteMode before = state.writeMode();
         boolean wasReadOnly = state.isReadOnly();
         boolean wasFrozen = state.isFrozen();
         MirrorState followed = state.whole();
@@ -79,11 +88,12 @@ public final class ShippingMachine {
                 ? "the ensemble can still return to ZAB, which has no mirrors: run synod migrate finish first"
                 : run(turn, coin | 1, command);
         state.refresh();
+        if (state.writeMode() != before) {
+            services.accept(turn, state.writeMode());
+        }
         if (locks != null && refusal == null && turn.featureLevel() >= FeatureLevel.SECOND) {
             int reported = command instanceof ShippingCommand.Finish finish ? finish.lockDelayMillis() : -1;
-            if (!wasFrozen && state.isFrozen()) {
-                locks.stop();
-            } else if (wasFrozen && !state.isFrozen()) {
+            if (wasFrozen && !state.isFrozen()) {
                 locks.start(host.zxid(), turn.timeMillis(), reported >= 0 ? reported : longestDelay(followed));
             } else if (reported > 0) {
                 // The source has granted locks after the promotion, until this fence.

@@ -1,5 +1,6 @@
 package synod.service.mirror.state;
 
+import synod.kernel.WriteMode;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -35,8 +36,7 @@ public final class ShippingState {
     private @Nullable MirrorState whole;
     private List<Bytes> partRoots = List.of();
     private List<SourceFence> closed = List.of();
-    private boolean isFrozen;
-    private boolean isPaused;
+    private WriteMode writeMode = WriteMode.WRITABLE;
 
     /** Returns the position of this ensemble, given its zxid; none if it has no formation yet. */
     public Position position(long zxid) {
@@ -68,9 +68,14 @@ public final class ShippingState {
         return whole;
     }
 
+    /** Returns the write mode of this ensemble. */
+    public WriteMode writeMode() {
+        return writeMode;
+    }
+
     /** Returns true if this ensemble creates no zxids: it is a whole mirror, or it is fenced. */
     public boolean isFrozen() {
-        return isFrozen;
+        return writeMode == WriteMode.FROZEN;
     }
 
     /** Returns true after the first command. */
@@ -100,7 +105,7 @@ public final class ShippingState {
 
     /** Returns true if this ensemble takes no writes, and neither begins nor ends sessions. */
     public boolean isReadOnly() {
-        return isFrozen || isPaused;
+        return writeMode != WriteMode.WRITABLE;
     }
 
     /** Returns the clients that this ensemble accepts. */
@@ -208,8 +213,11 @@ public final class ShippingState {
         closed = fences.values().stream()
                 .filter(fence -> fence.state() != SourceFence.State.OPEN)
                 .toList();
-        isFrozen = whole != null || hasWholeFence(SourceFence.State.FENCED);
-        isPaused = hasWholeFence(SourceFence.State.PAUSED);
+        if (whole != null || hasWholeFence(SourceFence.State.FENCED)) {
+            writeMode = WriteMode.FROZEN;
+        } else {
+            writeMode = hasWholeFence(SourceFence.State.PAUSED) ? WriteMode.PAUSED : WriteMode.WRITABLE;
+        }
         ByteWriter out = new ByteWriter(512);
         write(out);
         hash = Hash64.fold(Hash64.SEED, out.array(), 0, out.length());

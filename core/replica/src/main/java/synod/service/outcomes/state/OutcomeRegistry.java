@@ -1,9 +1,9 @@
 package synod.service.outcomes.state;
 
+import synod.kernel.WriteMode;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import synod.kernel.ByteReader;
@@ -43,7 +43,7 @@ public final class OutcomeRegistry implements StateMachine {
     private final RegistryLimits limits;
     private final LongPredicate isSessionOpen;
     private final Supplier<DataRoom> room;
-    private BooleanSupplier isReadOnly = () -> false;
+    private WriteMode writeMode = WriteMode.WRITABLE;
     private Results results = (xid, reply) -> {};
 
     /** False if a log feeds this registry, and no command of it is being applied. */
@@ -84,7 +84,7 @@ public final class OutcomeRegistry implements StateMachine {
         long session = command.readLong();
         long ensemble = command.readLong();
         RegistryRequest request = RegistryRequest.decode(command.readSized());
-        if (turn.featureLevel() >= FeatureLevel.SECOND && isReadOnly.getAsBoolean()) {
+        if (turn.featureLevel() >= FeatureLevel.SECOND && writeMode != WriteMode.WRITABLE) {
             // A successor may have the copy already. The connection of the sender was closed when the writes stopped.
             return;
         }
@@ -151,13 +151,19 @@ public final class OutcomeRegistry implements StateMachine {
         others.forEach(this::add);
     }
 
-    /**
-     * Returns the part of this registry in a switch of the sites.
-     *
-     * @param readOnly reads the replicated state; while it returns true, commands have no effect
-     */
-    public RegistryHandover handover(BooleanSupplier readOnly) {
-        isReadOnly = readOnly;
+    /** The entries stay in every mode, because a successor needs them. */
+    @Override
+    public void onWriteMode(Turn turn, WriteMode mode) {
+        writeMode = mode;
+    }
+
+    @Override
+    public void restoreWriteMode(WriteMode mode) {
+        writeMode = mode;
+    }
+
+    /** Returns the part of this registry in a switch of the sites. */
+    public RegistryHandover handover() {
         return new RegistryCopies(this, limits);
     }
 

@@ -2,6 +2,7 @@ package synod.service.outcomes.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import synod.kernel.WriteMode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,8 +34,7 @@ final class RegistryHandoverTest {
     private static final class Site {
         final OutcomeRegistry registry = new OutcomeRegistry(RegistryLimits.USUAL, session -> true);
         final long id;
-        boolean isReadOnly;
-        final RegistryHandover handover = registry.handover(() -> isReadOnly);
+        final RegistryHandover handover = registry.handover();
 
         Site(long id) {
             this.id = id;
@@ -154,7 +154,7 @@ final class RegistryHandoverTest {
         Bytes request = new RegistryRequest("bank", new RegistryCommand.Decide(undecided, BRANCHES)).encode();
         OutcomeRegistry.write(command, 1, 1, east.id, request);
         long before = east.registry.digest();
-        east.isReadOnly = true;
+        east.registry.onWriteMode(new At(1, 0, 1, FeatureLevel.SECOND), WriteMode.PAUSED);
 
         east.registry.apply(new At(1, 0, 1, FeatureLevel.SECOND), new ByteReader(command.toBytes()));
         assertThat(east.registry.digest()).isEqualTo(before);

@@ -1,0 +1,10 @@
+package synod.replica.log;
+
+import synod.kernel.WriteMode;
+import synod.kernel.StateMachine;
+
+/** The state machine whose commands change the {@link WriteMode} of the ensemble. */
+public interface WriteModeSource {
+    /** Passes the present mode to the state machines of all services, and each change during the command that causes it. */
+    void reportWriteModeTo(StateMachine services);
+}
