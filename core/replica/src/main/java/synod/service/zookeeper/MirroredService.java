@@ -1,13 +1,12 @@
 package synod.service.zookeeper;
 
-import java.util.function.Supplier;
 import synod.service.mirror.state.ShippingHost;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
 
 /** The ZooKeeper service as the commands of log shipping use it. */
-record MirroredService(ZooKeeperState state, Supplier<WriteResults> results) implements ShippingHost {
+record MirroredService(ZooKeeperState state) implements ShippingHost {
     @Override
     public Tree tree() {
         return state.tree();
@@ -35,16 +34,16 @@ record MirroredService(ZooKeeperState state, Supplier<WriteResults> results) imp
 
     @Override
     public void onChanges(Changes changes, boolean isJump) {
-        results.get().onMirrored(changes, isJump);
+        state.results().onMirrored(changes, isJump);
     }
 
     @Override
     public void onSessionEnded(long session) {
-        results.get().onMirroredSessionEnded(session);
+        state.results().onMirroredSessionEnded(session);
     }
 
     @Override
     public void onAccessChanged() {
-        results.get().onAccessChanged();
+        state.results().onAccessChanged();
     }
 }

@@ -13,7 +13,6 @@ import synod.wire.zookeeper.OrderedTransaction;
  * {@link ZooKeeperCommands}.
  */
 public final class OrderedTransactions {
-    private final ZooKeeperCommands commands;
     private final ZooKeeperState state;
     private final Sessions sessions;
     private final TransactionReplay replay;
@@ -21,7 +20,6 @@ public final class OrderedTransactions {
 
     /** @param commands the state, which takes no other commands */
     public OrderedTransactions(ZooKeeperCommands commands) {
-        this.commands = commands;
         this.state = commands.state();
         this.sessions = state.sessions();
         this.replay = new TransactionReplay(state.tree());
@@ -34,7 +32,7 @@ public final class OrderedTransactions {
 
     /** Applies the next transaction. */
     public void apply(OrderedTransaction next) {
-        WriteResults results = commands.results();
+        WriteResults results = state.results();
         long before = state.zxid();
         results.onTurn();
         changes.clear();
@@ -70,9 +68,9 @@ public final class OrderedTransactions {
     /** Reports that a client may continue its session here, or that it may not. */
     public void attach(long session, int timeoutMillis, boolean isValid) {
         if (isValid) {
-            commands.results().onSessionAttached(session, timeoutMillis, state.nextAttachment());
+            state.results().onSessionAttached(session, timeoutMillis, state.nextAttachment());
         } else {
-            commands.results().onSessionRefused();
+            state.results().onSessionRefused();
         }
     }
 }

@@ -1,8 +1,5 @@
 package synod.service.zookeeper;
 
-import synod.replica.log.WriteModeSource;
-import synod.kernel.WriteMode;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
@@ -12,51 +9,46 @@ import synod.kernel.Membership;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
-import synod.members.ServerList;
+import synod.kernel.WriteMode;
 import synod.replica.log.CommandLog;
+import synod.replica.log.WriteModeSource;
 import synod.service.locks.state.LockHandover;
-import synod.service.mirror.state.ChangeRecorder;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.state.ShippingMachine;
 import synod.service.mirror.state.ShippingObserver;
 import synod.service.outcomes.state.RegistryHandover;
 import synod.service.zookeeper.session.PasswordHash;
 import synod.service.zookeeper.session.Sessions;
-import synod.service.zookeeper.tree.Caller;
-import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.FencePaths;
-import synod.service.zookeeper.tree.Tree;
-import synod.service.zookeeper.tree.TreeGrowth;
 import synod.service.zookeeper.tree.Znode;
-import synod.tree.ErrorCode;
-import synod.tree.Paths;
-import synod.tree.Reply;
-import synod.tree.Request;
-import synod.tree.Txn;
-import synod.wire.zookeeper.OpCode;
-import synod.wire.zookeeper.RequestDecoder;
 
 /** The commands of the ZooKeeper service. {@link RequestWriter} has their layout. */
 public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     private final ZooKeeperState state;
-    private final Tree tree;
     private final Sessions sessions;
-    private final TreeGrowth growth;
-    private final IdentityList identities = new IdentityList();
-    private final Changes changes = new Changes();
     private final Znode found = new Znode();
-    private WriteResults results = new WriteResults() {};
     private final ShippingMachine shipping;
-    private final ChangeRecorder recorder;
+    private final ClientOperation operation;
+    private final ZnodeRemoval removal;
+    private final SessionCreation creation;
+    private final SessionUpgrade upgrade;
+    private final SessionClosing end;
+    private final FenceWrite fence;
+    private final MembersZnode members;
     private boolean isEnsemble;
 
     public ZooKeeperCommands(ZooKeeperState state) {
         this.state = state;
-        this.tree = state.tree();
         this.sessions = state.sessions();
-        this.growth = new TreeGrowth(tree);
-        this.shipping = new ShippingMachine(state.shipping(), new MirroredService(state, this::results));
-        this.recorder = shipping.recorder();
+        this.shipping = new ShippingMachine(state.shipping(), new MirroredService(state));
+        this.operation = new ClientOperation(state);
+        this.removal = new ZnodeRemoval(state);
+        this.creation = new SessionCreation(state);
+        this.upgrade = new SessionUpgrade(state);
+        this.end = new SessionClosing(state);
+        this.fence = new FenceWrite(state, this::firstFenceVersion);
+        this.members = new MembersZnode(state);
+        state.listen(shipping.recorder());
     }
 
     public ZooKeeperState state() {
@@ -65,62 +57,32 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
 
     /** Registers the receiver of all results from now on. */
     void setResults(WriteResults receiver) {
-        results = receiver;
-    }
-
-    /** Returns the receiver of all results. */
-    WriteResults results() {
-        return results;
+        state.setResults(receiver);
     }
 
     /** Begins an epoch, as ZooKeeper does; a server alone has only one. */
     @Override
     public void onLeadership(Turn turn) {
-        if (isEnsemble && !state.shipping().isFrozen()) {
-            recorder.begin();
-            state.beginEpoch();
-            recorder.end(0, 0, false);
+        if (isEnsemble) {
+            state.transaction(new EpochStart(state), 0);
         }
     }
 
-    /** Writes the members to {@code /zookeeper/config}, with the zxid as version, as ZooKeeper does. */
     @Override
     public void onMembership(Turn turn, Membership membership) {
         isEnsemble = membership.voters().size() > 1;
-        changes.clear();
-        if (membership.addresses().length() > 0 && ServerList.version(membership, turn.slot()) == turn.slot()) {
-            if (state.shipping().isFrozen()) {
-                tree.rows().moveTo(state.zxid());
-                showMembership(membership.addresses(), state.zxid(), turn.timeMillis());
-            } else {
-                recorder.begin();
-                showMembership(membership.addresses(), state.nextZxid(), turn.timeMillis());
-                recorder.end(0, 0, false);
-            }
-        }
-        results.onMembership(state.zxid(), changes);
+        members.apply(turn, membership);
     }
 
-    /** Shows the members of the configuration file until the log has others. */
     @Override
     public void restoreMembership(Membership membership, boolean isFirst) {
         isEnsemble = membership.voters().size() > 1;
-        boolean hasVersion = tree.find(Paths.CONFIG, found) && found.mzxid() != 0;
-        Bytes lines = ServerList.of(membership).addresses();
-        changes.clear();
-        if (lines.length() > 0 && (isFirst || !hasVersion)) {
-            showMembership(lines, 0, 0);
-        } else if (isFirst && hasVersion) {
-            tree.showMembership(Bytes.EMPTY, 0, 0, changes);
-        }
+        members.restore(membership, isFirst);
     }
 
     /** Shows members that ZAB has activated without a transaction, unless the znode has them already. */
     public void showVersion(Membership membership, long version) {
-        if (tree.find(Paths.CONFIG, found) && found.mzxid() != version) {
-            changes.clear();
-            showMembership(ServerList.of(membership).addresses(), version, 0);
-        }
+        members.showVersion(membership, version);
     }
 
     /** Submits the command that finishes a migration, with a random key for the passwords of later sessions. */
@@ -151,16 +113,9 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
         }
     }
 
-    private void showMembership(Bytes lines, long zxid, long timeMillis) {
-        ByteWriter text = new ByteWriter(lines.length() + 32);
-        text.write(lines);
-        text.write(Bytes.wrap(("version=" + Long.toHexString(zxid)).getBytes(StandardCharsets.US_ASCII)));
-        tree.showMembership(text.toBytes(), zxid, timeMillis, changes);
-    }
-
     @Override
     public void reportWriteModeTo(StateMachine services) {
-        services.restoreWriteMode(state.shipping().writeMode());
+        services.restoreWriteMode(state.writeMode());
         shipping.reportWriteModeTo(services::onWriteMode);
     }
 
@@ -185,26 +140,25 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     @Override
     public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
         long before = state.zxid();
-        results.onTurn();
-        recorder.begin();
+        state.results().onTurn();
         switch (RequestKind.of(command.readByte())) {
-            case OPERATION -> applyOperation(command, turn, false);
-            case BOUNDED_OPERATION -> applyOperation(command, turn, true);
+            case OPERATION -> operation.apply(turn, command, false);
+            case BOUNDED_OPERATION -> operation.apply(turn, command, true);
             case FINISH_MIGRATION -> endMigration(command.readSized());
             case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command));
-            case REMOVE_LAPSED -> removeExpired(command, turn);
-            case CREATE_SESSION -> createSession(turn, command.readInt(), 0, PasswordHash.NONE);
+            case REMOVE_LAPSED -> removal.apply(turn, command);
+            case CREATE_SESSION -> creation.apply(turn, command.readInt(), 0, PasswordHash.NONE);
             case CREATE_WITH_HASH ->
-                createSession(turn, command.readInt(), command.readInt(), PasswordHash.read(command));
+                creation.apply(turn, command.readInt(), command.readInt(), PasswordHash.read(command));
             case ATTACH_SESSION ->
                 attachSession(turn, command.readLong(), command.readInt(), PasswordHash.of(command.readSized()));
             case ATTACH_WITH_HASH ->
                 attachSession(turn, command.readLong(), command.readInt(), PasswordHash.read(command));
-            case UPGRADE_SESSION -> upgradeSession(turn, command.readLong(), command.readInt(), PasswordHash.NONE);
+            case UPGRADE_SESSION -> upgrade.apply(turn, command.readLong(), command.readInt(), PasswordHash.NONE);
             case UPGRADE_WITH_HASH ->
-                upgradeSession(turn, command.readLong(), command.readInt(), PasswordHash.read(command));
-            case CLOSE_SESSION -> closeSession(command.readInt(), command, turn, false);
-            case EXPIRE_SESSION -> expireSession(command, turn);
+                upgrade.apply(turn, command.readLong(), command.readInt(), PasswordHash.read(command));
+            case CLOSE_SESSION -> end.close(turn, command);
+            case EXPIRE_SESSION -> end.expire(turn, command);
         }
         state.history().onApplied(before, state);
     }
@@ -216,27 +170,21 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
      * @param isWanted true to create a missing fence; its version then is 1
      */
     public void writeFence(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
-        Bytes fence = FencePaths.of(lock);
-        if (!state.shipping().isFrozen() && FencePaths.isUsed(tree, fence, isWanted)) {
-            recorder.begin();
-            long before = state.zxid();
-            changes.clear();
-            FencePaths.write(tree, fence, lock, isHeld, state.nextZxid(), timeMillis, changes);
-            LockHandover locks = locks();
-            FencePaths.raise(tree, fence, locks == null ? 0 : locks.firstFenceVersion(), changes);
-            recorder.end(timeMillis, 0, false);
-            results.onFence(changes);
-            state.history().onApplied(before, state);
-        }
+        long before = state.zxid();
+        fence.apply(lock, isHeld, isWanted, timeMillis);
+        state.history().onApplied(before, state);
+    }
+
+    private int firstFenceVersion() {
+        LockHandover locks = locks();
+        return locks == null ? 0 : locks.firstFenceVersion();
     }
 
     /** Frees all fences after a restore, unless another ensemble writes them. Returns the zxid after that. */
     public long leapFences(long timeMillis) {
-        if (!state.shipping().isFrozen()) {
-            long before = state.zxid();
-            recorder.leapAfterRestore(timeMillis);
-            state.history().onApplied(before, state);
-        }
+        long before = state.zxid();
+        shipping.leapAfterRestore(timeMillis);
+        state.history().onApplied(before, state);
         return state.zxid();
     }
 
@@ -262,172 +210,23 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
 
     /** Returns the version of the fence of a lock; -1 if there is none. */
     public int fenceVersion(Bytes lock) {
-        return tree.find(FencePaths.of(lock), found) ? found.version() : -1;
+        return state.tree().find(FencePaths.of(lock), found) ? found.version() : -1;
     }
 
-    /** Returns true if commands of clients have no effect. Their connections were closed when the ensemble became read-only. */
-    private boolean isReadOnly() {
-        return state.shipping().isReadOnly();
-    }
-
-    private void applyOperation(ByteReader in, Turn turn, boolean isBounded) throws MalformedBytesException {
-        int xid = in.readInt();
-        int type = in.readInt();
-        long session = in.readLong();
-        long attachment = in.readLong();
-        Bytes encodedIdentities = in.readSized();
-        Bytes body = in.readSized();
-        if (isReadOnly()) {
-            return;
-        }
-        boolean isShared = session != Caller.NO_SESSION;
-        if (isShared && !sessions.contains(session)) {
-            results.onSessionUnknown(xid, type);
-            return;
-        }
-        if (isShared && sessions.attachment(session) != attachment) {
-            results.onSessionMoved();
-            return;
-        }
-        long zxid = state.nextZxid();
-        changes.clear();
-        Reply reply;
-        try {
-            Request request = RequestDecoder.write(type, body);
-            results.onDecoded(request);
-            Caller caller = new Caller(session, identities.decode(encodedIdentities), isBounded, turn.featureLevel());
-            results.onCaller(caller);
-            Txn refusal = refusal(request, caller, zxid, turn.timeMillis());
-            reply = refusal != null
-                    ? tree.apply(refusal, changes)
-                    : tree.execute(request, caller, zxid, turn.timeMillis(), changes);
-        } catch (MalformedBytesException e) {
-            // The client's own server has decoded these bytes before. If one did not, all servers refuse them alike.
-            reply = tree.apply(new Txn.Failed(zxid, turn.timeMillis(), ErrorCode.MARSHALLING_ERROR), changes);
-        }
-        recorder.end(turn.timeMillis(), session, false);
-        results.onOperation(xid, type, zxid, reply, changes);
-    }
-
-    /** Returns the transaction for a write that the ensemble cannot take now, or null. */
-    private @Nullable Txn refusal(Request request, Caller caller, long zxid, long timeMillis) {
-        if (state.shipping().refuses(request)) {
-            return Txn.refused(request, ErrorCode.NO_AUTH, zxid, timeMillis);
-        }
-        if (state.memory().admitsData() || !growth.adds(request)) {
-            return null;
-        }
-        Txn failure = growth.failure(request, caller, zxid, timeMillis);
-        if (failure != null) {
-            return failure;
-        }
-        results.onDataFull();
-        return growth.refusal(request, zxid, timeMillis);
-    }
-
-    /** Removes an expired znode, unless it has changed since the leader looked at it. Then no zxid is used. */
-    private void removeExpired(ByteReader in, Turn turn) throws MalformedBytesException {
-        Bytes path = in.readSized();
-        long mzxid = in.readLong();
-        long pzxid = in.readLong();
-        boolean isUnchanged = tree.find(path, found)
-                && found.isLapsing()
-                && found.numChildren() == 0
-                && found.mzxid() == mzxid
-                && found.pzxid() == pzxid;
-        if (isUnchanged && !state.shipping().isClosed(path)) {
-            long zxid = state.nextZxid();
-            changes.clear();
-            Reply reply = tree.apply(new Txn.Delete(zxid, turn.timeMillis(), path), changes);
-            recorder.end(turn.timeMillis(), 0, false);
-            results.onOperation(0, OpCode.DELETE_CONTAINER, zxid, reply, changes);
-        }
-    }
-
-    private void createSession(Turn turn, int timeoutMillis, int range, PasswordHash hash) {
-        if (isReadOnly()) {
-            return;
-        }
-        if (!state.memory().admitsSessions()) {
-            results.onSessionsFull();
-            return;
-        }
-        long zxid = state.nextZxid();
-        long attachment = state.nextAttachment();
-        long session;
-        if (state.isMigrating()) {
-            session = sessions.createPortable(timeoutMillis, attachment, zxid, range);
-        } else if (hash.isNone()) {
-            session = sessions.create(timeoutMillis, attachment, zxid);
-        } else {
-            session = sessions.create(timeoutMillis, attachment, zxid, range, hash);
-        }
-        recorder.end(turn.timeMillis(), session, true);
-        results.onSessionCreated(session, timeoutMillis, attachment);
-    }
-
+    /** Takes no zxid, so it is no transaction. */
     private void attachSession(Turn turn, long session, int timeoutMillis, PasswordHash password) {
-        if (isReadOnly()) {
+        if (state.writeMode() != WriteMode.WRITABLE) {
             return;
         }
         boolean isOldPassword =
                 state.shipping().acceptsApachePasswords(turn.timeMillis()) && sessions.wasPassword(session, password);
         if (!sessions.contains(session) || !(isOldPassword || sessions.isPassword(session, password))) {
-            results.onSessionRefused();
+            state.results().onSessionRefused();
             return;
         }
         long attachment = state.nextAttachment();
         sessions.attach(session, timeoutMillis, attachment, state.zxid());
-        results.onSessionAttached(session, timeoutMillis, attachment);
+        state.results().onSessionAttached(session, timeoutMillis, attachment);
     }
 
-    private void upgradeSession(Turn turn, long session, int timeoutMillis, PasswordHash hash) {
-        if (isReadOnly()) {
-            return;
-        }
-        if (!state.memory().admitsSessions()) {
-            results.onSessionsFull();
-            results.onUpgradeRefused(session);
-            return;
-        }
-        if (!sessions.adopt(session, timeoutMillis, state.attachments() + 1, state.zxid() + 1, hash)) {
-            results.onUpgradeRefused(session);
-            return;
-        }
-        state.nextZxid();
-        recorder.end(turn.timeMillis(), session, true);
-        results.onSessionUpgraded(session, timeoutMillis, state.nextAttachment());
-    }
-
-    /** Ends a silent session. Only the present leader has counted its time, so decisions of earlier ones are void. */
-    private void expireSession(ByteReader in, Turn turn) throws MalformedBytesException {
-        if (in.readLong() == turn.leadership()) {
-            closeSession(0, in, turn, true);
-        } else {
-            in.skip(2 * Long.BYTES);
-        }
-    }
-
-    private void closeSession(int xid, ByteReader in, Turn turn, boolean isExpired) throws MalformedBytesException {
-        long session = in.readLong();
-        long attachment = in.readLong();
-        if (isReadOnly()) {
-            return;
-        }
-        if (!sessions.contains(session)) {
-            results.onSessionUnknown(xid, OpCode.CLOSE_SESSION);
-            return;
-        }
-        // An expiry that was decided before the client came back over another connection is void.
-        if (sessions.attachment(session) != attachment) {
-            results.onSessionMoved();
-            return;
-        }
-        long zxid = state.nextZxid();
-        changes.clear();
-        tree.closeSession(session, zxid, turn.timeMillis(), changes);
-        sessions.close(session, zxid);
-        recorder.end(turn.timeMillis(), session, true);
-        results.onSessionClosed(xid, session, isExpired, zxid, changes);
-    }
 }

@@ -1,9 +1,12 @@
 package synod.service.zookeeper;
 
+import synod.kernel.WriteMode;
+import synod.replica.shipping.TransactionListener;
 import synod.service.mirror.state.ShippingState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.CanonicalTree;
 import synod.service.zookeeper.tree.Tree;
+import synod.tree.Changes;
 
 /**
  * The replicated state of the ZooKeeper service: znodes, sessions, and the counters that number changes and attachments.
@@ -17,6 +20,9 @@ public final class ZooKeeperState {
     private final DigestHistory history = new DigestHistory();
     private final ShippingState shipping;
     private final StateMemory memory = new StateMemory(this);
+    private final Changes changes = new Changes();
+    private TransactionListener listener = TransactionListener.NONE;
+    private WriteResults results = new WriteResults() {};
     private long zxid;
     private long attachments;
     private boolean isMigrating;
@@ -56,19 +62,51 @@ public final class ZooKeeperState {
         return zxid;
     }
 
-    /** Returns the zxid for the next change. */
-    long nextZxid() {
-        return ++zxid;
+    /** Returns the write mode of the ensemble. */
+    public WriteMode writeMode() {
+        return shipping.writeMode();
+    }
+
+    /**
+     * Runs a transaction of this ensemble: checks the write mode, takes the zxid, passes the changed rows to the listener, and reports
+     * the result. A client gets no result in a read-only mode, because its connection was closed when the mode began.
+     *
+     * <p>Only transactions that another server has numbered take another way: those of a ZAB leader, and the commands of mirrors.
+     *
+     * @param timeMillis 0 if the transaction has no time that is equal on all servers
+     */
+    void transaction(TreeTransaction transaction, long timeMillis) {
+        if (!transaction.cause.runsIn(writeMode())) {
+            return;
+        }
+        long next = transaction.zxidAfter(zxid);
+        changes.clear();
+        listener.begin();
+        if (transaction.change(next, timeMillis, changes)) {
+            zxid = next;
+            listener.end(timeMillis, transaction.session, transaction.cause == TreeTransaction.Cause.SESSION);
+            transaction.report(next, changes);
+        }
+    }
+
+    /** Registers the observer of all transactions from now on. */
+    void listen(TransactionListener observer) {
+        listener = observer;
+    }
+
+    /** Registers the receiver of all results from now on. */
+    void setResults(WriteResults receiver) {
+        results = receiver;
+    }
+
+    /** Returns the receiver of all results. */
+    WriteResults results() {
+        return results;
     }
 
     /** Moves on to the zxid of a change that a leader has numbered. */
     void moveTo(long next) {
         zxid = next;
-    }
-
-    /** Begins the next epoch: the zxids of its changes are above all earlier ones. */
-    void beginEpoch() {
-        zxid = ((zxid >>> 32) + 1) << 32;
     }
 
     /** Returns the number of the last attachment of a session to a connection. */

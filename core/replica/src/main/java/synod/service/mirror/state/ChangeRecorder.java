@@ -12,7 +12,7 @@ import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Paths;
 
 /** Turns the transactions of this ensemble into entries, and keeps its position and lineage. */
-public final class ChangeRecorder {
+final class ChangeRecorder implements TransactionListener {
     /** The distance of a leap, in epochs and in versions of fence znodes. */
     private static final int LEAP = 1 << 16;
 
@@ -30,7 +30,7 @@ public final class ChangeRecorder {
         this.host = host;
     }
 
-    /** Begins a transaction of this ensemble. */
+    @Override
     public void begin() {
         if (rows.array().length > KEPT_BUFFER_BYTES) {
             rows = new ByteWriter(256);
@@ -41,13 +41,7 @@ public final class ChangeRecorder {
         host.tree().rows().recordTo(state.logGeneration == 0 ? null : rows);
     }
 
-    /**
-     * Ends a transaction of this ensemble that has taken a zxid.
-     *
-     * @param timeMillis 0 if the transaction has no time that is equal on all servers
-     * @param session the session that has caused the transaction; 0 for none
-     * @param changesSession true if that session has begun or ended
-     */
+    @Override
     public void end(long timeMillis, long session, boolean changesSession) {
         if (state.logGeneration == 0) {
             return;
@@ -157,7 +151,7 @@ public final class ChangeRecorder {
      * Raises the zxid and the fences of restored data. The zxid takes half a leap, so that a mirror which was promoted meanwhile still
      * has the newer history, and can fence this ensemble.
      */
-    public void leapAfterRestore(long timeMillis) {
+    void leapAfterRestore(long timeMillis) {
         long zxid = ((host.zxid() >>> 32) + LEAP / 2) << 32;
         write(zxid, timeMillis, 0, events -> FencePaths.leap(host.tree(), LEAP, events));
     }

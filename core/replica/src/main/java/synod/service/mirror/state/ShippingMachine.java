@@ -33,7 +33,7 @@ public final class ShippingMachine {
     }
 
     /** Returns the receiver of this ensemble's own transactions. */
-    public ChangeRecorder recorder() {
+    public TransactionListener recorder() {
         return recorder;
     }
 
@@ -65,6 +65,13 @@ public final class ShippingMachine {
     /** Returns the outcome registry; null if there is none. */
     public @Nullable RegistryHandover registry() {
         return registry;
+    }
+
+    /** Raises the zxid and frees all fences after a restore, unless another ensemble writes them. */
+    public void leapAfterRestore(long timeMillis) {
+        if (!state.isFrozen()) {
+            recorder.leapAfterRestore(timeMillis);
+        }
     }
 
     /** Reports that a snapshot begins. */
