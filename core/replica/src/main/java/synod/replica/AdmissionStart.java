@@ -1,5 +1,6 @@
 package synod.replica;
 
+import synod.replica.admission.FlowHost;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.OutgoingBatches;
@@ -31,16 +32,6 @@ interface AdmissionStart {
             Ports ports,
             long now) {
         return new Admission(
-                settings.self(),
-                settings.flow(),
-                clients,
-                state.tree(),
-                outgoing,
-                log,
-                applier,
-                ports,
-                ports,
-                settings.isEverybodySuper(),
-                now);
+                settings.flow(), clients, new FlowHost(settings.self(), log, applier, outgoing, ports, ports), now);
     }
 }

@@ -44,12 +44,12 @@ public final class ReplicaStats {
 
     /** Returns the memory that clients use, with its limits. */
     public ClientMemory memory() {
-        return clients.memory();
+        return clients.figures().memory();
     }
 
     /** Returns the watches of this server's clients. They must not be changed. */
     public Watches watches() {
-        return clients.watches();
+        return clients.figures().watches();
     }
 
     /** Returns the length of the last command that this server proposed, in bytes; -1 if there was none. */
@@ -74,7 +74,7 @@ public final class ReplicaStats {
 
     /** Returns the time at which this server began to lead, in monotonic nanoseconds; 0 if it does not lead. */
     public long leadingSinceNanos() {
-        return clients.leadingSinceNanos();
+        return clients.figures().leadingSinceNanos();
     }
 
     /**
@@ -83,22 +83,22 @@ public final class ReplicaStats {
      * @return false, without a visit, if another server leads
      */
     public boolean eachDeadline(SessionTimers.Visitor visitor) {
-        return clients.eachDeadline(visitor);
+        return clients.figures().eachDeadline(visitor);
     }
 
     /** Visits every session that only this server knows, with the time that is left to it, by deadline. */
     public void eachLocalDeadline(SessionTimers.Visitor visitor) {
-        clients.eachLocalDeadline(visitor);
+        clients.figures().eachLocalDeadline(visitor);
     }
 
     /** Returns a sentence for the operator about a session: whether it lives, as far as this server knows. */
     public String sessionNow(long session) {
-        return clients.describeSession(session);
+        return clients.figures().describeSession(session);
     }
 
     /** Returns the identity that a client has proved, or its address; null if it has disconnected. */
     public @Nullable Identity principal(long connection) {
-        ClientView client = clients.client(connection);
+        ClientView client = clients.figures().client(connection);
         return client == null ? null : client.principal();
     }
 }

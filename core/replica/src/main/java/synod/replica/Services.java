@@ -56,8 +56,7 @@ public final class Services {
         HostedService<OutcomeRegistry> registry = services.add(new RegistryService(
                 session -> services.zookeeper().sessions().contains(session),
                 () -> services.zookeeper().memory(),
-                loaded -> services.commands()
-                        .handOverRegistry(loaded.handover())));
+                loaded -> services.commands().handOverRegistry(loaded.handover())));
         HostedService<VoterCapacities> capacities =
                 services.add(new CapacityService(settings.limits().stateBytes()));
         services.others = new StateMemory.Others() {

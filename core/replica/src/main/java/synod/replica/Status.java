@@ -93,10 +93,10 @@ public record Status(
                 state.tree().approximateDataSize(),
                 state.tree().ephemeralCount(),
                 state.sessions().size(),
-                clients.localSessions(),
-                clients.watches().size(),
-                clients.connectionCount(),
-                clients.outstanding(),
+                clients.figures().localSessions(),
+                clients.figures().watches().size(),
+                clients.figures().connectionCount(),
+                clients.figures().outstanding(),
                 applier.digest(),
                 snapshotRunning);
     }

@@ -1,6 +1,5 @@
 package synod.kernel;
 
-
 /** The writes that an ensemble takes. The mode is part of the replicated state: mirrors and their fences change it by commands. */
 public enum WriteMode {
     /** The ensemble takes the writes of its clients. */

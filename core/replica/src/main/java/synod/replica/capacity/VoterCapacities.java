@@ -1,6 +1,5 @@
 package synod.replica.capacity;
 
-import synod.kernel.WriteMode;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -15,6 +14,7 @@ import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 import synod.service.zookeeper.ClientLimits;
 import synod.tree.Hash64;
 

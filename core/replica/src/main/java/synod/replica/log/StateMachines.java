@@ -1,6 +1,5 @@
 package synod.replica.log;
 
-import synod.kernel.WriteMode;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,6 +12,7 @@ import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 
 /**
  * The state machines of all services, as one state machine.

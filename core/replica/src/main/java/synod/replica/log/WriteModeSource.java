@@ -1,7 +1,7 @@
 package synod.replica.log;
 
-import synod.kernel.WriteMode;
 import synod.kernel.StateMachine;
+import synod.kernel.WriteMode;
 
 /** The state machine whose commands change the {@link WriteMode} of the ensemble. */
 public interface WriteModeSource {

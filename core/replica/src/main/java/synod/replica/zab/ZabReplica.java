@@ -475,7 +475,7 @@ public final class ZabReplica extends ZabService {
     public void endOfBatch(long freshNow) {
         now = Math.max(now, freshNow);
         clients.advance(now, wallMillis);
-        writes.endOfBatch(clients::sessionOf);
+        writes.endOfBatch(clients.figures()::sessionOf);
         ProtocolSwitch due = switcher.takeDue();
         if (due != null) {
             learners.matching(server -> !membership().contains(server)).forEach(this::drop);

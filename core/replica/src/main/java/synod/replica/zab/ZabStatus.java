@@ -38,10 +38,10 @@ final class ZabStatus {
                 state.tree().approximateDataSize(),
                 state.tree().ephemeralCount(),
                 state.sessions().size(),
-                clients.localSessions(),
-                clients.watches().size(),
-                clients.connectionCount(),
-                clients.outstanding(),
+                clients.figures().localSessions(),
+                clients.figures().watches().size(),
+                clients.figures().connectionCount(),
+                clients.figures().outstanding(),
                 NO_DIGEST,
                 isSnapshotRunning);
     }

@@ -11,8 +11,8 @@ import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
+import synod.replica.zookeeper.ClientControl;
 import synod.service.zookeeper.ClientView;
-import synod.service.zookeeper.ZooKeeperClients;
 import synod.tree.Identity;
 
 /**
@@ -51,7 +51,7 @@ final class ConnectQueue {
     }
 
     private final FlowSettings settings;
-    private final ZooKeeperClients clients;
+    private final ClientControl clients;
     private final OperatorLimits limits;
     private final OverloadControl overload;
     private final Frames further;
@@ -65,7 +65,7 @@ final class ConnectQueue {
 
     ConnectQueue(
             FlowSettings settings,
-            ZooKeeperClients clients,
+            ClientControl clients,
             OperatorLimits limits,
             OverloadControl overload,
             Frames further,

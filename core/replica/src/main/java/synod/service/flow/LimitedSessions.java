@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.replica.log.CallLimits;
+import synod.replica.zookeeper.ClientControl;
 import synod.service.zookeeper.ClientView;
-import synod.service.zookeeper.ZooKeeperClients;
 import synod.tree.Identity;
 
 /**
@@ -43,7 +43,7 @@ final class LimitedSessions {
     }
 
     private final LimitTable table;
-    private final ZooKeeperClients clients;
+    private final ClientControl clients;
     private final LongMap<Entry> connected = new LongMap<>();
 
     /** The sessions that have lost their connection, by id. */
@@ -54,7 +54,7 @@ final class LimitedSessions {
     private long countedNanos;
     private long pauseNanos;
 
-    LimitedSessions(LimitTable table, ZooKeeperClients clients, long now) {
+    LimitedSessions(LimitTable table, ClientControl clients, long now) {
         this.table = table;
         this.clients = clients;
         this.countedNanos = now;

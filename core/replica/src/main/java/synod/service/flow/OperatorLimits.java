@@ -9,12 +9,10 @@ import synod.replica.log.CallLimits;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.OrderedLog;
-import synod.replica.log.PeerPort;
 import synod.replica.wire.peer.PeerMessage;
+import synod.replica.zookeeper.ClientControl;
 import synod.service.zookeeper.ClientView;
-import synod.service.zookeeper.ZooKeeperClients;
 import synod.service.zookeeper.tree.RateLimit;
-import synod.service.zookeeper.tree.Tree;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.wire.zookeeper.OpCode;
@@ -23,7 +21,7 @@ import synod.wire.zookeeper.OpCode;
 final class OperatorLimits implements CallLimits {
     private static final long NOTE_INTERVAL_NANOS = 10_000_000_000L;
 
-    private final ZooKeeperClients clients;
+    private final ClientControl clients;
     private final ClientPort port;
     private final OrderedLog log;
     private final RequestPaths paths;
@@ -34,26 +32,17 @@ final class OperatorLimits implements CallLimits {
     private long now;
     private long notedNanos;
 
-    /** @param isEverybodySuper true if the server gives all rights to everybody, so that they are no reason for a preference */
-    OperatorLimits(
-            NodeId self,
-            ZooKeeperClients clients,
-            Tree tree,
-            OrderedLog log,
-            ClientPort port,
-            PeerPort peers,
-            boolean isEverybodySuper,
-            long now) {
+    OperatorLimits(ClientControl clients, FlowHost host, long now) {
         this.clients = clients;
-        this.port = port;
-        this.log = log;
-        this.isEverybodySuper = isEverybodySuper;
+        this.port = host.port();
+        this.log = host.log();
+        this.isEverybodySuper = clients.isEverybodySuper();
         this.now = now;
         this.notedNanos = now - NOTE_INTERVAL_NANOS;
-        this.paths = new RequestPaths(tree, clients.watches());
-        this.table = new LimitTable(tree);
+        this.paths = new RequestPaths(clients.tree(), clients.watches());
+        this.table = new LimitTable(clients.tree());
         this.sessions = new LimitedSessions(table, clients, now);
-        this.exchange = new LimitExchange(self, log, peers, table::rates, now);
+        this.exchange = new LimitExchange(host.self(), log, host.peers(), table::rates, now);
     }
 
     void advance(long newNow) {

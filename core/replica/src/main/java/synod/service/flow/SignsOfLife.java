@@ -3,7 +3,8 @@ package synod.service.flow;
 import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.LongMap;
-import synod.service.zookeeper.ZooKeeperClients;
+import synod.replica.log.ClientPort;
+import synod.replica.zookeeper.ClientControl;
 
 /**
  * Keeps the sessions of clients whose requests wait, and lets those of vanished clients expire.
@@ -35,13 +36,15 @@ final class SignsOfLife {
     }
 
     private final FlowSettings settings;
-    private final ZooKeeperClients clients;
+    private final ClientControl clients;
+    private final ClientPort port;
     private final Actions actions;
     private long signedNanos;
 
-    SignsOfLife(FlowSettings settings, ZooKeeperClients clients, Actions actions, long now) {
+    SignsOfLife(FlowSettings settings, ClientControl clients, ClientPort port, Actions actions, long now) {
         this.settings = settings;
         this.clients = clients;
+        this.port = port;
         this.actions = actions;
         this.signedNanos = now;
     }
@@ -68,6 +71,8 @@ final class SignsOfLife {
             client.heardNanos = now;
         }
         if (now - client.servedNanos > timeoutNanos) {
+            port.note(new AdmissionNote.ClientClosed(
+                    client.view.session(), LimitTable.name(client.flow.principal), client.size()));
             actions.giveUp(client);
         } else if (client.pings >= KNOWN_PINGS && now - client.heardNanos >= SILENT_SIGNS * signNanos) {
             actions.pause(client);

@@ -1,6 +1,6 @@
 package synod.service.flow;
 
-import synod.service.zookeeper.ZooKeeperClients;
+import synod.replica.zookeeper.ClientControl;
 
 /** Refuses requests with the error ThrottledOp, and tells their clients when to repeat them. */
 final class Throttling {
@@ -15,12 +15,12 @@ final class Throttling {
     /** The load and the parts of a rate change within this time, so a longer estimate is worthless. */
     private static final long MAX_RETRY_MILLIS = 2_000;
 
-    private final ZooKeeperClients clients;
+    private final ClientControl clients;
     private final TurnWork work;
     private final OverloadControl overload;
     private long count;
 
-    Throttling(ZooKeeperClients clients, TurnWork work, OverloadControl overload) {
+    Throttling(ClientControl clients, TurnWork work, OverloadControl overload) {
         this.clients = clients;
         this.work = work;
         this.overload = overload;

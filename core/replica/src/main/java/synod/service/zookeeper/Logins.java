@@ -73,7 +73,7 @@ final class Logins {
             answer(connection, xid, SaslStep.FAILED);
         } else {
             connection.state = ClientState.State.LOGGING_IN;
-            connection.paused = new ClientState.Paused(null, xid, new ArrayDeque<>(0));
+            connection.paused = new PendingRequests.Paused(null, xid, new ArrayDeque<>(0));
             backpressure.stop(connection);
             ports.logIn(connection.id, token);
         }
@@ -86,7 +86,7 @@ final class Logins {
      */
     @Nullable
     ArrayDeque<Bytes> onChecked(ClientState connection, SaslStep step) {
-        ClientState.Paused waiting = connection.paused;
+        PendingRequests.Paused waiting = connection.paused;
         if (waiting == null || connection.state != ClientState.State.LOGGING_IN) {
             return null;
         }

@@ -38,21 +38,17 @@ final class Reconfigurations {
 
     /** @param paused takes the frames that have arrived while a connection was waiting */
     Reconfigurations(
-            ReconfigRules rules,
-            Tree tree,
             ServerContext server,
-            ClientTable clients,
-            Backpressure backpressure,
-            SessionTouches touches,
+            Connections connections,
             RequestRouter router,
             MemberChanges members,
             BiConsumer<ClientState, ArrayDeque<Bytes>> paused) {
-        this.rules = rules;
-        this.tree = tree;
+        this.rules = server.settings.reconfig();
+        this.tree = server.state.tree();
         this.server = server;
-        this.clients = clients;
-        this.backpressure = backpressure;
-        this.touches = touches;
+        this.clients = connections.clients();
+        this.backpressure = connections.backpressure();
+        this.touches = connections.touches();
         this.router = router;
         this.members = members;
         this.paused = paused;
@@ -72,7 +68,7 @@ final class Reconfigurations {
             return;
         }
         connection.state = ClientState.State.CHANGING_MEMBERS;
-        connection.paused = new ClientState.Paused(null, xid, new ArrayDeque<>(0));
+        connection.paused = new PendingRequests.Paused(null, xid, new ArrayDeque<>(0));
         backpressure.stop(connection);
         waiting = connection;
         boolean isAllowed = tree.find(Paths.CONFIG, config)
@@ -112,7 +108,7 @@ final class Reconfigurations {
     private void onOutcome(
             ClientState connection, int xid, ClientRequest.Reconfig request, MemberChanges.Outcome outcome) {
         waiting = null;
-        ClientState.Paused earlier = connection.paused;
+        PendingRequests.Paused earlier = connection.paused;
         if (earlier == null || connection.gone) {
             return;
         }

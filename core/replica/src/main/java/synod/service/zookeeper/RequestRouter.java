@@ -8,12 +8,9 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
-import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
-import synod.replica.log.CommandLog;
 import synod.replica.log.ReadBarrier;
 import synod.service.mirror.state.MirrorState;
-import synod.service.zookeeper.session.LocalSessions;
 import synod.service.zookeeper.tree.Caller;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
@@ -41,13 +38,11 @@ final class RequestRouter {
     /** The zxid in an answer for which no state was read. */
     private static final long NO_ZXID = -1;
 
-    private final ZooKeeperSettings settings;
+    private final ServerContext server;
     private final ZooKeeperState state;
     private final ClientTable clients;
-    private final LocalSessions locals;
     private final Replies replies;
     private final Backpressure backpressure;
-    private final CommandLog log;
     private final Authentication authentication;
     private final Logins logins;
     private final Reads reads;
@@ -62,7 +57,6 @@ final class RequestRouter {
     private final ServiceCalls calls;
     private final RequestReader reader;
     private final BiConsumer<ClientState, Bytes> upgrade;
-    private final ClientPort port;
     private SourceSyncs sources = (mirror, then) -> then.accept(false);
     private SessionHandshake.PausedFrames pausedFrames = (connection, frames) -> {};
     private WriteLimit limit = WriteLimit.NONE;
@@ -70,38 +64,28 @@ final class RequestRouter {
 
     /** @param upgrade makes the local session of a connection one of the ensemble, and takes the frame again afterwards */
     RequestRouter(
-            ZooKeeperSettings settings,
-            ZooKeeperState state,
-            ClientTable clients,
-            LocalSessions locals,
-            Replies replies,
-            Backpressure backpressure,
-            ClientPort port,
-            CommandLog log,
-            Authentication authentication,
+            ServerContext server,
+            Connections connections,
             Logins logins,
             Reads reads,
-            SessionTouches touches,
             ReplyBudget budget,
             BlockedRequests blocked,
             BiConsumer<ClientState, Bytes> upgrade) {
-        this.settings = settings;
-        this.state = state;
-        this.clients = clients;
-        this.locals = locals;
-        this.replies = replies;
-        this.backpressure = backpressure;
-        this.log = log;
-        this.authentication = authentication;
+        this.server = server;
+        this.state = server.state;
+        this.clients = connections.clients();
+        this.replies = connections.replies();
+        this.backpressure = connections.backpressure();
+        this.authentication = connections.authentication();
         this.logins = logins;
         this.reads = reads;
-        this.touches = touches;
-        this.reader = new RequestReader(new RequestDecoder(settings.rules().extendedTypes()), port);
+        this.touches = connections.touches();
+        this.reader =
+                new RequestReader(new RequestDecoder(server.settings.rules().extendedTypes()), server.held);
         this.budget = budget;
         this.blocked = blocked;
-        this.dataLimit = new DataLimit(settings.limits(), state, locals, port);
+        this.dataLimit = new DataLimit(server.settings.limits(), state, server.locals, server.held);
         this.upgrade = upgrade;
-        this.port = port;
         this.calls = new ServiceCalls(state, clients, replies, this);
     }
 
@@ -198,8 +182,22 @@ final class RequestRouter {
     private static boolean mayPassReads(ClientRequest request) {
         return switch (request.kind()) {
             case WRITE, CLOSE_SESSION, SERVICE_CALL, RECONFIG, AUTH, SASL -> true;
-            case UNKNOWN, REFUSED, EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_ALL_CHILDREN_NUMBER, GET_EPHEMERALS, MULTI_READ, PING,
-                    SET_WATCHES, ADD_WATCH, CHECK_WATCHES, REMOVE_WATCHES, WHO_AM_I, SYNC -> false;
+            case UNKNOWN,
+                    REFUSED,
+                    EXISTS,
+                    GET_DATA,
+                    GET_ACL,
+                    GET_CHILDREN,
+                    GET_ALL_CHILDREN_NUMBER,
+                    GET_EPHEMERALS,
+                    MULTI_READ,
+                    PING,
+                    SET_WATCHES,
+                    ADD_WATCH,
+                    CHECK_WATCHES,
+                    REMOVE_WATCHES,
+                    WHO_AM_I,
+                    SYNC -> false;
         };
     }
 
@@ -220,7 +218,7 @@ final class RequestRouter {
         } else {
             ArrayDeque<Bytes> early = new ArrayDeque<>(0);
             connection.state = ClientState.State.SYNCING;
-            connection.paused = new ClientState.Paused(null, xid, early);
+            connection.paused = new PendingRequests.Paused(null, xid, early);
             backpressure.stop(connection);
             sources.await(mirrors.get(0), isFresh -> {
                 if (!isFresh || connection.gone) {
@@ -249,10 +247,10 @@ final class RequestRouter {
         connection.state = ClientState.State.CLOSING;
         if (connection.isLocal) {
             // A local session ends here and now. The answer waits for its turn after earlier requests.
-            locals.close(connection.session);
+            server.locals.close(connection.session);
             defer(connection, xid, request);
         } else {
-            RequestWriter.closeSession(log.begin(), xid, connection.session, connection.attachment);
+            RequestWriter.closeSession(server.log.begin(), xid, connection.session, connection.attachment);
             submit(connection);
         }
     }
@@ -266,7 +264,7 @@ final class RequestRouter {
             defer(connection, header.xid(), new ClientRequest.Refused(refused));
             return true;
         }
-        if (connection.isLocal && settings.sessions().upgradesLocal() && RequestReader.makesEphemeral(write)) {
+        if (connection.isLocal && server.settings.sessions().upgradesLocal() && RequestReader.makesEphemeral(write)) {
             upgrade.accept(connection, frame);
             return false;
         }
@@ -283,7 +281,7 @@ final class RequestRouter {
         }
         // Check early only if the connection has no pending request: a pending request could change the caller's
         // rights.
-        ErrorCode refusal = settings.rules().eagerAcl() && connection.outstanding() == 0
+        ErrorCode refusal = server.settings.rules().eagerAcl() && connection.outstanding() == 0
                 ? reads.refusal(connection, write.request())
                 : ErrorCode.OK;
         if (refusal != ErrorCode.OK) {
@@ -298,8 +296,8 @@ final class RequestRouter {
     private void submitOperation(ClientState connection, RequestHeader header, Bytes body) {
         connection.longestWriteBytes = Math.max(connection.longestWriteBytes, body.length());
         RequestWriter.operation(
-                log.begin(),
-                settings.rules().enforceQuota(),
+                server.log.begin(),
+                server.settings.rules().enforceQuota(),
                 header.xid(),
                 header.type(),
                 connection.isLocal ? Caller.NO_SESSION : connection.session,
@@ -310,8 +308,8 @@ final class RequestRouter {
     }
 
     private void audit(ClientState connection, Request request, Reply reply) {
-        if (settings.rules().isAudited()) {
-            port.note(new ClientNote.Audited(connection.session, connection.identities(), request, reply));
+        if (server.settings.rules().isAudited()) {
+            server.held.note(new ClientNote.Audited(connection.session, connection.identities(), request, reply));
         }
     }
 
@@ -327,7 +325,7 @@ final class RequestRouter {
     void submit(ClientState connection) {
         connection.submitted++;
         backpressure.add(1);
-        log.submit(connection.id);
+        server.log.submit(connection.id);
     }
 
     /** Answers a request now, or after the requests before it. */
@@ -343,12 +341,12 @@ final class RequestRouter {
             answer(connection, xid, request);
             return;
         }
-        ReadBarrier barrier = needsBarrier ? log.awaitRead(connection.id) : null;
+        ReadBarrier barrier = needsBarrier ? server.log.awaitRead(connection.id) : null;
         // Later writes wait anyway if the replies are long, so these need not be measured.
         long replyBytes = blocked.awaitsReads(connection)
                 ? blocked.uncheckedBytes() + 1
                 : Math.max(connection.longestWriteBytes, reads.sizes().of(connection, request));
-        connection.defer(new ClientState.Deferred(connection.submitted, xid, request, barrier, replyBytes));
+        connection.defer(new PendingRequests.Deferred(connection.submitted, xid, request, barrier, replyBytes));
         backpressure.add(1);
     }
 
@@ -387,7 +385,9 @@ final class RequestRouter {
      *     wait for room either, because they must not see that write.
      */
     void proceed(ClientState connection, boolean isNextWriteDue) {
-        for (ClientState.Deferred next = connection.firstDeferred(); next != null; next = connection.firstDeferred()) {
+        for (PendingRequests.Deferred next = connection.firstDeferred();
+                next != null;
+                next = connection.firstDeferred()) {
             boolean isPassed =
                     isNextWriteDue || next.barrier() == null || next.barrier().isPassed();
             if (next.writesBefore() > connection.answered || !isPassed) {

@@ -1,8 +1,11 @@
 package synod.service.zookeeper;
 
+import synod.replica.log.ClientPort;
+import synod.replica.log.CommandLog;
 import synod.replica.log.ServingMode;
+import synod.session.LocalSessions;
 
-/** The time and the serving mode, as the client side of the ZooKeeper service last heard of them. */
+/** The server as the client side of the ZooKeeper service sees it: its settings, state and ports, the time, and the serving mode. */
 final class ServerContext {
     /** Monotonic nanoseconds. */
     long now;
@@ -17,10 +20,30 @@ final class ServerContext {
     boolean isLeading;
     ClientMeter meter = ClientMeter.NONE;
 
+    final ZooKeeperSettings settings;
+    final ZooKeeperState state;
+
+    /** The sessions that only this server knows. */
+    final LocalSessions locals;
+
+    final CommandLog log;
+
+    /** The port of the clients. */
     final HeldReplies held;
 
-    ServerContext(HeldReplies held) {
-        this.held = held;
+    ServerContext(
+            ZooKeeperSettings settings,
+            ZooKeeperState state,
+            LocalSessions locals,
+            CommandLog log,
+            ClientPort port,
+            long now) {
+        this.settings = settings;
+        this.state = state;
+        this.locals = locals;
+        this.log = log;
+        this.held = new HeldReplies(port, settings.limits().replyBytes() / 8);
+        this.now = now;
     }
 
     /** Returns true if new clients of all kinds are taken. */

@@ -40,29 +40,22 @@ final class SessionHandshake {
     private final PausedFrames pausedFrames;
 
     SessionHandshake(
-            ZooKeeperSettings settings,
-            ZooKeeperState state,
             ServerContext server,
-            ClientTable clients,
-            LocalSessions locals,
+            Connections connections,
             SessionSecrets secrets,
-            Replies replies,
-            Backpressure backpressure,
-            ClientPort port,
             RequestRouter router,
-            CommandLog log,
             PausedFrames pausedFrames) {
-        this.settings = settings;
-        this.state = state;
+        this.settings = server.settings;
+        this.state = server.state;
         this.server = server;
-        this.clients = clients;
-        this.locals = locals;
+        this.clients = connections.clients();
+        this.locals = server.locals;
         this.secrets = secrets;
-        this.replies = replies;
-        this.backpressure = backpressure;
-        this.port = port;
+        this.replies = connections.replies();
+        this.backpressure = connections.backpressure();
+        this.port = server.held;
         this.router = router;
-        this.log = log;
+        this.log = server.log;
         this.pausedFrames = pausedFrames;
     }
 
@@ -121,7 +114,7 @@ final class SessionHandshake {
         } else {
             RequestWriter.attachSession(log.begin(), request.sessionId(), timeoutMillis, passwordOf(request));
         }
-        await(connection, new ClientState.Paused(request, 0, new ArrayDeque<>(0)));
+        await(connection, new PendingRequests.Paused(request, 0, new ArrayDeque<>(0)));
     }
 
     private void create(ConnectRequest request, int timeoutMillis) {
@@ -168,7 +161,7 @@ final class SessionHandshake {
     }
 
     /** Nothing of this connection is carried out before the log has answered. */
-    private void await(ClientState connection, ClientState.Paused paused) {
+    private void await(ClientState connection, PendingRequests.Paused paused) {
         clients.beginJoin(connection);
         connection.paused = paused;
         backpressure.stop(connection);
@@ -257,12 +250,12 @@ final class SessionHandshake {
         PasswordHash hash = locals.hash(connection.session);
         int timeoutMillis = locals.beginUpgrade(connection.session);
         RequestWriter.upgradeSession(log.begin(), connection.session, timeoutMillis, hash);
-        await(connection, new ClientState.Paused(null, 0, early));
+        await(connection, new PendingRequests.Paused(null, 0, early));
     }
 
     /** The log has created a session for a connection, or attached one to it. */
     void onJoined(@Nullable ClientState connection, long session, int timeoutMillis, long attachment) {
-        ClientState.Paused paused = connection == null ? null : connection.paused;
+        PendingRequests.Paused paused = connection == null ? null : connection.paused;
         ConnectRequest request = paused == null ? null : paused.request();
         if (connection != null && paused != null && request != null) {
             connection.attachment = attachment;
@@ -286,7 +279,7 @@ final class SessionHandshake {
     /** The log has made a local session one of the ensemble, or has created a session with the id of {@link #create}. */
     void onUpgraded(@Nullable ClientState connection, long session, int timeoutMillis, long attachment) {
         locals.endUpgrade(session);
-        ClientState.Paused paused = connection == null ? null : connection.paused;
+        PendingRequests.Paused paused = connection == null ? null : connection.paused;
         if (paused != null && paused.request() != null) {
             onJoined(connection, session, timeoutMillis, attachment);
         } else if (connection != null && paused != null) {
@@ -304,7 +297,7 @@ final class SessionHandshake {
         }
     }
 
-    private void resume(ClientState connection, ClientState.Paused paused) {
+    private void resume(ClientState connection, PendingRequests.Paused paused) {
         connection.paused = null;
         clients.endJoin(connection);
         router.onAnswered(connection);

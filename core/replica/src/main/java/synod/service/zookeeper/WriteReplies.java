@@ -33,28 +33,23 @@ final class WriteReplies implements WriteResults {
     private @Nullable Request decoded;
 
     WriteReplies(
-            ZooKeeperState state,
             ServerContext server,
-            ClientTable clients,
-            Replies replies,
+            Connections connections,
             ClientWatches watches,
             RequestRouter router,
             SessionHandshake handshake,
-            SessionExpiry expiry,
-            CommandLog log,
-            ClientPort port,
-            boolean isAudited) {
-        this.state = state;
+            SessionExpiry expiry) {
+        this.state = server.state;
         this.server = server;
-        this.clients = clients;
-        this.replies = replies;
+        this.clients = connections.clients();
+        this.replies = connections.replies();
         this.watches = watches;
         this.router = router;
         this.handshake = handshake;
         this.expiry = expiry;
-        this.log = log;
-        this.port = port;
-        this.isAudited = isAudited;
+        this.log = server.log;
+        this.port = server.held;
+        this.isAudited = server.settings.rules().isAudited();
     }
 
     /** Registers an action that runs when a limit in the tree has changed. */

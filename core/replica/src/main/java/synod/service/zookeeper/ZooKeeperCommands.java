@@ -228,5 +228,4 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
         sessions.attach(session, timeoutMillis, attachment, state.zxid());
         state.results().onSessionAttached(session, timeoutMillis, attachment);
     }
-
 }

@@ -1,25 +1,26 @@
 package synod.replica.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.function.Consumer;
-import synod.changes.PathFilter;
-import synod.replica.shipping.ShippingCommand;
-import synod.replica.shipping.SourceFence;
-import synod.tree.Paths;
-import synod.kernel.MalformedBytesException;
-import synod.kernel.ByteReader;
-import synod.kernel.SnapshotSection;
-import synod.kernel.WriteMode;
-import synod.kernel.StateMachine;
-import synod.kernel.Turn;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import synod.changes.PathFilter;
+import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
+import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
+import synod.kernel.SnapshotSection;
+import synod.kernel.StateMachine;
+import synod.kernel.Turn;
+import synod.kernel.WriteMode;
+import synod.replica.shipping.ShippingCommand;
+import synod.replica.shipping.SourceFence;
 import synod.session.Sessions;
+import synod.tree.Paths;
 import synod.tree.Tree;
 import synod.wire.zookeeper.OpCode;
 
@@ -40,7 +41,8 @@ final class WriteModeTest implements Turn, StateMachine {
     }
 
     private void fence(long attempt, SourceFence.Step step) throws MalformedBytesException {
-        run(out -> ZooKeeperCommands.write(out, 1, new ShippingCommand.Fence("west", attempt, PathFilter.whole(true), step)));
+        run(out -> ZooKeeperCommands.write(
+                out, 1, new ShippingCommand.Fence("west", attempt, PathFilter.whole(true), step)));
     }
 
     @Test
@@ -85,7 +87,8 @@ final class WriteModeTest implements Turn, StateMachine {
         fence(1, SourceFence.Step.PAUSE);
         long paused = commands.digest();
         run(out -> RequestWriter.createSession(out, 4_000));
-        run(out -> RequestWriter.attachSession(out, session, 5_000, state.sessions().password(session)));
+        run(out -> RequestWriter.attachSession(
+                out, session, 5_000, state.sessions().password(session)));
         run(out -> RequestWriter.closeSession(out, 1, session, 1));
         run(out -> RequestWriter.expireSession(out, leadership(), session, 1));
         run(out -> RequestWriter.operation(

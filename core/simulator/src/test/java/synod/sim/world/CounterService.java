@@ -1,6 +1,5 @@
 package synod.sim.world;
 
-import synod.kernel.WriteMode;
 import java.util.List;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
@@ -11,6 +10,7 @@ import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 import synod.replica.log.ClientPort;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CloseReason;

@@ -1,10 +1,10 @@
 package synod.service.locks.state;
 
+import java.util.List;
+import java.util.function.Consumer;
 import synod.kernel.FeatureLevel;
 import synod.kernel.Turn;
 import synod.kernel.WriteMode;
-import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Passes the right to grant locks from one ensemble to another (decision 0053). The two share no log, so the predecessor ends its

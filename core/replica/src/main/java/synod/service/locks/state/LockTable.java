@@ -1,6 +1,5 @@
 package synod.service.locks.state;
 
-import synod.kernel.WriteMode;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -11,6 +10,7 @@ import synod.kernel.MalformedBytesException;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 import synod.tree.Paths;
 
 /**

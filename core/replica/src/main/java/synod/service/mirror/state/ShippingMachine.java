@@ -1,10 +1,10 @@
 package synod.service.mirror.state;
 
 import java.util.function.BiConsumer;
-import synod.kernel.WriteMode;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 import synod.service.locks.state.CellDelay;
 import synod.service.locks.state.LockHandover;
 import synod.service.outcomes.state.RegistryHandover;

@@ -1,6 +1,5 @@
 package synod.service.mirror.state;
 
-import synod.kernel.WriteMode;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -11,6 +10,7 @@ import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.WriteMode;
 import synod.tree.Hash64;
 import synod.tree.Paths;
 import synod.tree.Request;

@@ -1,6 +1,5 @@
 package synod.replica.shipping;
 
-
 /** Observes the transactions of this ensemble, before their results reach the clients. */
 public interface TransactionListener {
     /** Ignores all transactions. */

@@ -1,6 +1,5 @@
 package synod.service.outcomes.state;
 
-import synod.kernel.WriteMode;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -16,6 +15,7 @@ import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 import synod.registry.RegistryCommand;
 import synod.registry.RegistryLimits;
 import synod.registry.RegistryReply;

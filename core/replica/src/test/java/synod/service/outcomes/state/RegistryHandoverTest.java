@@ -2,7 +2,6 @@ package synod.service.outcomes.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import synod.kernel.WriteMode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +14,7 @@ import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
 import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 import synod.registry.BranchRecord;
 import synod.registry.BranchState;
 import synod.registry.EpochId;
