@@ -1,10 +1,10 @@
 package synod.replica;
 
-import synod.replica.admission.FlowHost;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.OutgoingBatches;
 import synod.service.flow.Admission;
+import synod.service.flow.FlowHost;
 import synod.service.flow.RequestGate;
 import synod.service.zookeeper.ZooKeeperClients;
 import synod.service.zookeeper.ZooKeeperState;

@@ -9,7 +9,7 @@ import synod.replica.log.ClientSide;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.ServingMode;
 import synod.replica.wire.peer.PeerMessage;
-import synod.replica.zookeeper.ClientControl;
+import synod.service.zookeeper.ClientControl;
 import synod.service.zookeeper.ClientView;
 import synod.service.zookeeper.ZooKeeperClients;
 import synod.tree.Identity;

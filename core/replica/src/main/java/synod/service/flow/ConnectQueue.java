@@ -11,7 +11,7 @@ import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
-import synod.replica.zookeeper.ClientControl;
+import synod.service.zookeeper.ClientControl;
 import synod.service.zookeeper.ClientView;
 import synod.tree.Identity;
 

@@ -1,4 +1,4 @@
-package synod.replica.admission;
+package synod.service.flow;
 
 import synod.kernel.NodeId;
 import synod.replica.log.ClientPort;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.replica.log.CallLimits;
-import synod.replica.zookeeper.ClientControl;
+import synod.service.zookeeper.ClientControl;
 import synod.service.zookeeper.ClientView;
 import synod.tree.Identity;
 

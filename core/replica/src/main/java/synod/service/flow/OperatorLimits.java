@@ -10,7 +10,7 @@ import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.OrderedLog;
 import synod.replica.wire.peer.PeerMessage;
-import synod.replica.zookeeper.ClientControl;
+import synod.service.zookeeper.ClientControl;
 import synod.service.zookeeper.ClientView;
 import synod.service.zookeeper.tree.RateLimit;
 import synod.tree.ErrorCode;

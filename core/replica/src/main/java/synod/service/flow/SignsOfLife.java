@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.LongMap;
 import synod.replica.log.ClientPort;
-import synod.replica.zookeeper.ClientControl;
+import synod.service.zookeeper.ClientControl;
 
 /**
  * Keeps the sessions of clients whose requests wait, and lets those of vanished clients expire.

@@ -1,6 +1,6 @@
 package synod.service.flow;
 
-import synod.replica.zookeeper.ClientControl;
+import synod.service.zookeeper.ClientControl;
 
 /** Refuses requests with the error ThrottledOp, and tells their clients when to repeat them. */
 final class Throttling {

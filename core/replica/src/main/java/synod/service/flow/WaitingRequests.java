@@ -1,13 +1,13 @@
-package synod.replica.admission;
+package synod.service.flow;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
-import synod.replica.zookeeper.ClientControl;
-import synod.replica.zookeeper.ClientView;
-import synod.tree.RateLimit;
+import synod.service.zookeeper.ClientControl;
+import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.tree.RateLimit;
 import synod.wire.zookeeper.OpCode;
 
 /**

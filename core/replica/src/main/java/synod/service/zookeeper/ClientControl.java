@@ -1,13 +1,13 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.log.CloseReason;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Watches;
 import synod.tree.ErrorCode;
 import synod.tree.Reply;
-import synod.tree.Tree;
-import synod.tree.Watches;
 import synod.wire.zookeeper.ClientRequest;
 
 /** The connections of this server's clients, for the flow control before them: it passes on, delays or refuses their requests. */

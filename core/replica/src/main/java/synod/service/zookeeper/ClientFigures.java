@@ -1,8 +1,8 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import org.jspecify.annotations.Nullable;
-import synod.session.SessionTimers;
-import synod.tree.Watches;
+import synod.service.zookeeper.session.SessionTimers;
+import synod.service.zookeeper.tree.Watches;
 
 /** The connections, sessions and memory of this server's clients, for the operator. */
 public final class ClientFigures {

@@ -1,18 +1,18 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
-import synod.session.Sessions;
-import synod.tree.Caller;
-import synod.tree.Changes;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.Caller;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.TreeGrowth;
 import synod.tree.ErrorCode;
 import synod.tree.Reply;
 import synod.tree.Request;
-import synod.tree.Tree;
-import synod.tree.TreeGrowth;
 import synod.tree.Txn;
 import synod.wire.zookeeper.RequestDecoder;
 

@@ -1,4 +1,4 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 /** The connections of this server's clients, with the tables that all kinds of requests need. */
 record Connections(

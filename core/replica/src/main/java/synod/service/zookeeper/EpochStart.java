@@ -1,6 +1,6 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
-import synod.tree.Changes;
+import synod.service.zookeeper.tree.Changes;
 
 /** Begins the next epoch: the zxids of its changes are above all earlier ones. */
 final class EpochStart extends TreeTransaction {

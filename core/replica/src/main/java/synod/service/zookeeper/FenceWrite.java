@@ -1,9 +1,9 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import java.util.function.IntSupplier;
 import synod.kernel.Bytes;
-import synod.tree.Changes;
-import synod.tree.FencePaths;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.FencePaths;
 
 /** Writes the fence of a lock, see {@link FencePaths}. */
 final class FenceWrite extends TreeTransaction {

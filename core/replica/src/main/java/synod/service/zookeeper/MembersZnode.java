@@ -1,4 +1,4 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import java.nio.charset.StandardCharsets;
 import synod.kernel.ByteWriter;
@@ -6,10 +6,10 @@ import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.Turn;
 import synod.members.ServerList;
-import synod.tree.Changes;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Znode;
 import synod.tree.Paths;
-import synod.tree.Tree;
-import synod.tree.Znode;
 
 /** Shows the members in {@code /zookeeper/config}, with the zxid as version, as ZooKeeper does. */
 final class MembersZnode extends TreeTransaction {

@@ -1,4 +1,4 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;

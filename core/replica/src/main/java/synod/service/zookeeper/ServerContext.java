@@ -3,7 +3,7 @@ package synod.service.zookeeper;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CommandLog;
 import synod.replica.log.ServingMode;
-import synod.session.LocalSessions;
+import synod.service.zookeeper.session.LocalSessions;
 
 /** The server as the client side of the ZooKeeper service sees it: its settings, state and ports, the time, and the serving mode. */
 final class ServerContext {

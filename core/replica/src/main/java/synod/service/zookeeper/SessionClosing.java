@@ -1,10 +1,10 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import synod.kernel.ByteReader;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
-import synod.session.Sessions;
-import synod.tree.Changes;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.Changes;
 import synod.wire.zookeeper.OpCode;
 
 /** Ends a session, and deletes its ephemeral znodes. */

@@ -1,9 +1,9 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import synod.kernel.Turn;
-import synod.session.PasswordHash;
-import synod.session.Sessions;
-import synod.tree.Changes;
+import synod.service.zookeeper.session.PasswordHash;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.Changes;
 
 /** Creates a session with a new id. */
 final class SessionCreation extends TreeTransaction {

@@ -1,4 +1,4 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import java.util.function.Consumer;
 import synod.replica.log.CloseReason;

@@ -1,8 +1,8 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import synod.kernel.Turn;
-import synod.session.PasswordHash;
-import synod.tree.Changes;
+import synod.service.zookeeper.session.PasswordHash;
+import synod.service.zookeeper.tree.Changes;
 
 /** Makes a local session one of the ensemble, with the same id. */
 final class SessionUpgrade extends TreeTransaction {

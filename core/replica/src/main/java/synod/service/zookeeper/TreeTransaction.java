@@ -1,7 +1,7 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import synod.kernel.WriteMode;
-import synod.tree.Changes;
+import synod.service.zookeeper.tree.Changes;
 
 /**
  * A kind of change that takes a zxid. {@link ZooKeeperState#transaction} runs it. One object serves all commands of its kind, so that

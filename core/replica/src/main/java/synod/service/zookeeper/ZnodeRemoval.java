@@ -1,4 +1,4 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -6,10 +6,10 @@ import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Turn;
-import synod.tree.Changes;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.Znode;
 import synod.tree.Reply;
 import synod.tree.Txn;
-import synod.tree.Znode;
 import synod.wire.zookeeper.OpCode;
 
 /** Removes an expired znode, unless it has changed since the leader looked at it. Then no zxid is used. */

@@ -1,12 +1,12 @@
 package synod.service.zookeeper;
 
 import synod.kernel.WriteMode;
-import synod.replica.shipping.TransactionListener;
 import synod.service.mirror.state.ShippingState;
+import synod.service.mirror.state.TransactionListener;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.CanonicalTree;
+import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
-import synod.tree.Changes;
 
 /**
  * The replicated state of the ZooKeeper service: znodes, sessions, and the counters that number changes and attachments.

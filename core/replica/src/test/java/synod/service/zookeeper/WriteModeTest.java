@@ -1,4 +1,4 @@
-package synod.replica.zookeeper;
+package synod.service.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import synod.changes.PathFilter;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -17,11 +16,12 @@ import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
 import synod.kernel.WriteMode;
-import synod.replica.shipping.ShippingCommand;
-import synod.replica.shipping.SourceFence;
-import synod.session.Sessions;
+import synod.service.mirror.state.PathFilter;
+import synod.service.mirror.state.ShippingCommand;
+import synod.service.mirror.state.SourceFence;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.Tree;
 import synod.tree.Paths;
-import synod.tree.Tree;
 import synod.wire.zookeeper.OpCode;
 
 /** Tests that all services learn the write mode, and that it stops the right transactions. */

@@ -107,7 +107,9 @@ final class MirrorPlantedBugTest {
         return Stream.of(
                 PlantedBug.of(
                         "a fenced site keeps the holders of its locks",
-                        "LockHandover", "            stop();", "            delay(0);"),
+                        "LockHandover",
+                        "            stop();",
+                        "            delay(0);"),
                 PlantedBug.of(
                         "a successor grants locks at once",
                         "ShippingMachine",

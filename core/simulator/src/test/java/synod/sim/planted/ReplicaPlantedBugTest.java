@@ -46,7 +46,7 @@ final class ReplicaPlantedBugTest {
                         "        sessions = new Sessions(Bytes.EMPTY).snapshot();"),
                 PlantedBug.of(
                         "a container is removed though a child has come since the leader looked",
-                        "ZooKeeperCommands",
+                        "ZnodeRemoval",
                         """
                                                 && found.numChildren() == 0
                                                 && found.mzxid() == mzxid
@@ -106,7 +106,7 @@ final class ReplicaPlantedBugTest {
                         .and("ReplayedRecords", "promised = max(promised, accepted.ballot());", ""),
                 PlantedBug.of(
                                 "a session is ended by what was decided while there was no leader",
-                                "ZooKeeperCommands",
+                                "SessionClosing",
                                 "        if (in.readLong() == turn.leadership()) {",
                                 "        if (in.readLong() >= 0) {")
                         .and("SessionExpiry", "        if (leaseValid) {", "        if (leading) {"),
@@ -132,9 +132,9 @@ final class ReplicaPlantedBugTest {
                         "            out.writeLong(1);"),
                 PlantedBug.of(
                         "the ephemerals of an expired session stay",
-                        "ZooKeeperCommands",
-                        "        tree.closeSession(session, zxid, turn.timeMillis(), changes);",
-                        "        if (!isExpired) {\n            tree.closeSession(session, zxid, turn.timeMillis(), changes);\n        }"),
+                        "SessionClosing",
+                        "        state.tree().closeSession(session, zxid, timeMillis, changes);",
+                        "        if (!isExpired) {\n            state.tree().closeSession(session, zxid, timeMillis, changes);\n        }"),
                 PlantedBug.of(
                         "a restarted server takes up the numbers of its earlier life",
                         "OutgoingBatches",

@@ -90,7 +90,7 @@ final class SwitchPlantedBugTest {
                                 "change.to() == ServerProtocol.PAXOS && zab.lastLogged() < change.zxid()"),
                 PlantedBug.of(
                         "SW16: sessions of the log get passwords that ZAB refuses",
-                        "ZooKeeperCommands",
+                        "SessionCreation",
                         "if (state.isMigrating()) {\n            session",
                         "if (false) {\n            session"));
     }

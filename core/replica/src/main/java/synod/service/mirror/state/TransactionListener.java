@@ -1,4 +1,4 @@
-package synod.replica.shipping;
+package synod.service.mirror.state;
 
 /** Observes the transactions of this ensemble, before their results reach the clients. */
 public interface TransactionListener {
