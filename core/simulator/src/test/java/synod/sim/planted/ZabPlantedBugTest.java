@@ -100,7 +100,7 @@ final class ZabPlantedBugTest {
                         "I19: followers end sessions",
                         "ZabReplica",
                         "clients.onTick(core.isEstablished());",
-                        "if (clients.leadingSinceNanos() == 0) { clients.onLeading(true); }"
+                        "if (clients.figures().leadingSinceNanos() == 0) { clients.onLeading(true); }"
                                 + " clients.onTick(true);"),
                 PlantedBug.of(
                         "ephemeral znodes outlive their session (as in ZOOKEEPER-2355)",
