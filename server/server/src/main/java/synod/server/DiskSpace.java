@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.feature.console.JsonObject;
+import synod.server.api.JsonObject;
 import synod.server.loop.Background;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import synod.feature.audit.AuditLog;
 import synod.feature.console.ApiRoutes;
 import synod.feature.console.ApiSources;
-import synod.feature.console.MemberRelay;
+import synod.server.api.MemberRelay;
 import synod.feature.mirror.MirrorHost;
 import synod.feature.mirror.MirrorRoutes;
 import synod.kernel.HostPort;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.feature.console.EventFeed;
 import synod.feature.console.FigureSeries;
-import synod.feature.console.JsonObject;
+import synod.server.api.JsonObject;
 import synod.feature.doctor.NearLimit;
 import synod.feature.mirror.MirrorHost;
 import synod.kernel.NodeId;

@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import synod.cli.shell.JsonText;
-import synod.feature.console.JsonObject;
+import synod.server.api.JsonObject;
 
 /**
  * The state of all servers at one moment, and the sum of their tables.

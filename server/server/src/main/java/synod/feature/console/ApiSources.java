@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.MemoryBudget;
+import synod.server.api.JsonObject;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.FourLetterData;
 import synod.server.http.TokenFile;

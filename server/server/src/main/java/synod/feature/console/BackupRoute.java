@@ -8,6 +8,10 @@ import synod.feature.backup.BackupFolder;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.feature.backup.TransferException;
+import synod.server.api.ApiCall;
+import synod.server.api.ApiException;
+import synod.server.api.JsonObject;
+import synod.server.api.SideThread;
 
 /** Answers {@code GET /api/v1/backups}, which lists the scheduled backups, or verifies one. For the event loop only. */
 final class BackupRoute {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import synod.server.api.JsonObject;
 import synod.server.metrics.Histogram;
 
 /** Rates and latencies of the last 15 minutes, from counters that only grow. For the event loop only. */

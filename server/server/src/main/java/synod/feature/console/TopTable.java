@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.server.api.JsonObject;
 import synod.server.gateway.SampleRing;
 import synod.server.gateway.TrafficSample;
 import synod.tree.Paths;

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.feature.console.JsonObject;
+import synod.server.api.JsonObject;
 import synod.feature.console.TopTable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;

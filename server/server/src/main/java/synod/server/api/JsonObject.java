@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

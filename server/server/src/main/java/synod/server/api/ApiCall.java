@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import java.util.Map;
 import java.util.function.Consumer;
@@ -8,9 +8,9 @@ import synod.server.http.AdminArguments;
 import synod.server.http.AdminRequest;
 
 /** One request to a route, and the way to answer it. For the event loop only. */
-record ApiCall(AdminRequest request, ApiCaller caller, Consumer<AdminAnswer> then) {
+public record ApiCall(AdminRequest request, ApiCaller caller, Consumer<AdminAnswer> then) {
     /** Runs a part of a route, and answers with its refusal if it throws one. Returns false in that case. */
-    static boolean attempt(Consumer<AdminAnswer> then, Runnable work) {
+    public static boolean attempt(Consumer<AdminAnswer> then, Runnable work) {
         try {
             work.run();
             return true;
@@ -23,16 +23,16 @@ record ApiCall(AdminRequest request, ApiCaller caller, Consumer<AdminAnswer> the
         return false;
     }
 
-    AdminArguments arguments() {
+    public AdminArguments arguments() {
         return new AdminArguments(request.arguments());
     }
 
     /** Returns the znode that the URL names. */
-    Bytes path() {
+    public Bytes path() {
         return new AdminArguments(Map.of("path", request.rest())).path("path");
     }
 
-    void answer(JsonObject fields) {
+    public void answer(JsonObject fields) {
         then.accept(AdminAnswer.of(fields.get()));
     }
 }

@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 import synod.server.loop.Background;
 
 /** Thread for the parts of a route that are too slow for the event loop. Only the event loop gives it work. */
-final class SideThread implements AutoCloseable {
+public final class SideThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("admin");
 
     private final Background thread;
@@ -15,14 +15,14 @@ final class SideThread implements AutoCloseable {
     private final int maxWaiting;
     private int waiting;
 
-    SideThread(String name, Executor loop, int maxWaiting) {
+    public SideThread(String name, Executor loop, int maxWaiting) {
         this.thread = new Background(name);
         this.loop = loop;
         this.maxWaiting = maxWaiting;
     }
 
     /** Runs slow work. It returns the rest of the route, which runs on the event loop. */
-    void run(ApiCall call, Supplier<Runnable> slow) {
+    public void run(ApiCall call, Supplier<Runnable> slow) {
         if (waiting == maxWaiting) {
             throw ApiException.busy();
         }

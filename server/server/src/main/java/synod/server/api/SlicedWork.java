@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,16 +15,16 @@ import synod.replica.Node;
  */
 // Ignore the future of the next slice: it ends with the event loop.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class SlicedWork {
+public final class SlicedWork {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final long SLICE_NANOS = 1_000_000;
     private static final int MAX_JOBS = 32;
 
     /** The heap of the page that a running read collects. */
-    static final int PAGE_BYTES = 1 << 20;
+    public static final int PAGE_BYTES = 1 << 20;
 
     /** A short piece of work. The state may change between two steps. */
-    interface Step {
+    public interface Step {
         /** Returns true after the last step. */
         boolean run(Node node);
     }
@@ -41,14 +41,14 @@ final class SlicedWork {
     private final int maxRunning;
 
     /** @param maxRunning the number of reads that take turns; further ones wait */
-    SlicedWork(ScheduledExecutorService loop, Supplier<@Nullable Node> node, int maxRunning) {
+    public SlicedWork(ScheduledExecutorService loop, Supplier<@Nullable Node> node, int maxRunning) {
         this.maxRunning = maxRunning;
         this.loop = loop;
         this.node = node;
     }
 
     /** Returns the replica. */
-    Node node() {
+    public Node node() {
         Node present = node.get();
         if (present == null) {
             throw ApiException.loading();
@@ -57,7 +57,7 @@ final class SlicedWork {
     }
 
     /** Repeats a step until it is done, or until it refuses the call. */
-    void start(ApiCall call, Step step) {
+    public void start(ApiCall call, Step step) {
         if (jobs.size() + waiting.size() >= MAX_JOBS) {
             throw ApiException.busy();
         }

@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
@@ -61,7 +61,7 @@ public final class MemberRelay {
     }
 
     /** @param lookups resolves the name of the member */
-    void pass(ApiCall call, int member, SideThread lookups, LastingAnswers lasting) {
+    public void pass(ApiCall call, int member, SideThread lookups, LastingAnswers lasting) {
         HostPort address = addresses.apply(member);
         if (address == null || call.request().headers().containsKey(ApiCaller.FORWARDED)) {
             throw new IllegalArgumentException("server " + member

@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -19,14 +19,14 @@ import synod.server.http.Json;
 /** Limit for event streams and relayed requests. It is below that of the HTTP server, so that viewers cannot keep out mirrors. */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class LastingAnswers {
+public final class LastingAnswers {
     private static final int MAX_OPEN = 32;
 
     /** Only the thread of the HTTP server uses this number. */
     private int open;
 
     /** Returns an answer that gives the connection to an owner, or refuses it if there are too many. */
-    AdminAnswer of(AdminConnection owner) {
+    public AdminAnswer of(AdminConnection owner) {
         return AdminAnswer.ofConnection((request, channel) -> {
             channel.pipeline().addLast(new QuietEnd());
             if (open == MAX_OPEN) {

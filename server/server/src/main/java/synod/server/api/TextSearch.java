@@ -1,17 +1,17 @@
-package synod.feature.console;
+package synod.server.api;
 
 import java.nio.charset.StandardCharsets;
 import synod.kernel.Bytes;
 import synod.tree.Paths;
 
 /** Finds a text in bytes, in linear time (Knuth, Morris and Pratt). The case of ASCII letters does not matter. */
-final class TextSearch {
+public final class TextSearch {
     private final byte[] wanted;
 
     /** For each length of a match, the length of the next shorter one. */
     private final int[] fallback;
 
-    TextSearch(String text) {
+    public TextSearch(String text) {
         wanted = text.getBytes(StandardCharsets.UTF_8);
         fallback = new int[wanted.length + 1];
         for (int i = 0; i < wanted.length; i++) {
@@ -33,7 +33,7 @@ final class TextSearch {
     }
 
     /** Returns the index of the first match, or -1. */
-    int indexIn(Bytes bytes) {
+    public int indexIn(Bytes bytes) {
         int matched = 0;
         int at = 0;
         while (matched < wanted.length && at < bytes.length()) {
@@ -42,7 +42,7 @@ final class TextSearch {
         return matched == wanted.length ? at - matched : -1;
     }
 
-    boolean isIn(String text) {
+    public boolean isIn(String text) {
         return wanted.length == 0 || indexIn(Paths.of(text)) >= 0;
     }
 }

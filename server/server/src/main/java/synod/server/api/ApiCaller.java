@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +26,7 @@ import synod.tree.Paths;
  * @param identities the identities for access lists
  * @param isAdmitted false if the server requires a kind of login from its clients that the caller does not have
  */
-record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity> identities, boolean isAdmitted) {
+public record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity> identities, boolean isAdmitted) {
     /** The header of a request that another member has passed on. The address of that member must give no permissions. */
     static final String FORWARDED = "synod-forwarded";
 
@@ -36,7 +36,7 @@ record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity>
     private static final Identity SUPER = Identity.of("super", "");
 
     /** @throws IllegalArgumentException if the additional login is malformed */
-    static ApiCaller of(AdminRequest request, AdminTokens.@Nullable Entry token, ClientRules rules) {
+    public static ApiCaller of(AdminRequest request, AdminTokens.@Nullable Entry token, ClientRules rules) {
         Set<Identity> identities = new LinkedHashSet<>();
         if (!request.headers().containsKey(FORWARDED)) {
             identities.add(Identity.of("ip", request.address().replaceFirst("%.*", "")));
@@ -70,14 +70,14 @@ record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity>
     }
 
     /** Returns an identity as {@code scheme:id}, without the hash of a password. */
-    static String text(Identity identity) {
+    public static String text(Identity identity) {
         String scheme = Paths.text(identity.scheme());
         String id = Paths.text(identity.id());
         return scheme + ":" + (scheme.equals("digest") ? id.substring(0, Math.max(0, id.indexOf(':'))) : id);
     }
 
     /** Returns the identities that name somebody. */
-    static List<String> texts(List<Identity> identities) {
+    public static List<String> texts(List<Identity> identities) {
         return identities.stream()
                 .filter(identity -> !identity.equals(SUPER))
                 .map(ApiCaller::text)
@@ -85,16 +85,16 @@ record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity>
                 .toList();
     }
 
-    boolean isSuper() {
+    public boolean isSuper() {
         return isAdmitted && AccessControl.isSuper(identities);
     }
 
-    boolean may(int permission, List<Acl> acl) {
+    public boolean may(int permission, List<Acl> acl) {
         return isAdmitted && AccessControl.allows(acl, permission, identities);
     }
 
     /** Returns a znode that the caller may read. */
-    ZnodeRow read(Tree tree, Bytes path) {
+    public ZnodeRow read(Tree tree, Bytes path) {
         ZnodeRow row = tree.rows().find(path);
         if (row == null || !may(Acl.READ, row.acl())) {
             throw ApiException.of(row == null && isAdmitted ? ErrorCode.NO_NODE : ErrorCode.NO_AUTH, path);
@@ -104,19 +104,19 @@ record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity>
 
     /** Returns the highest znode from {@code root} down to {@code path} that exists and that the caller may not read, or null. */
     @Nullable
-    Bytes firstHidden(Tree tree, Bytes root, Bytes path) {
+    public Bytes firstHidden(Tree tree, Bytes root, Bytes path) {
         return tree.rows().firstMatch(root, path, acl -> !may(Acl.READ, acl));
     }
 
     /** Returns true if a list for the whole tree may contain a path. Without its parent, nothing tells who may know its name. */
-    boolean maySee(Tree tree, Bytes path) {
+    public boolean maySee(Tree tree, Bytes path) {
         return Paths.isValid(path)
                 && (isSuper()
                         || (tree.rows().find(Paths.parent(path)) != null
                                 && tree.allAclsMatch(Paths.ROOT, path, acl -> may(Acl.READ, acl))));
     }
 
-    JsonObject json() {
+    public JsonObject json() {
         return JsonObject.of("name", name)
                 .with("role", role)
                 .with("identities", texts(identities))

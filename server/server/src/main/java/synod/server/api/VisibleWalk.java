@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +10,9 @@ import synod.tree.Acl;
 import synod.tree.Paths;
 
 /** Visits the znodes of a subtree that a caller may read, each parent before its children. The tree may change between two steps. */
-final class VisibleWalk {
+public final class VisibleWalk {
     /** Receives the znodes. */
-    interface Visitor {
+    public interface Visitor {
         /** Returns false to end the walk before this znode. */
         boolean take(ZnodeRow row);
     }
@@ -33,17 +33,17 @@ final class VisibleWalk {
     private long hidden;
 
     /** Prepares a walk over the subtree in the URL. */
-    VisibleWalk(ApiCall call) {
+    public VisibleWalk(ApiCall call) {
         this(call, call.path());
     }
 
-    VisibleWalk(ApiCall call, Bytes root) {
+    public VisibleWalk(ApiCall call, Bytes root) {
         this.call = call;
         this.root = root;
     }
 
     /** Continues after the path in the argument {@code after}, if there is one. */
-    VisibleWalk resumed() {
+    public VisibleWalk resumed() {
         if (call.arguments().has("after")) {
             at = call.arguments().path("after");
             taken = at;
@@ -55,24 +55,24 @@ final class VisibleWalk {
     }
 
     /** Visits only the root and its children. */
-    VisibleWalk flat() {
+    public VisibleWalk flat() {
         isFlat = true;
         return this;
     }
 
     /** Returns the number of znodes that were left out. */
-    long hidden() {
+    public long hidden() {
         return hidden;
     }
 
     /** Returns the value of {@code after} for the rest of the walk; null if the walk is complete. */
     @Nullable
-    String next() {
+    public String next() {
         return isCut && taken != null ? Paths.text(taken) : null;
     }
 
     /** Runs the walk in slices, and then the last step. */
-    void run(SlicedWork work, Visitor visitor, Runnable end) {
+    public void run(SlicedWork work, Visitor visitor, Runnable end) {
         work.start(call, node -> {
             boolean isDone = step(node.tree(), visitor);
             if (isDone) {

@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

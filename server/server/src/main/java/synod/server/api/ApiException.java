@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.server.api;
 
 import java.util.Map;
 import synod.kernel.Bytes;
@@ -7,23 +7,23 @@ import synod.tree.ErrorCode;
 import synod.tree.Paths;
 
 /** Refusal of a request, with a word for programs and a sentence for people. */
-final class ApiException extends RuntimeException {
+public final class ApiException extends RuntimeException {
     static final int BAD_REQUEST = 400;
-    static final int FORBIDDEN = 403;
-    static final int NOT_FOUND = 404;
+    public static final int FORBIDDEN = 403;
+    public static final int NOT_FOUND = 404;
 
-    static final int CONFLICT = 409;
-    static final int TOO_LARGE = 413;
+    public static final int CONFLICT = 409;
+    public static final int TOO_LARGE = 413;
     static final int BUSY = 429;
-    static final int UNSUPPORTED = 501;
-    static final int UNAVAILABLE = 503;
+    public static final int UNSUPPORTED = 501;
+    public static final int UNAVAILABLE = 503;
 
     private static final long serialVersionUID = 1;
 
     private final int status;
     private final String code;
 
-    ApiException(int status, String code, String message) {
+    public ApiException(int status, String code, String message) {
         super(message);
         this.status = status;
         this.code = code;
@@ -33,7 +33,7 @@ final class ApiException extends RuntimeException {
         return new ApiException(BUSY, "busy", "this server works on too many such requests: try again in a moment");
     }
 
-    static ApiException unavailable(String message) {
+    public static ApiException unavailable(String message) {
         return new ApiException(UNAVAILABLE, "unavailable", message);
     }
 
@@ -42,7 +42,7 @@ final class ApiException extends RuntimeException {
     }
 
     /** Returns the refusal for an error of ZooKeeper's protocol. */
-    static ApiException of(ErrorCode error, Bytes znode) {
+    public static ApiException of(ErrorCode error, Bytes znode) {
         String path = Paths.text(znode);
         String code = JsonObject.word(error);
         if (error == ErrorCode.NO_NODE) {
