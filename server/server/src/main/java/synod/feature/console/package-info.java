@@ -1,9 +1,6 @@
 /**
- * The HTTP routes below {@code /api/v1}, for the console and for other programs: znodes, their history, the busiest clients,
- * sessions, locks and events. {@code docs/reference/http-api.md} describes their JSON.
- *
- * <p>Nothing here is durable. The routes run on the event loop, and divide long work into slices. A route shows a path only if
- * the caller may read that znode and all znodes between it and the path in the request.
+ * The web console with the logins of browsers, and the routes that show one server: its state, events, settings and busiest
+ * clients. The console is JavaScript modules in the resources, and uses only the routes of the admin port. Nothing here is durable.
  */
 @NullMarked
 package synod.feature.console;

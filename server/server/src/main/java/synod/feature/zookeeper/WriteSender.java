@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.feature.zookeeper;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -21,7 +21,7 @@ import synod.wire.zookeeper.RequestEncoder;
  * Sends the writes of a caller as a client would, in a session of their own. So the same permissions, quotas and limits apply, and
  * the audit log lists them. For the event loop only.
  */
-final class WriteSender {
+public final class WriteSender {
     /** Builds the answer after all writes have succeeded. */
     interface Success {
         /** @param last the last reply, after its header */
@@ -31,7 +31,7 @@ final class WriteSender {
     private final ClientGateway gateway;
     private final int maxFrameBytes;
 
-    WriteSender(ClientGateway gateway, int maxFrameBytes) {
+    public WriteSender(ClientGateway gateway, int maxFrameBytes) {
         this.gateway = gateway;
         this.maxFrameBytes = maxFrameBytes;
     }

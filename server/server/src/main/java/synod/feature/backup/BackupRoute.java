@@ -1,37 +1,33 @@
-package synod.feature.console;
+package synod.feature.backup;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.feature.backup.BackupFolder;
-import synod.feature.backup.BackupName;
-import synod.feature.backup.BackupWriter;
-import synod.feature.backup.TransferException;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.server.api.SideThread;
 
 /** Answers {@code GET /api/v1/backups}, which lists the scheduled backups, or verifies one. For the event loop only. */
-final class BackupRoute {
+public final class BackupRoute {
     private static final int MAX_BACKUPS = 1_000;
 
     private final @Nullable Path folder;
     private final SideThread files;
 
     /** @param folder the folder of {@code synod.backup.dir}; null if there is none */
-    BackupRoute(@Nullable Path folder, SideThread files) {
+    public BackupRoute(@Nullable Path folder, SideThread files) {
         this.folder = folder;
         this.files = files;
     }
 
     /** Returns the name of the backup to verify; empty for the list. */
-    static String nameIn(String rest) {
+    public static String nameIn(String rest) {
         return rest.startsWith("/") ? rest.substring(1) : rest;
     }
 
-    void answer(ApiCall call) {
+    public void answer(ApiCall call) {
         String name = nameIn(call.request().rest());
         int limit = call.arguments().number("limit", 100, 1, MAX_BACKUPS);
         files.run(call, () -> {

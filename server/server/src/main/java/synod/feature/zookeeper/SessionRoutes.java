@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.feature.zookeeper;
 
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -27,7 +27,7 @@ import synod.tree.Identity;
 import synod.tree.Paths;
 
 /** Answers {@code GET /api/v1/sessions} and {@code GET /api/v1/sessions/ID}. For the event loop only. */
-final class SessionRoutes {
+public final class SessionRoutes {
     private static final int MAX_ROWS = 1_000;
     private static final int MAX_PATH_BYTES = 1 << 20;
 
@@ -36,14 +36,14 @@ final class SessionRoutes {
     private final FourLetterData data;
     private final SlicedWork work;
 
-    SessionRoutes(GatewayReport gateway, SessionHistory history, FourLetterData data, SlicedWork work) {
+    public SessionRoutes(GatewayReport gateway, SessionHistory history, FourLetterData data, SlicedWork work) {
         this.gateway = gateway;
         this.history = history;
         this.data = data;
         this.work = work;
     }
 
-    void answer(ApiCall call) {
+    public void answer(ApiCall call) {
         int limit = call.arguments().number("limit", 100, 1, MAX_ROWS);
         TextSearch match = new TextSearch(call.arguments().text("match", ""));
         if (call.request().rest().length() > 1) {

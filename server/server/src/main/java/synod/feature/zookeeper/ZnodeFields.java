@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.feature.zookeeper;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -1,4 +1,4 @@
-package synod.feature.console;
+package synod.feature.zookeeper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ import synod.tree.ErrorCode;
 import synod.tree.Paths;
 
 /** Answers {@code GET /api/v1/history/PATH}. Another thread replays the journal for each request, one at a time. */
-final class HistoryRoute {
+public final class HistoryRoute {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final int MAX_CHANGES = 1_000;
     private static final long PAGE_BYTES = 4 << 20;
@@ -129,7 +129,7 @@ final class HistoryRoute {
     private final SideThread thread;
     private final SpareMemory spare;
 
-    HistoryRoute(Path journal, Path snapshots, SlicedWork work, SideThread thread, SpareMemory spare) {
+    public HistoryRoute(Path journal, Path snapshots, SlicedWork work, SideThread thread, SpareMemory spare) {
         this.spare = spare;
         this.journal = new DataFiles(journal);
         this.snapshots = new DataFiles(snapshots);
@@ -137,7 +137,7 @@ final class HistoryRoute {
         this.thread = thread;
     }
 
-    void answer(ApiCall call) {
+    public void answer(ApiCall call) {
         Node node = work.node();
         Bytes root = call.path();
         if (!(node instanceof Replica)) {
