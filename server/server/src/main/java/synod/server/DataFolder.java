@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.client.text.TypedText;
-import synod.feature.backup.TransferException;
-import synod.feature.backup.VoterFolder;
+import synod.feature.migration.VoterFolder;
 import synod.kernel.NodeId;
 import synod.server.files.DurableFile;
+import synod.server.files.TransferException;
 
 /**
  * Data folders of one server. They are locked while the server runs.

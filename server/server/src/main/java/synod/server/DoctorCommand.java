@@ -13,8 +13,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import synod.feature.backup.TransferException;
-import synod.feature.backup.VoterFolder;
 import synod.feature.doctor.CheckArea;
 import synod.feature.doctor.CheckedMachine;
 import synod.feature.doctor.ConfigurationChecks;
@@ -24,9 +22,11 @@ import synod.feature.doctor.FindingKind;
 import synod.feature.doctor.ProcessState;
 import synod.feature.doctor.ServerSetup;
 import synod.feature.doctor.ServerSetup.OwnPort;
+import synod.feature.migration.VoterFolder;
 import synod.kernel.HostPort;
 import synod.members.ServerList;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.files.TransferException;
 import synod.server.security.TlsSettings;
 
 /** Checks of a configuration file and of this machine, from outside the process of the server. */

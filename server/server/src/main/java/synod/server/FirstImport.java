@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.feature.backup.SavedState;
-import synod.feature.backup.TransferException;
+import synod.feature.migration.SavedState;
+import synod.server.files.TransferException;
 
 /**
  * Import of ZooKeeper's data at the first start of a server alone ({@code synod.import=auto}). The servers of an ensemble can

@@ -3,13 +3,13 @@ package synod.server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import synod.feature.backup.SavedState;
-import synod.feature.backup.TransferException;
+import synod.feature.migration.SavedState;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
 import synod.replica.EnsembleSeed;
 import synod.replica.log.UnusableStateException;
+import synod.server.files.TransferException;
 import synod.server.loop.FileDisk;
 import synod.snapshot.DamagedSnapshotException;
 

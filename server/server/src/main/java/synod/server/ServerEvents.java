@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.feature.console.EventFeed;
-import synod.server.api.JsonObject;
 import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.api.JsonObject;
 
 /** Finds the events of a server by comparing its state with that of the second before. For the event loop only. */
 final class ServerEvents {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.feature.backup.BackupFolder;
 import synod.feature.backup.BackupName;
-import synod.feature.backup.SavedState;
+import synod.feature.migration.SavedState;
 
 /** Item 65: the ensemble takes one backup in each period, also if the leader ends before its backup is complete. */
 @Tag("full")

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.feature.backup.SavedState;
-import synod.feature.backup.TransferException;
+import synod.feature.migration.SavedState;
 import synod.replica.transfer.ZooKeeperImport;
+import synod.server.files.TransferException;
 
 final class SeedCommandTest {
     @TempDir

@@ -29,8 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.feature.backup.SavedState;
-import synod.feature.backup.TransferException;
+import synod.feature.migration.SavedState;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.JavaCommand;
@@ -39,6 +38,7 @@ import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
 import synod.it.zab.TreeCopy;
 import synod.server.SeedCommand;
+import synod.server.files.TransferException;
 
 /** Moves data from servers of Apache ZooKeeper to Synod and back, with the real servers of both. */
 @Tag("full")

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.feature.backup.SavedState;
+import synod.feature.migration.SavedState;
 import synod.it.cluster.Cluster;
 import synod.it.cluster.JavaCommand;
 import synod.it.cluster.Product;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.shell.JsonText;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
-import synod.feature.backup.TransferException;
 import synod.kernel.Bytes;
+import synod.server.files.TransferException;
 import synod.server.security.Tls;
 
 /** Client for the HTTP commands of one server. */

@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.feature.backup.BackupFolder;
 import synod.feature.backup.BackupName;
-import synod.feature.backup.SavedState;
-import synod.feature.backup.TransferException;
+import synod.feature.migration.SavedState;
+import synod.server.files.TransferException;
 
 /** Implements {@code synod backup}, which saves and checks backups. */
 @Command(

@@ -17,8 +17,8 @@ import synod.cli.shell.UsageException;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
-import synod.feature.backup.TransferException;
 import synod.server.ServerReplacement;
+import synod.server.files.TransferException;
 
 /** Implements {@code synod migrate}, which moves a running ensemble from Apache ZooKeeper to Synod, and back. */
 @Command(

@@ -7,10 +7,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import synod.feature.backup.TransferException;
 import synod.members.ServerLine;
 import synod.members.ServerList;
 import synod.server.ServerReplacement;
+import synod.server.files.TransferException;
 
 /** Decides whether the servers of an ensemble can be replaced, and in which order. */
 final class MigrationPlan {

@@ -16,15 +16,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.feature.backup.SavedState;
-import synod.feature.backup.StoppedFolder;
-import synod.feature.backup.TransferException;
 import synod.feature.backup.TreeDifference;
+import synod.feature.migration.SavedState;
+import synod.feature.migration.StoppedFolder;
 import synod.multipaxos.Entry;
 import synod.replica.StoppedServer;
 import synod.replica.log.UnusableStateException;
 import synod.replica.transfer.RecoveryPlan;
 import synod.replica.transfer.RecoveryPlan.UnsuitableDisksException;
+import synod.server.files.TransferException;
 import synod.service.zookeeper.ZooKeeperState;
 import synod.tree.Paths;
 

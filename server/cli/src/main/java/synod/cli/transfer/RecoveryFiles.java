@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import synod.cli.shell.JsonText;
 import synod.client.text.TypedText;
 import synod.client.text.UnreadableTextException;
-import synod.feature.backup.TransferException;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -29,6 +28,7 @@ import synod.paxos.Ballot;
 import synod.replica.transfer.RecoveryPlan;
 import synod.replica.wire.peer.ValueCodec;
 import synod.server.files.DurableFile;
+import synod.server.files.TransferException;
 
 /** The files of {@code synod recover}: one JSON object for each disk, and one for the plan. */
 final class RecoveryFiles {

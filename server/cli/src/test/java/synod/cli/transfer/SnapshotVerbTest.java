@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import synod.feature.backup.SavedState;
+import synod.feature.migration.SavedState;
 import synod.replica.transfer.ZooKeeperImport;
 
 /** Tests the refusals of {@code synod snapshot}. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import synod.server.files.TransferException;
 
 /** Folder with the backups of one or more ensembles. */
 public final class BackupFolder {

@@ -8,6 +8,7 @@ import synod.server.api.ApiCall;
 import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.server.api.SideThread;
+import synod.server.files.TransferException;
 
 /** Answers {@code GET /api/v1/backups}, which lists the scheduled backups, or verifies one. For the event loop only. */
 public final class BackupRoute {

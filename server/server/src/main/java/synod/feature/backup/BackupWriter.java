@@ -9,11 +9,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 import java.util.Set;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
 import synod.kernel.Bytes;
+import synod.server.files.DurableFile;
+import synod.server.files.TransferException;
 import synod.server.loop.FileDisk;
 import synod.snapshot.DamagedSnapshotException;
 import synod.snapshot.SnapshotFile;
@@ -89,7 +92,7 @@ public final class BackupWriter implements AutoCloseable {
             out.force(true);
             verify(unfinished);
             Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-            SavedState.force(target.toAbsolutePath().getParent());
+            DurableFile.sync(Objects.requireNonNull(target.toAbsolutePath().getParent()));
         } catch (IOException e) {
             throw new TransferException("cannot write " + target + " (" + e.getMessage() + "): free disk space, or"
                     + " choose another folder");

@@ -1,6 +1,5 @@
 /**
- * Files that move data in and out of ensembles without a running server: backups, and the data folders of ZooKeeper. The
- * formats of the states are in {@code synod.replica.transfer}.
+ * Backups of a running ensemble: the download of a snapshot, the schedule, and the folder of their files.
  */
 @NullMarked
 package synod.feature.backup;

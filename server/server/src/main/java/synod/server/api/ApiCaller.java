@@ -26,7 +26,8 @@ import synod.tree.Paths;
  * @param identities the identities for access lists
  * @param isAdmitted false if the server requires a kind of login from its clients that the caller does not have
  */
-public record ApiCaller(@Nullable String name, @Nullable AdminRole role, List<Identity> identities, boolean isAdmitted) {
+public record ApiCaller(
+        @Nullable String name, @Nullable AdminRole role, List<Identity> identities, boolean isAdmitted) {
     /** The header of a request that another member has passed on. The address of that member must give no permissions. */
     static final String FORWARDED = "synod-forwarded";
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import synod.kernel.Bytes;
+import synod.server.files.TransferException;
 
 final class BackupFolderTest {
     private static final long DAY = 86_400_000L;

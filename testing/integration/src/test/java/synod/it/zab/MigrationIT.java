@@ -24,7 +24,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import synod.feature.backup.SavedState;
+import synod.feature.migration.SavedState;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Cluster;

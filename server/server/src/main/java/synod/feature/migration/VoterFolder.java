@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +13,7 @@ import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.ZabTransactions;
 import synod.replica.zab.ZabData;
 import synod.server.files.DurableFile;
+import synod.server.files.TransferException;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Transaction;
 import synod.zab.Zxid;

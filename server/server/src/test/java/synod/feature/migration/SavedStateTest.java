@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.feature.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,9 +20,11 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.feature.backup.TreeDifference;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.transfer.ZooKeeperImport;
+import synod.server.files.TransferException;
 import synod.service.zookeeper.ZooKeeperState;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.tree.Acl;

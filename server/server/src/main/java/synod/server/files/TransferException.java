@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.server.files;
 
 /** Thrown if a file cannot be read or written. The message has the reason and the next step. Nothing was changed. */
 public final class TransferException extends Exception {

@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.feature.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.feature.migration;
 
 import java.io.DataInputStream;
 import java.io.IOException;

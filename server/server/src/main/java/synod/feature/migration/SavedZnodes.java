@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.LoadedSnapshot;
 import synod.replica.wire.quorum.SnapshotStreamReader;
+import synod.server.files.TransferException;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.service.zookeeper.tree.TreeExport;
 import synod.tree.Acl;

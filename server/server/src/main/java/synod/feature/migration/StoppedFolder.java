@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -19,6 +19,7 @@ import synod.multipaxos.VoterList;
 import synod.replica.StoppedServer;
 import synod.replica.log.UnusableStateException;
 import synod.replica.transfer.RecoveryPlan;
+import synod.server.files.TransferException;
 
 /**
  * Data folder of a stopped Synod server. Not a byte of it is changed.

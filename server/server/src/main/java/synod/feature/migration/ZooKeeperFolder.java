@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.MalformedBytesException;
 import synod.replica.transfer.ZooKeeperImport;
+import synod.server.files.TransferException;
 import synod.service.zookeeper.ZooKeeperState;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Zxid;

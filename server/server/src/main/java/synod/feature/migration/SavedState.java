@@ -1,4 +1,4 @@
-package synod.feature.backup;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +23,7 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.transfer.NewState;
 import synod.server.files.DurableFile;
 import synod.server.files.FolderOwner;
+import synod.server.files.TransferException;
 import synod.server.loop.FileDisk;
 import synod.service.zookeeper.ZooKeeperState;
 import synod.snapshot.DamagedSnapshotException;
