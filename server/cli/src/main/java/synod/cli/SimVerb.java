@@ -18,6 +18,8 @@ import synod.sim.run.SimMain.Subject;
         footer = {
             "",
             "Subjects:",
+            "  all          complete servers with the workloads that each seed chooses:",
+            "               keys, watches, locks, XA, members, upgrade, mirror and more",
             "  paxos        single-decree Paxos: all states of two proposers and three",
             "               acceptors",
             "  log          the replicated log",
@@ -37,7 +39,8 @@ import synod.sim.run.SimMain.Subject;
             "Exit code 0 if no rule was broken, 1 otherwise.",
             "",
             "Examples:",
-            "  synod sim paxos",
+            "  synod sim all --seeds 1000 --from 5001",
+"  synod sim paxos",
             "  synod sim multipaxos --seeds 1000",
             "  synod sim replica --seed 42 --trace",
             "  synod sim commit --seeds 1700             100,000 runs of each protocol"
@@ -46,7 +49,7 @@ final class SimVerb implements Callable<Integer> {
     @Parameters(
             paramLabel = "SUBJECT",
             description =
-                    "paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa, registry, memory or commit.")
+                    "all, paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa, registry, memory or commit.")
     private String subject = "";
 
     @Option(
@@ -95,6 +98,6 @@ final class SimVerb implements Callable<Integer> {
         }
         throw new UserErrorException(
                 "\"" + word
-                        + "\" cannot be simulated: choose paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa, registry, memory or commit");
+                        + "\" cannot be simulated: choose all, paxos, log, members, replica, multipaxos, zab, switch, locks, mirror, xa, registry, memory or commit");
     }
 }

@@ -6,17 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.sim.multipaxos.LogRun;
 import synod.sim.multipaxos.LogSimulation;
 import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
-import synod.sim.world.LockWorld;
-import synod.sim.world.MemoryWorld;
+import synod.sim.world.CombinedWorld;
+import synod.sim.world.LockWorkload;
 import synod.sim.world.MirrorWorld;
-import synod.sim.world.RegistryWorld;
+import synod.sim.world.OverloadWorkload;
+import synod.sim.world.RegistryWorkload;
+import synod.sim.world.WorkloadKind;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
@@ -53,8 +57,8 @@ public final class SimMain {
         REGISTRY,
         /** Complete servers with little memory and greedy clients. */
         MEMORY,
-        /** The commit protocols. */
-        COMMIT;
+        /** The commit protocols. */ COMMIT,
+/** Complete servers with any set of workloads. */ ALL;
 
         /** Returns the name on the command line. */
         public String word() {
@@ -89,7 +93,8 @@ public final class SimMain {
     private final PrintStream out;
     private final Map<String, Long> faults = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
-    private long events;
+    private final Map<WorkloadKind, Integer> workloads = new TreeMap<>();
+ private long events;
     private long simulatedNanos;
 
     private SimMain(Options options, PrintStream out) {
@@ -157,14 +162,15 @@ public final class SimMain {
                 case SWITCH -> runSwitches(seed);
                 case XA -> runManagers(seed);
                 case REPLICA -> runReplica(seed);
+ case ALL -> runAll(seed);
                 case LOCKS ->
-                    report(Subject.LOCKS, LockWorld.run(seed, options.nodes, options.trace ? out::println : null));
+                    report(Subject.LOCKS, LockWorkload.run(seed, options.nodes, options.trace ? out::println : null));
                 case REGISTRY ->
                     report(
                             Subject.REGISTRY,
-                            RegistryWorld.run(seed, options.nodes, options.trace ? out::println : null));
+                            RegistryWorkload.run(seed, options.nodes, options.trace ? out::println : null));
                 case MEMORY ->
-                    report(Subject.MEMORY, MemoryWorld.run(seed, options.nodes, options.trace ? out::println : null));
+                    report(Subject.MEMORY, OverloadWorkload.run(seed, options.nodes, options.trace ? out::println : null));
                 case MIRROR ->
                     report(Subject.MIRROR, MirrorWorld.run(seed, options.nodes, options.trace ? out::println : null));
                 case MULTIPAXOS -> {
@@ -187,8 +193,13 @@ public final class SimMain {
                 simulatedNanos / 1e9 / cpuSeconds);
         out.println("faults and events:");
         faults.forEach((kind, times) -> out.printf(Locale.ROOT, "  %,9d  %s%n", times, kind));
-        printReplays(failures, out);
-        return failures.isEmpty() ? 0 : 1;
+        if (options.subject == Subject.ALL) {
+            out.println("seeds with each workload:");
+            for (WorkloadKind kind : WorkloadKind.values()) {
+                out.printf(Locale.ROOT, "  %,9d  %s%n", workloads.getOrDefault(kind, 0), kind.word());
+            }
+        }
+        printReplays(failures, out); return failures.isEmpty() ? 0 : 1;
     }
 
     static String count(int number, String noun) {
@@ -246,9 +257,20 @@ public final class SimMain {
         report(Subject.REPLICA, WorldRun.run(settings, seed, options.trace ? out::println : null));
     }
 
+    private void runAll(long seed) {
+        Set<WorkloadKind> kinds = WorkloadKind.of(seed);
+        kinds.forEach(kind -> workloads.merge(kind, 1, Integer::sum));
+        String words = kinds.stream().map(kind -> kind.word() + ", ").collect(Collectors.joining());
+        report(Subject.ALL, words, CombinedWorld.run(seed, options.nodes, options.trace ? out::println : null));
+    }
+
     private void report(Subject subject, WorldResult run) {
+        report(subject, "", run);
+    }
+
+    private void report(Subject subject, String prefix, WorldResult run) {
         run.effects().forEach((kind, count) -> faults.merge(kind, (long) count, Long::sum));
-        String work = run.operations() + " operations";
+        String work = prefix + run.operations() + " operations";
         report(subject, run.seed(), work, run.events(), run.simulatedNanos(), run.fingerprint(), run.failure());
     }
 

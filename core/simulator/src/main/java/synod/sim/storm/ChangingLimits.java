@@ -44,7 +44,7 @@ final class ChangingLimits {
 
     private boolean run() {
         PLACES.forEach(place -> storm.limit(place, "rate=0"));
-        Workload.create(storm, operator, List.of(Workload.ZNODE));
+        StormLoad.create(storm, operator, List.of(StormLoad.ZNODE));
         for (int i = 0; i < EVENTS; i++) {
             act();
             storm.run(storm.random.nextLong(200 * Storm.MILLISECOND));
@@ -80,8 +80,8 @@ final class ChangingLimits {
                     send(
                             client,
                             storm.random.nextBoolean()
-                                    ? Workload.watch(Workload.ZNODE)
-                                    : Workload.write(Workload.ZNODE, Bytes.EMPTY));
+                                    ? StormLoad.watch(StormLoad.ZNODE)
+                                    : StormLoad.write(StormLoad.ZNODE, Bytes.EMPTY));
                 }
             }
         }
@@ -93,7 +93,7 @@ final class ChangingLimits {
 
     private void set(String place, String text) {
         storm.runUntil("the operator is connected", operator::isConnected);
-        send(operator, Workload.write("/synod/limits/" + place, Workload.bytes(text)));
+        send(operator, StormLoad.write("/synod/limits/" + place, StormLoad.bytes(text)));
     }
 
     private void send(StormClient client, ClientRequest request) {

@@ -30,11 +30,11 @@ final class ConnectionStorms {
         Storm storm = new Storm(3, isOn);
         List<StormServer> followers =
                 storm.servers().stream().filter(server -> !server.isLeading()).toList();
-        List<StormClient> clients = Workload.connect(storm, 40, 1, TIMEOUT, followers);
+        List<StormClient> clients = StormLoad.connect(storm, 40, 1, TIMEOUT, followers);
         List<String> paths =
                 IntStream.range(0, ZNODES).mapToObj(i -> "/storm" + i).toList();
-        Workload.create(storm, clients.get(0), paths);
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        StormLoad.create(storm, clients.get(0), paths);
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter reads = new Meter(storm, Long.MAX_VALUE);
         List<TreeCache> caches = new ArrayList<>();
         for (int i = 0; i < CACHES; i++) {
@@ -49,8 +49,8 @@ final class ConnectionStorms {
         caches.forEach(TreeCache::start);
         storm.runUntil("the caches are loaded", all::areLoaded);
         Meter others = new Meter(storm, DEADLINE);
-        new Workload(storm, clients).start(600, Workload.read(Workload.ZNODE), others);
-        new Workload(storm, clients).start(100, Workload.write(Workload.ZNODE, SMALL), others);
+        new StormLoad(storm, clients).start(600, StormLoad.read(StormLoad.ZNODE), others);
+        new StormLoad(storm, clients).start(100, StormLoad.write(StormLoad.ZNODE, SMALL), others);
         storm.run(5 * Storm.SECOND);
         return new Caches(storm, caches, reads, others);
     }
@@ -104,10 +104,10 @@ final class ConnectionStorms {
     static StormOutcome manyConnect(boolean isOn) {
         Storm storm = new Storm(1, isOn);
         int timeout = 4_000;
-        List<StormClient> clients = Workload.connect(storm, 1_000, 1, timeout, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        List<StormClient> clients = StormLoad.connect(storm, 1_000, 1, timeout, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter meter = new Meter(storm, DEADLINE);
-        new Workload(storm, clients).start(500, Workload.read(Workload.ZNODE), meter);
+        new StormLoad(storm, clients).start(500, StormLoad.read(StormLoad.ZNODE), meter);
         storm.run(3 * Storm.SECOND);
         List<StormClient> more = new ArrayList<>();
         for (int i = 0; i < 10_000; i++) {
@@ -136,10 +136,10 @@ final class ConnectionStorms {
     /** S5: the disk of the leader does not answer for ten seconds. */
     static StormOutcome diskStalls(boolean isOn) {
         Storm storm = new Storm(3, isOn);
-        List<StormClient> clients = Workload.connect(storm, 60, 1, TIMEOUT, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        List<StormClient> clients = StormLoad.connect(storm, 60, 1, TIMEOUT, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter meter = new Meter(storm, DEADLINE);
-        new Workload(storm, clients).start(500, Workload.write(Workload.ZNODE, SMALL), meter);
+        new StormLoad(storm, clients).start(500, StormLoad.write(StormLoad.ZNODE, SMALL), meter);
         storm.run(5 * Storm.SECOND);
         StormServer leader = storm.leader();
         long began = storm.now();
@@ -162,14 +162,14 @@ final class ConnectionStorms {
     /** S8: each write to one znode has many watchers. */
     static StormOutcome manyWatchers(boolean isOn) {
         Storm storm = new Storm(1, isOn);
-        List<StormClient> watchers = Workload.connect(storm, 2_000, 1_000, 30_000, storm.servers());
-        List<StormClient> clients = Workload.connect(storm, 50, 1, TIMEOUT, storm.servers());
-        List<StormClient> writer = Workload.connect(storm, 1, 900, TIMEOUT, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE, "/watched"));
+        List<StormClient> watchers = StormLoad.connect(storm, 2_000, 1_000, 30_000, storm.servers());
+        List<StormClient> clients = StormLoad.connect(storm, 50, 1, TIMEOUT, storm.servers());
+        List<StormClient> writer = StormLoad.connect(storm, 1, 900, TIMEOUT, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE, "/watched"));
         Meter ofWatchers = new Meter(storm, Long.MAX_VALUE);
         watchers.forEach(watcher -> {
             Runnable watch = () -> watcher.send(
-                    Workload.watch("/watched"),
+                    StormLoad.watch("/watched"),
                     result -> ofWatchers.onAnswer(storm.now(), result == StormClient.Result.OK));
             watcher.onEvent(watch);
             watch.run();
@@ -177,9 +177,9 @@ final class ConnectionStorms {
         storm.run(2 * Storm.SECOND);
         Meter meter = new Meter(storm, DEADLINE);
         Meter ofWriter = new Meter(storm, Long.MAX_VALUE);
-        new Workload(storm, clients).start(500, Workload.read(Workload.ZNODE), meter);
+        new StormLoad(storm, clients).start(500, StormLoad.read(StormLoad.ZNODE), meter);
         storm.run(5 * Storm.SECOND);
-        new Workload(storm, writer).start(10, Workload.write("/watched", SMALL), ofWriter);
+        new StormLoad(storm, writer).start(10, StormLoad.write("/watched", SMALL), ofWriter);
         storm.run(10 * Storm.SECOND);
         double before = meter.p99(1, 5);
         double during = meter.p99(7, 14);

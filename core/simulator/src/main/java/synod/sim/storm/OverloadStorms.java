@@ -18,12 +18,12 @@ final class OverloadStorms {
     }
 
     static double writeCapacity(Storm storm) {
-        return capacity(Workload.write(Workload.ZNODE, SMALL), storm);
+        return capacity(StormLoad.write(StormLoad.ZNODE, SMALL), storm);
     }
 
     private static double capacity(ClientRequest request, Storm storm) {
-        List<StormClient> clients = Workload.connect(storm, 100, 1, TIMEOUT, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        List<StormClient> clients = StormLoad.connect(storm, 100, 1, TIMEOUT, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter meter = new Meter(storm, Long.MAX_VALUE);
         for (StormClient client : clients) {
             for (int i = 0; i < 10; i++) {
@@ -51,15 +51,15 @@ final class OverloadStorms {
     static StormOutcome limitedClient(boolean isOn, double multiple) {
         int limit = 50;
         Storm storm = new Storm(1, isOn);
-        List<StormClient> others = Workload.connect(storm, 50, 1, TIMEOUT, storm.servers());
-        List<StormClient> greedy = Workload.connect(storm, 1, 1_000, TIMEOUT, storm.servers());
-        Workload.create(storm, others.get(0), List.of(Workload.ZNODE));
+        List<StormClient> others = StormLoad.connect(storm, 50, 1, TIMEOUT, storm.servers());
+        List<StormClient> greedy = StormLoad.connect(storm, 1, 1_000, TIMEOUT, storm.servers());
+        StormLoad.create(storm, others.get(0), List.of(StormLoad.ZNODE));
         storm.limit("principal/ip:10.0.3.232", "rate=" + limit + " burst=1");
         Meter meter = new Meter(storm, DEADLINE);
         Meter greed = new Meter(storm, Long.MAX_VALUE);
-        new Workload(storm, others).start(3_000, Workload.read(Workload.ZNODE), meter);
+        new StormLoad(storm, others).start(3_000, StormLoad.read(StormLoad.ZNODE), meter);
         storm.run(5 * Storm.SECOND);
-        new Workload(storm, greedy).start(multiple * limit, Workload.write(Workload.ZNODE, SMALL), greed);
+        new StormLoad(storm, greedy).start(multiple * limit, StormLoad.write(StormLoad.ZNODE, SMALL), greed);
         storm.run(15 * Storm.SECOND);
         double before = meter.p99(1, 5);
         double during = meter.p99(8, 19);
@@ -77,13 +77,13 @@ final class OverloadStorms {
 
     /** S6: three times as many writes as the server can execute. */
     static StormOutcome tripleLoad(boolean isOn) {
-        ClientRequest write = Workload.write(Workload.ZNODE, SMALL);
+        ClientRequest write = StormLoad.write(StormLoad.ZNODE, SMALL);
         double capacity = capacity(write);
         Storm storm = new Storm(1, isOn);
-        List<StormClient> clients = Workload.connect(storm, 200, 1, TIMEOUT, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        List<StormClient> clients = StormLoad.connect(storm, 200, 1, TIMEOUT, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter meter = new Meter(storm, DEADLINE);
-        new Workload(storm, clients).start(3 * capacity, write, meter);
+        new StormLoad(storm, clients).start(3 * capacity, write, meter);
         storm.run(10 * Storm.SECOND);
         long earlyBytes = storm.servers().get(0).takeMaxOpenBytes();
         storm.run(10 * Storm.SECOND);
@@ -102,44 +102,44 @@ final class OverloadStorms {
 
     /** Returns the p99 in milliseconds, from one second after the load has fallen from three times the capacity to half of it. */
     static double recovery() {
-        ClientRequest write = Workload.write(Workload.ZNODE, SMALL);
+        ClientRequest write = StormLoad.write(StormLoad.ZNODE, SMALL);
         double capacity = capacity(write);
         Storm storm = new Storm(1, true);
-        List<StormClient> clients = Workload.connect(storm, 200, 1, TIMEOUT, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        List<StormClient> clients = StormLoad.connect(storm, 200, 1, TIMEOUT, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter meter = new Meter(storm, Long.MAX_VALUE);
-        Workload high = new Workload(storm, clients);
+        StormLoad high = new StormLoad(storm, clients);
         high.start(3 * capacity, write, meter);
         storm.run(5 * Storm.SECOND);
         high.stop();
-        new Workload(storm, clients).start(capacity / 2, write, meter);
+        new StormLoad(storm, clients).start(capacity / 2, write, meter);
         storm.run(5 * Storm.SECOND);
         return meter.p99(6, 9);
     }
 
     /** Returns the milliseconds from the start of three times the load to the first refusal. */
     static long detection() {
-        ClientRequest write = Workload.write(Workload.ZNODE, SMALL);
+        ClientRequest write = StormLoad.write(StormLoad.ZNODE, SMALL);
         double capacity = capacity(write);
         Storm storm = new Storm(1, true);
-        List<StormClient> clients = Workload.connect(storm, 200, 1, TIMEOUT, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        List<StormClient> clients = StormLoad.connect(storm, 200, 1, TIMEOUT, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter meter = new Meter(storm, Long.MAX_VALUE);
-        new Workload(storm, clients).start(capacity / 2, write, meter);
+        new StormLoad(storm, clients).start(capacity / 2, write, meter);
         storm.run(2 * Storm.SECOND);
         long began = storm.now();
-        new Workload(storm, clients).start(2.5 * capacity, write, meter);
+        new StormLoad(storm, clients).start(2.5 * capacity, write, meter);
         storm.runUntil("a request is refused", () -> storm.counted("refusals") > 0);
         return (storm.now() - began) / Storm.MILLISECOND;
     }
 
     /** S7: a short stall, and clients that repeat what was not answered in time. */
     static StormOutcome retries(boolean isOn) {
-        ClientRequest read = Workload.read(Workload.ZNODE);
+        ClientRequest read = StormLoad.read(StormLoad.ZNODE);
         double capacity = capacity(read);
         Storm storm = new Storm(1, isOn);
-        List<StormClient> clients = Workload.connect(storm, 200, 1, 30_000, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        List<StormClient> clients = StormLoad.connect(storm, 200, 1, 30_000, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter meter = new Meter(storm, DEADLINE);
         RetryingCallers callers = new RetryingCallers(storm, clients, read, meter);
         callers.start(0.7 * capacity);
@@ -161,14 +161,14 @@ final class OverloadStorms {
     /** S9: long writes next to short ones. */
     static StormOutcome longWrites(boolean isOn) {
         Storm storm = new Storm(1, isOn);
-        List<StormClient> small = Workload.connect(storm, 50, 1, TIMEOUT, storm.servers());
-        List<StormClient> large = Workload.connect(storm, 5, 1_000, TIMEOUT, storm.servers());
-        Workload.create(storm, small.get(0), List.of(Workload.ZNODE, "/large"));
+        List<StormClient> small = StormLoad.connect(storm, 50, 1, TIMEOUT, storm.servers());
+        List<StormClient> large = StormLoad.connect(storm, 5, 1_000, TIMEOUT, storm.servers());
+        StormLoad.create(storm, small.get(0), List.of(StormLoad.ZNODE, "/large"));
         Meter meter = new Meter(storm, DEADLINE);
         Meter ofLarge = new Meter(storm, Long.MAX_VALUE);
-        new Workload(storm, small).start(1_000, Workload.write(Workload.ZNODE, SMALL), meter);
+        new StormLoad(storm, small).start(1_000, StormLoad.write(StormLoad.ZNODE, SMALL), meter);
         storm.run(5 * Storm.SECOND);
-        ClientRequest write = Workload.write("/large", Bytes.wrap(new byte[200_000]));
+        ClientRequest write = StormLoad.write("/large", Bytes.wrap(new byte[200_000]));
         for (StormClient client : large) {
             for (int i = 0; i < 100; i++) {
                 again(storm, client, write, ofLarge);
@@ -190,13 +190,13 @@ final class OverloadStorms {
 
     /** S11: half of what the server can do. */
     static StormOutcome halfLoad(boolean isOn) {
-        double capacity = capacity(Workload.read(Workload.ZNODE));
+        double capacity = capacity(StormLoad.read(StormLoad.ZNODE));
         Storm storm = new Storm(1, isOn);
-        List<StormClient> clients = Workload.connect(storm, 100, 1, TIMEOUT, storm.servers());
-        Workload.create(storm, clients.get(0), List.of(Workload.ZNODE));
+        List<StormClient> clients = StormLoad.connect(storm, 100, 1, TIMEOUT, storm.servers());
+        StormLoad.create(storm, clients.get(0), List.of(StormLoad.ZNODE));
         Meter meter = new Meter(storm, DEADLINE);
-        new Workload(storm, clients).start(0.4 * capacity, Workload.read(Workload.ZNODE), meter);
-        new Workload(storm, clients).start(0.02 * capacity, Workload.write(Workload.ZNODE, SMALL), meter);
+        new StormLoad(storm, clients).start(0.4 * capacity, StormLoad.read(StormLoad.ZNODE), meter);
+        new StormLoad(storm, clients).start(0.02 * capacity, StormLoad.write(StormLoad.ZNODE, SMALL), meter);
         long delayed = storm.delayed();
         storm.run(20 * Storm.SECOND);
         return new OutcomeBuilder()

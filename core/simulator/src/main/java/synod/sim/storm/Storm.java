@@ -178,7 +178,7 @@ final class Storm {
         for (String name : ("synod/limits/" + place).split("/", -1)) {
             path += "/" + name;
             open[0]++;
-            operator.send(Workload.create(path, path.endsWith(place) ? text : ""), result -> open[0]--);
+            operator.send(StormLoad.create(path, path.endsWith(place) ? text : ""), result -> open[0]--);
         }
         runUntil("the limit is set", () -> open[0] == 0);
     }

@@ -16,7 +16,7 @@ final class TreeCache {
     TreeCache(Storm storm, int machine, int server, List<String> paths, Meter meter) {
         this.storm = storm;
         this.meter = meter;
-        this.reads = paths.stream().map(Workload::read).toList();
+        this.reads = paths.stream().map(StormLoad::read).toList();
         this.client = new StormClient(storm, machine, 8_000, false, storm.servers()).at(server);
         client.onConnected(this::load);
     }

@@ -19,7 +19,7 @@ final class CacheClient implements LockConnection.Owner {
     private static final long MILLISECOND = 1_000_000L;
     private static final long NOTHING = -1;
 
-    private final LockWorld locks;
+    private final LockWorkload locks;
     private final World world;
     private final SplittableRandom random;
     private final LockConnection connection;
@@ -31,7 +31,7 @@ final class CacheClient implements LockConnection.Owner {
     /** Counts everything that can make the reply to an earlier read stale. */
     private long changes;
 
-    CacheClient(LockWorld locks, World world, SplittableRandom random) {
+    CacheClient(LockWorkload locks, World world, SplittableRandom random) {
         this.locks = locks;
         this.world = world;
         this.random = random;
@@ -71,6 +71,10 @@ final class CacheClient implements LockConnection.Owner {
         long before = changes;
         long completed = locks.completedWrite();
         connection.request(LockOperation.READ, LockRequest.read(FILE, LockRequest.CACHE), 0, reply -> {
+            if (reply.status() == LockStatus.READ_ONLY || reply.status() == LockStatus.TOO_MANY) {
+                connection.later(random.nextLong(200 * MILLISECOND), connection::proceed);
+                return;
+            }
             LockReply.NodeState state = state(reply);
             LockNode file = state.node();
             if (file == null) {

@@ -37,7 +37,7 @@ final class GreedyClient implements SimConnection {
     private record Call(int xid, ClientRequest request) {}
 
     private final World world;
-    private final MemoryWorld memory;
+    private final OverloadWorkload memory;
     private final int number;
     private final SplittableRandom random;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
@@ -54,7 +54,7 @@ final class GreedyClient implements SimConnection {
     /** The value of this connection's own znode after the last answered write; null if it does not exist. */
     private @Nullable Bytes value;
 
-    GreedyClient(World world, MemoryWorld memory, int number, SplittableRandom random) {
+    GreedyClient(World world, OverloadWorkload memory, int number, SplittableRandom random) {
         this.world = world;
         this.memory = memory;
         this.number = number;

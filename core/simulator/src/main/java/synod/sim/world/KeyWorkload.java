@@ -1,116 +1,63 @@
 package synod.sim.world;
 
-import java.util.SplittableRandom;
-import synod.check.Answer;
 import synod.check.History;
+import synod.check.Linearizability;
 import synod.check.Operation;
-import synod.kernel.MalformedBytesException;
-import synod.tree.CreateMode;
-import synod.tree.ErrorCode;
-import synod.tree.Request;
-import synod.tree.Stat;
-import synod.wire.zookeeper.ClientRequest;
-import synod.wire.zookeeper.ReplyDecoder;
+import synod.check.SessionGuarantees;
+import synod.check.Verdict;
+import synod.service.zookeeper.session.LocalSessions;
 
-/**
- * Requests on znodes that all clients share. The history records each request and its reply, to check linearizability and the
- * guarantees of sessions.
- *
- * <p>A linearizable read is a sync and a get, sent together. Its operation in the history starts with the sync. If the servers
- * guarantee linearizable reads, a get alone is sufficient.
- */
-final class KeyWorkload {
-    private final World world;
-    private final SimClient client;
-    private final SplittableRandom random;
-    private final History history;
-    private final WatchWorkload watch;
+/** All clients read and write a few shared znodes. Their history must be linearizable, and keep the guarantees of sessions. */
+public final class KeyWorkload implements Workload {
 
-    KeyWorkload(World world, SimClient client, SplittableRandom random, History history, WatchWorkload watch) {
-        this.world = world;
-        this.client = client;
-        this.random = random;
-        this.history = history;
-        this.watch = watch;
+    private static final long LINEARIZABILITY_STEPS = 20_000_000;
+
+    private final History history = new History();
+
+    @Override
+    public void onCreated(World world) {
+        world.clients().forEach(this::offer);
     }
 
-    void create(String key, String value) {
-        write(SimRequests.create(key, value, CreateMode.PERSISTENT), new Operation.Create(key, value));
-    }
-
-    /** Sets the data of a key if it has the expected version, or with {@link Operation#ANY_VERSION} always. */
-    void setData(String key, String value, int version) {
-        write(SimRequests.setData(key, value, version), new Operation.SetData(key, value, version));
-    }
-
-    void delete(String key) {
-        write(SimRequests.delete(key), new Operation.Delete(key, Operation.ANY_VERSION));
-    }
-
-    private void write(Request request, Operation operation) {
-        client.send(new ClientRequest.Write(request), new Recorded(history.ask(client.session(), operation)) {
+    private void offer(SimClient client) {
+        ClientScript script = client.script();
+        KeyRequests keys = new KeyRequests(client, history);
+        if (!client.isReader()) {
+            script.offer(2, (key, value) -> keys.create(path(key), value));
+            script.offer(3, (key, value) -> keys.setData(path(key), value, Operation.ANY_VERSION));
+            script.offer(1, (key, value) -> keys.setData(path(key), value, script.random().nextInt(4)));
+            script.offer(1, (key, value) -> {
+                if (script.random().nextInt(3) == 0) {
+                    keys.delete(path(key));
+                }
+            });
+        }
+        script.offer(2, (key, value) -> keys.get(path(key)));
+        script.listen(new ClientScript.Listener() {
             @Override
-            Answer success(ReplyDecoder reply) throws MalformedBytesException {
-                return request instanceof Request.SetData
-                        ? new Answer.Done(reply.zxid(), null, reply.readStat().version(), reply.zxid())
-                        : Answer.Done.at(reply.zxid());
+            public void onSessionEnded(long session) {
+                // Other servers do not know a local session, so its pending requests may still be applied.
+                if (session != 0 && !LocalSessions.isLocalId(session)) {
+                    history.sessionEnded(session);
+                }
             }
         });
     }
 
-    void get(String key) {
-        int entry = history.ask(client.session(), new Operation.Get(key));
-        if (!world.areReadsLinearizable() || random.nextBoolean()) {
-            client.send(new ClientRequest.Sync(SimRequests.bytes(key)), ReplyHandler.NONE);
-        }
-        client.send(new ClientRequest.GetData(SimRequests.bytes(key), random.nextBoolean()), new Recorded(entry) {
-            @Override
-            Answer success(ReplyDecoder reply) throws MalformedBytesException {
-                String data = reply.readString();
-                Stat stat = reply.readStat();
-                watch.onRead(key, stat.mzxid());
-                return new Answer.Done(reply.zxid(), data, stat.version(), stat.mzxid());
-            }
-        });
+    private static String path(int key) {
+        return "/k" + key;
     }
 
-    /** Records the reply in the history. */
-    private abstract class Recorded implements ReplyHandler {
-        private final int entry;
-
-        Recorded(int entry) {
-            this.entry = entry;
-        }
-
-        abstract Answer success(ReplyDecoder reply) throws MalformedBytesException;
-
-        @Override
-        public void onReply(ReplyDecoder reply) throws MalformedBytesException {
-            history.answer(entry, answer(reply));
-        }
-
-        private Answer answer(ReplyDecoder reply) throws MalformedBytesException {
-            if (reply.error() == 0) {
-                return success(reply);
-            }
-            return reply.error() == ErrorCode.SESSION_EXPIRED.code() || reply.error() == ErrorCode.QUOTA_EXCEEDED.code()
-                    ? new Answer.Unknown()
-                    : new Answer.Refused(reply.zxid(), reason(reply.error()));
-        }
-
-        @Override
-        public void onLost() {
-            history.answer(entry, new Answer.Unknown());
-        }
+    @Override
+    public void onFinished(World world) {
+        check("linearizability", Linearizability.check(history, LINEARIZABILITY_STEPS));
+        check("session guarantees", SessionGuarantees.check(history));
+        world.count("history of keys checked");
     }
 
-    private static Answer.Reason reason(int error) {
-        if (error == ErrorCode.NO_NODE.code()) {
-            return Answer.Reason.NO_NODE;
+    private static void check(String what, Verdict verdict) {
+        if (!verdict.isGood()) {
+            throw new ViolationException(what + ": " + verdict);
         }
-        if (error == ErrorCode.NODE_EXISTS.code()) {
-            return Answer.Reason.NODE_EXISTS;
-        }
-        return error == ErrorCode.BAD_VERSION.code() ? Answer.Reason.BAD_VERSION : Answer.Reason.OTHER;
     }
 }

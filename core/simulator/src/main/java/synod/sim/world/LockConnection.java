@@ -164,8 +164,11 @@ final class LockConnection implements SimConnection {
         key = random.nextLong();
         long sent = clock();
         request(LockOperation.OPEN_SESSION, LockRequest.openSession(LEASE_MILLIS, Bytes.EMPTY), 0, reply -> {
-            session = reply.value();
-            epoch = reply.epoch();
+            if (reply.status() == LockStatus.TOO_MANY) {
+                later(RETRY_NANOS, this::proceed);
+                return;
+            }
+            session = reply.value(); epoch = reply.epoch();
             leaseEnd = sent + (long) (LEASE_NANOS * TRUST);
             proceed();
         });

@@ -25,18 +25,7 @@ final class LockHolder implements LockConnection.Owner {
     private static final int SHORT_WRITES = 4;
     private static final int LONG_WRITES = 40;
 
-    /** Checks the acquisitions and the writes of all holders. */
-    interface Checker {
-        /** A client has acquired the lock. Returns the number of this acquisition. */
-        long onHeld(LockHolder holder, Sequencer sequencer);
-
-        void onReleased(long acquisition);
-
-        /** A write of an acquisition arrives at the resources. */
-        void write(long acquisition, Sequencer sequencer, int fence);
-    }
-
-    private final Checker locks;
+    private final LockLedger locks;
     private final World world;
     private final SplittableRandom random;
     private final LockConnection connection;
@@ -57,7 +46,7 @@ final class LockHolder implements LockConnection.Owner {
     /** The number of the last acquisition, also after its end. */
     private long lastAcquisition;
 
-    LockHolder(Checker locks, World world, SplittableRandom random) {
+    LockHolder(LockLedger locks, World world, SplittableRandom random) {
         this.locks = locks;
         this.world = world;
         this.random = random;
@@ -170,15 +159,17 @@ final class LockHolder implements LockConnection.Owner {
         }
         acquired++;
         sequencer = new Sequencer(LOCK, instance, reply.value(), Mode.EXCLUSIVE);
-        acquisition = locks.onHeld(this, sequencer);
-        lastAcquisition = acquisition;
+        
         try {
             reply.readPath();
             fence = reply.readFence();
         } catch (MalformedBytesException e) {
             throw LockConnection.unreadable(e);
         }
-        if (random.nextInt(12) == 0) {
+        world.count("lock acquired");
+ acquisition = locks.onHeld(this, sequencer, fence);
+ lastAcquisition = acquisition;
+ if (random.nextInt(12) == 0) {
             connection.pause(random.nextLong(8_000 * MILLISECOND));
         }
         // Half of the holders may keep the lock for longer than a lease, so that the master must extend it.
@@ -195,7 +186,7 @@ final class LockHolder implements LockConnection.Owner {
         }
         if (connection.isSafe()) {
             long pause = random.nextInt(5) == 0 ? random.nextLong(15_000 * MILLISECOND) : connection.delay();
-            world.timeline().after(pause, () -> locks.write(holder, proof, version));
+            world.timeline().after(pause, () -> world.count(locks.write(holder, proof, version) ? "fenced write accepted" : "fenced write refused"));
         }
         world.timeline().after(random.nextLong(300 * MILLISECOND), () -> {
             if (acquisition == holder && (left > 0 || connection.isPaused())) {

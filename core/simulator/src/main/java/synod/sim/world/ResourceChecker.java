@@ -3,7 +3,7 @@ package synod.sim.world;
 import synod.replica.Replica;
 import synod.replica.log.OrderedLog;
 
-/** Checks after each turn that one incarnation of a node neither spins nor exceeds the memory of its log. */
+/** Checks after each turn that one incarnation of a node neither spins nor exceeds the memory for its log and for unread replies. */
 final class ResourceChecker {
     /** Each part of the log may exceed its limit by one message, and elections do not wait for memory. */
     private static final int SPARE_BYTES = 4_096;
@@ -14,18 +14,26 @@ final class ResourceChecker {
     /** A node must load the journal that it finds, for example after the loss of its newest snapshot. */
     private final long bytesAtStart;
 
-    private long overdue;
+    private final long spareBytes;
+ private long overdue;
     private int overdueTurns;
 
-    ResourceChecker(Replica replica) {
+    ResourceChecker(Replica replica, int longestValueBytes) {
+ this.spareBytes = Math.max(SPARE_BYTES, 2L * longestValueBytes);
         this.bytesAtStart = replica.log().memoryBytes();
     }
 
     void onTurn(SimNode node, Replica replica) {
         OrderedLog log = replica.log();
-        if (log.memoryBytes() > Math.max(bytesAtStart, log.maxMemoryBytes()) + SPARE_BYTES) {
+        
+        if (log.memoryBytes() > Math.max(bytesAtStart, log.maxMemoryBytes()) + spareBytes) {
             throw new ViolationException("the log of " + node + " occupies " + log.memoryBytes()
                     + " bytes, and its limit is " + log.maxMemoryBytes());
+        }
+        // The sockets count these bytes, not the node.
+        long unread = node.backlog().bytes();
+        if (unread > 0 && unread > replica.figures().memory().replies().limitBytes()) {
+            throw new ViolationException(unread + " bytes wait for the clients of " + node + ", which is above its limit");
         }
         // A node with work returns the present time. A deadline that stays in the past makes the event loop spin.
         long deadline = replica.deadline();

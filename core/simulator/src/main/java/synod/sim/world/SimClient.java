@@ -1,17 +1,14 @@
 package synod.sim.world;
 
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import synod.check.History;
-import synod.check.Operation;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
-import synod.service.zookeeper.session.LocalSessions;
-import synod.tree.CreateMode;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ConnectReply;
 import synod.wire.zookeeper.ConnectRequest;
@@ -27,7 +24,7 @@ final class SimClient implements SimConnection {
     private static final long MILLISECOND = 1_000_000L;
     private static final long CONNECT_TIMEOUT_NANOS = 2_000 * MILLISECOND;
     private static final int MAX_PENDING = 4;
-    private static final int KEYS = 4;
+    
 
     /** Request without a reply. */
     private record Call(int xid, ClientRequest request, ReplyHandler handler) {}
@@ -35,18 +32,17 @@ final class SimClient implements SimConnection {
     private final World world;
     private final int number;
     private final SplittableRandom random;
-    private final History history;
-    private final WatchWorkload watch;
-    private final KeyWorkload keys;
-    private final CounterWorkload counter;
-    private final ContainerWorkload container;
+    private final ClientScript script;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
 
-    private @Nullable SimNode server;
+    private List<SimNode> servers;
+ private @Nullable SimNode server;
     private long connection;
     private boolean isConnected;
-    private long connectedAt;
-    private long lastReceivedAt;
+    
+/** The time of the last frame from the server, or of the connect request. */
+private long lastReceivedAt;
+
     private long lastSentAt;
     private long lastArrivalAt;
     private long session;
@@ -54,8 +50,7 @@ final class SimClient implements SimConnection {
     private int timeoutMillis;
     private long lastZxid;
     private int lastXid;
-    private int values;
-    private boolean hasEphemeral;
+    
     private boolean isStopped;
 
     /** Number of answered writes in the second phase of the run. */
@@ -64,15 +59,26 @@ final class SimClient implements SimConnection {
     /** Number of replies, including those to connect requests. */
     private int answers;
 
-    SimClient(World world, int number, SplittableRandom random, History history) {
+    SimClient(World world, int number, SplittableRandom random) {
         this.world = world;
         this.number = number;
         this.random = random;
-        this.history = history;
-        this.watch = new WatchWorkload(world, this, number % 4 == 1);
-        this.keys = new KeyWorkload(world, this, random, history, watch);
-        this.counter = new CounterWorkload(this, number);
-        this.container = new ContainerWorkload(this, number);
+        this.script = new ClientScript(number, random);
+        this.servers = world.nodes();
+    }
+
+    ClientScript script() {
+        return script;
+    }
+
+    /** Replaces the connect string, from the next connection on. */
+    void useServers(List<SimNode> others) {
+        servers = others;
+    }
+
+    /** Returns true if all reads are known to be linearizable, not only those after a sync. */
+    boolean areReadsLinearizable() {
+        return world.areReadsLinearizable() && world.nodes().contains(server);
     }
 
     @Override
@@ -136,7 +142,7 @@ final class SimClient implements SimConnection {
             return;
         }
         if (!isConnected) {
-            if (world.now() - connectedAt > CONNECT_TIMEOUT_NANOS) {
+            if (world.now() - lastReceivedAt > CONNECT_TIMEOUT_NANOS) {
                 disconnect("no reply to the connect request");
             }
             return;
@@ -150,22 +156,21 @@ final class SimClient implements SimConnection {
             send(new ClientRequest.Ping(), ReplyHandler.NONE);
         }
         if (!isStopped && calls.size() < MAX_PENDING) {
-            sendRandomRequest();
-        }
+            script.sendRandomRequest(); }
         if (!isStopped && random.nextInt(400) == 0) {
             disconnect("random change of the server");
         }
     }
 
     private void connect() {
-        SimNode node = world.nodes().get(random.nextInt(world.nodes().size()));
+        SimNode node = servers.get(random.nextInt(servers.size()));
         connection = world.nextConnection();
         if (!node.connect(this)) {
             return;
         }
         server = node;
         isConnected = false;
-        connectedAt = world.now();
+        lastReceivedAt = world.now();
         ByteWriter out = new ByteWriter(64);
         int wantedMillis = 2_000 + 500 * (number % 4);
         RequestEncoder.connect(out, new ConnectRequest(0, lastZxid, wantedMillis, session, password, false, true));
@@ -184,43 +189,6 @@ final class SimClient implements SimConnection {
                     to.frame(over, frame);
                 }
             });
-        }
-    }
-
-    private void sendRandomRequest() {
-        String key = "/k" + random.nextInt(KEYS);
-        String value = "c" + number + "v" + values++;
-        switch (isReader() ? 7 + random.nextInt(2) : random.nextInt(14)) {
-            case 0, 1 -> keys.create(key, value);
-            case 2, 3, 4 -> keys.setData(key, value, Operation.ANY_VERSION);
-            case 5 -> keys.setData(key, value, random.nextInt(4));
-            case 6 -> {
-                if (random.nextInt(3) == 0) {
-                    keys.delete(key);
-                }
-            }
-            case 7, 8 -> keys.get(key);
-            case 9 -> counter.run();
-            case 10 -> createEphemeral();
-            case 11 -> container.run();
-            case 12 -> {
-                long ttlMillis = 1L + random.nextInt(1_500);
-                ClientRequest create = new ClientRequest.Write(
-                        SimRequests.create("/t" + number, "", CreateMode.PERSISTENT_WITH_TTL, ttlMillis));
-                send(create, ReplyHandler.NONE);
-            }
-            default -> {
-                boolean isWatching = random.nextInt(4) == 0;
-                send(new ClientRequest.GetChildren(SimRequests.bytes("/"), isWatching, false), ReplyHandler.NONE);
-            }
-        }
-    }
-
-    private void createEphemeral() {
-        if (!hasEphemeral) {
-            hasEphemeral = true;
-            String path = "/e" + Long.toHexString(session);
-            send(new ClientRequest.Write(SimRequests.create(path, "", CreateMode.EPHEMERAL)), ReplyHandler.NONE);
         }
     }
 
@@ -309,23 +277,17 @@ final class SimClient implements SimConnection {
         session = reply.sessionId();
         password = reply.password().compact();
         timeoutMillis = reply.timeoutMillis();
-        watch.onConnected(lastZxid);
+        script.report(listener -> listener.onConnected(lastZxid));
     }
 
     private void onSessionEnded() {
         world.count("session ended");
         world.checker().onSessionRefused(session);
-        // Other servers do not know a local session, so its pending requests may still be applied.
-        if (LocalSessions.isLocalId(session)) {
-            container.abandon();
-        } else if (session != 0) {
-            history.sessionEnded(session);
-        }
-        session = 0;
+        script.report(listener -> listener.onSessionEnded(session));
+ session = 0;
         password = Bytes.EMPTY;
         lastZxid = 0;
-        watch.onSessionEnded();
-        hasEphemeral = false;
+        
         disconnect("the session has ended");
     }
 
@@ -336,7 +298,8 @@ final class SimClient implements SimConnection {
         long zxid = in.zxid();
         int error = in.error();
         if (xid == Xid.NOTIFICATION) {
-            watch.onEvent(zxid, in.readEvent().path());
+            String path = in.readEvent().path();
+ script.report(listener -> listener.onEvent(zxid, path));
             return;
         }
         if (xid == Xid.PING) {

@@ -159,9 +159,9 @@ final class SimNode implements Ports {
         turnPlanned = false;
         inbox.clear();
         applyDiskFaults();
-        ReplicaSettings installed = world.variant.settings(this, settings);
+        ReplicaSettings installed = world.workloads.settings(this, settings);
         levels = installed.upgrade().levels();
-        ReplicaStart loader = new ReplicaStart(installed, world.variant.services(installed));
+        ReplicaStart loader = new ReplicaStart(installed, world.workloads.services(installed));
         try {
             JournalSettings journal = world.settings().tiny() ? JournalSettings.tiny() : world.journalSettings();
             NodeStorage opened = NodeStorage.open(disk, disk, journal, loader);
@@ -249,7 +249,7 @@ final class SimNode implements Ports {
             disk.crash(style);
         }
         world.checker().onEnded(this);
-        world.variant.onEnded(this, style);
+        world.workloads.onEnded(this, style);
         List<SimConnection> gone = new ArrayList<>();
         clients.forEach(gone::add);
         clients.clear();
@@ -433,7 +433,7 @@ final class SimNode implements Ports {
     /** The data needs another release. */
     private void refuse(UnusableStateException why) {
         world.trace(id, "stops: " + why.getMessage());
-        world.variant.onRefused(this, String.valueOf(why.getMessage()));
+        world.workloads.onRefused(this, String.valueOf(why.getMessage()));
         world.planRestart(this);
     }
 
@@ -575,12 +575,12 @@ final class SimNode implements Ports {
 
     @Override
     public ReplyBacklog backlog() {
-        return world.variant.backlog(this);
+        return world.workloads.backlog(this);
     }
 
     @Override
     public @Nullable MirrorPort mirrors() {
-        return world.variant.mirrors(this);
+        return world.workloads.mirrors(this);
     }
 
     @Override

@@ -26,7 +26,7 @@ import synod.sim.disk.CrashStyle;
 import synod.tree.Paths;
 
 /** One ensemble that can be a source and a mirror. Its mirror has the name of the source. */
-final class Site implements WorldVariant {
+final class Site implements Workload {
     final Sites sites;
     final String name;
     final World world;
@@ -40,11 +40,13 @@ final class Site implements WorldVariant {
 
     private final List<SiteServer> servers = new ArrayList<>();
 
-    Site(Sites sites, String name, WorldSettings settings, MirrorSettings limits, @Nullable Consumer<String> trace) {
+    Site(Sites sites, String name, WorldSettings settings, MirrorSettings limits, List<Workload> others, @Nullable Consumer<String> trace) {
         this.sites = sites;
         this.name = name;
         this.limits = limits;
-        this.world = new World(settings, sites.random.nextLong(), trace, this, sites.timeline);
+        List<Workload> workloads = new ArrayList<>(List.of(this));
+ workloads.addAll(others);
+ this.world = new World(settings, sites.random.nextLong(), trace, workloads, sites.timeline);
         world.nodes().forEach(node -> servers.add(new SiteServer(this, node, sites.random.split())));
     }
 
@@ -82,9 +84,13 @@ final class Site implements WorldVariant {
 
     /** Returns the settings of a mirror of this ensemble. */
     MirrorConfig config(PathFilter filter, String under, long delayMillis, boolean isSemiSync) {
+        return config(filter, under, delayMillis, isSemiSync, MirrorConfig.Serve.ALL);
+    }
+
+    /** Returns the settings of a mirror of this ensemble that serves only some clients. */
+    MirrorConfig config(PathFilter filter, String under, long delayMillis, boolean isSemiSync, MirrorConfig.Serve serve) {
         List<String> addresses = servers.stream().map(SiteServer::toString).toList();
-        return new MirrorConfig(
-                name, addresses, "", false, filter, Paths.of(under), delayMillis, MirrorConfig.Serve.ALL, isSemiSync);
+        return new MirrorConfig(name, addresses, "", false, filter, Paths.of(under), delayMillis, serve, isSemiSync);
     }
 
     /** Gives an operator's request to the leader, and waits. Returns the refusal, or an empty text. */

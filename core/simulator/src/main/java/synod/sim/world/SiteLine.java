@@ -95,6 +95,12 @@ final class SiteLine {
         MirrorLink receiver;
 
         long lastArrival;
+
+        /** The bytes that were sent and have not arrived, and the longest message so far. */
+        long waitingBytes;
+
+        int longestBytes;
+
         boolean isClosed;
         boolean isBroken;
 
@@ -115,12 +121,24 @@ final class SiteLine {
             if (encoded != null) {
                 bytes += encoded.length();
                 server.site.world.mix(other.server.node.id.value(), encoded.length());
-                carry(() -> other.receive(encoded));
+                onWritten(encoded.length());
+                carry(() -> {
+                    waitingBytes -= encoded.length();
+                    other.receive(encoded);
+                });
             }
         }
 
-        @Override
-        public void close(String reason) {
+        /** A window counts only batches, and the last one may exceed it. As much again is left for the other messages. */
+        private void onWritten(int length) {
+            waitingBytes += length;
+            longestBytes = Math.max(longestBytes, length);
+            if (waitingBytes > 2L * (server.site.limits.windowBytes() + longestBytes)) {
+                throw new ViolationException(waitingBytes + " bytes wait for the connection from " + server + " to " + other.server);
+            }
+        }
+
+        @Override public void close(String reason) {
             if (!isClosed) {
                 isClosed = true;
                 carry(() -> other.onClosed(reason));

@@ -33,12 +33,23 @@ final class Sites {
 
     /** Starts an ensemble, and waits until it is formed. The ensembles are named a, b, c and so on. */
     Site add(WorldSettings settings, MirrorSettings limits) {
-        String name = String.valueOf((char) ('a' + all.size()));
-        Consumer<String> out = trace;
-        Site site = new Site(this, name, settings, limits, out == null ? null : text -> out.accept(name + text));
-        all.add(site);
+        return add(settings, limits, List.of());
+    }
+
+    /** Starts an ensemble with further workloads. The caller tells them when to begin. */
+    Site add(WorldSettings settings, MirrorSettings limits, List<Workload> workloads) {
+        Site site = create(settings, limits, workloads);
         site.world.nodes().forEach(SimNode::start);
         site.world.form();
+        return site;
+    }
+
+    /** Creates an ensemble, but does not start it. */
+    Site create(WorldSettings settings, MirrorSettings limits, List<Workload> workloads) {
+        String name = String.valueOf((char) ('a' + all.size()));
+        Consumer<String> out = trace;
+        Site site = new Site(this, name, settings, limits, workloads, out == null ? null : text -> out.accept(name + text));
+        all.add(site);
         return site;
     }
 
@@ -73,7 +84,7 @@ final class Sites {
         long operations = 0;
         long fingerprint = 0;
         for (Site site : all) {
-            WorldResult part = site.world.result();
+            WorldResult part = site.world.result(failure);
             part.effects().forEach((effect, count) -> effects.merge(effect, count, Integer::sum));
             operations += part.operations();
             fingerprint = 31 * fingerprint + part.fingerprint();

@@ -5,6 +5,12 @@ import synod.sim.time.EventQueue;
 /** Virtual time and the queue of future events. */
 final class Timeline {
     private final EventQueue queue = new EventQueue();
+    private long connections;
+
+    /** Returns a number for a connection. A client can move between the ensembles that share this time. */
+    long nextConnection() {
+        return ++connections;
+    }
 
     /** Returns the virtual time in nanoseconds since the start of the run. */
     long now() {

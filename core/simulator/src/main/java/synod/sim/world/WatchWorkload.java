@@ -1,80 +1,34 @@
 package synod.sim.world;
 
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import synod.tree.RearmedWatches;
 import synod.wire.zookeeper.ClientRequest;
 
-/**
- * Checks the events of a persistent recursive watch on the root. If a read returns a change, the client must have received the
- * event of this change before, unless the server reported that events were missed.
- */
-final class WatchWorkload {
-    private static final String ROOT = "/";
+/** Every fourth client watches the whole tree. {@link RootWatch} compares its events with its reads. */
+public final class WatchWorkload implements Workload {
 
-    private final World world;
-    private final SimClient client;
-    private final boolean isWatching;
+    private final boolean addsReads;
 
-    /** The zxid from which on the watch reports all changes; -1 if there is no watch. */
-    private long watchedSince = -1;
-
-    /** Changes up to this zxid may be without an event, because the server reported missed events. */
-    private long missedUpTo;
-
-    /** The zxid of the last event for each path. */
-    private final Map<String, Long> reported = new TreeMap<>();
-
-    /** @param isWatching false if the client sets no such watch; then nothing is checked */
-    WatchWorkload(World world, SimClient client, boolean isWatching) {
-        this.world = world;
-        this.client = client;
-        this.isWatching = isWatching;
+    /** @param addsReads true if the watchers also read the znodes of {@link SessionWorkload}, and not only the keys */
+    public WatchWorkload(boolean addsReads) {
+        this.addsReads = addsReads;
     }
 
-    /** Sets the watch after a new connection. */
-    void onConnected(long lastZxid) {
-        if (!isWatching) {
-            return;
-        }
-        if (watchedSince < 0) {
-            client.send(
-                    new ClientRequest.AddWatch(SimRequests.bytes(ROOT), true), reply -> watchedSince = reply.zxid());
-            return;
-        }
-        RearmedWatches watches =
-                new RearmedWatches(List.of(), List.of(), List.of(), List.of(), List.of(SimRequests.bytes(ROOT)));
-        // Events that were missed before this reply will not be sent any more.
-        client.send(
-                new ClientRequest.SetWatches(lastZxid, watches, false),
-                reply -> missedUpTo = missedUpTo == Long.MAX_VALUE ? reply.zxid() : missedUpTo);
-    }
-
-    void onSessionEnded() {
-        watchedSince = -1;
-        reported.clear();
-        missedUpTo = 0;
-    }
-
-    /** Handles an event. An event for the root without a zxid reports that the client has missed events. */
-    void onEvent(long zxid, String path) {
-        world.count("watch event");
-        if (zxid >= 0) {
-            reported.merge(path, zxid, Math::max);
-        } else if (isWatching && path.equals(ROOT)) {
-            world.count("missed events reported");
-            missedUpTo = Long.MAX_VALUE;
+    @Override
+    public void onCreated(World world) {
+        for (SimClient client : world.clients()) {
+            boolean isWatching = client.script().number() % 4 == 1;
+            client.script().listen(new RootWatch(world, client, isWatching));
+            if (isWatching && addsReads) {
+                client.script().offer(3, (key, value) -> read(client, SessionWorkload.shortLived(key)));
+            }
         }
     }
 
-    /** Checks a read that returned a change with this zxid. */
-    void onRead(String path, long mzxid) {
-        long last = reported.getOrDefault(path, 0L);
-        if (watchedSince >= 0 && mzxid > watchedSince && mzxid > missedUpTo && last < mzxid) {
-            throw new ViolationException(client + " reads " + path + " with zxid " + Long.toHexString(mzxid)
-                    + " before the event of this change. Its watch is set since " + Long.toHexString(watchedSince)
-                    + ", and the last event for this path has zxid " + Long.toHexString(last));
-        }
+    private static void read(SimClient client, String path) {
+        client.send(new ClientRequest.Exists(SimRequests.bytes(path), false), reply -> {
+            if (reply.error() == 0) {
+                long mzxid = reply.readStat().mzxid();
+                client.script().report(listener -> listener.onRead(path, mzxid));
+            }
+        });
     }
 }

@@ -7,13 +7,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import synod.check.History;
-import synod.check.Linearizability;
-import synod.check.SessionGuarantees;
-import synod.check.Verdict;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
@@ -36,7 +33,7 @@ final class World {
 
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
-    private static final long LINEARIZABILITY_STEPS = 20_000_000;
+    
 
     /** Seeds a separate random stream for local sessions, so that this option does not change the rest of a run. */
     private static final long LOCAL_SESSIONS = 0x10ca1L;
@@ -49,7 +46,7 @@ final class World {
     private final WorldSettings settings;
     private final long seed;
     private final @Nullable Consumer<String> trace;
-    final WorldVariant variant;
+    final Workloads workloads;
 
     /** The first members. */
     private final Membership membership;
@@ -59,27 +56,22 @@ final class World {
     private final SplittableRandom clientRandom;
     private final Timeline timeline;
     private final WorldChecker checker = new WorldChecker(this);
-    private final History history = new History();
-    private final int voters;
+    
     private final ReadMode reads;
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
-    private final TreeMap<String, Integer> effects = new TreeMap<>();
+    private final Tally tally = new Tally();
     private final TreeMap<NodeId, Long> fetched = new TreeMap<>();
     private final SimNetwork network;
     private final boolean mayLoseDisks;
-    private final boolean localSessions;
+    
     private FaultPlan plan;
     /** True in the first phase, in which faults occur. */
     private boolean hasFaults = true;
 
-    private long connections;
-    private long operations;
-    private long fingerprint;
-    private @Nullable String failure;
+    
 
-    World(WorldSettings settings, long seed, @Nullable Consumer<String> trace, WorldVariant variant) {
-        this(settings, seed, trace, variant, new Timeline());
+    World(WorldSettings settings, long seed, @Nullable Consumer<String> trace, List<? extends Workload> workloads) { this(settings, seed, trace, workloads, new Timeline());
     }
 
     /** Creates one of several ensembles that share their time. */
@@ -87,27 +79,29 @@ final class World {
             WorldSettings settings,
             long seed,
             @Nullable Consumer<String> trace,
-            WorldVariant variant,
-            Timeline timeline) {
+            List<? extends Workload> workloads, Timeline timeline) {
         this.timeline = timeline;
         this.settings = settings;
         this.seed = seed;
         this.trace = trace;
-        this.variant = variant;
+        this.workloads = new Workloads(workloads);
         SplittableRandom root = new SplittableRandom(seed);
         SplittableRandom networkRandom = root.split();
         this.faultsRandom = root.split();
         this.diskRandom = root.split();
         this.clientRandom = root.split();
         SplittableRandom nodesRandom = root.split();
-        this.voters = settings.nodes() > 0 ? settings.nodes() : new int[] {1, 3, 3, 3, 5, 5}[root.nextInt(6)];
+        int voters = settings.nodes() > 0 ? settings.nodes() : new int[] {1, 3, 3, 3, 5, 5}[root.nextInt(6)];
         int observers = settings.nodes() > 0 ? 0 : Math.max(0, root.nextInt(6) - 3);
         int count = voters + observers;
         this.reads = List.of(ReadMode.LOCAL, ReadMode.LEASE, ReadMode.QUORUM).get(root.nextInt(3));
         this.plan = settings.faults() ? FaultPlan.draw(faultsRandom, voters) : FaultPlan.none();
         this.mayLoseDisks = plan.badDisks() > 0;
         SplittableRandom sessionsRandom = new SplittableRandom(seed ^ LOCAL_SESSIONS);
-        this.localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0;
+        boolean localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0;
+        if (localSessions) {
+            count("local sessions");
+        }
         SessionRules sessions =
                 new SessionRules(localSessions, sessionsRandom.nextInt(4) > 0, SessionRules.NEVER, KEPT_CHANGES);
         this.network = new SimNetwork(this, networkRandom, count);
@@ -126,8 +120,9 @@ final class World {
                     i <= plan.badDisks()));
         }
         for (int i = 0; i < settings.clients(); i++) {
-            clients.add(new SimClient(this, i, clientRandom.split(), history));
-        }
+            clients.add(new SimClient(this, i, clientRandom.split()));
+}
+ this.workloads.forEach(workload -> workload.onCreated(this));
     }
 
     /** Returns the members. The voters have the lowest numbers, and the observers follow. */
@@ -143,7 +138,7 @@ final class World {
     // ---- for the nodes, clients and checkers
 
     boolean isVoter(NodeId node) {
-        return node.value() <= voters;
+        return node.value() <= voters();
     }
 
     /** Returns the first members. */
@@ -151,8 +146,7 @@ final class World {
         return membership;
     }
 
-    int voters() {
-        return voters;
+    int voters() { return membership.voters().size();
     }
 
     /** Returns true if all reads are linearizable, not only those after a sync. */
@@ -201,24 +195,24 @@ final class World {
     }
 
     long nextConnection() {
-        return ++connections;
+        return timeline.nextConnection();
     }
 
     void onOperation() {
-        operations++;
+        tally.operations++;
     }
 
     void count(String effect) {
-        effects.merge(effect, 1, Integer::sum);
+        tally.effects.merge(effect, 1, Integer::sum);
     }
 
     int countOf(String effect) {
-        return effects.getOrDefault(effect, 0);
+        return tally.effects.getOrDefault(effect, 0);
     }
 
     /** Adds two numbers and the current time to the fingerprint. Texts stay out of it, so that they can be reworded. */
     void mix(long one, long other) {
-        fingerprint = (fingerprint ^ one ^ (now() << 1)) * 0x9E3779B97F4A7C15L + other;
+        tally.fingerprint = (tally.fingerprint ^ one ^ (now() << 1)) * 0x9E3779B97F4A7C15L + other;
     }
 
     void trace(@Nullable NodeId node, String what) {
@@ -236,7 +230,7 @@ final class World {
             return;
         }
         trace(node.id, note.toString());
-        variant.onNote(node, note);
+        workloads.forEach(workload -> workload.onNote(node, note));
         if (note instanceof ConsensusNote ofLog) {
             onConsensusNote(node, ofLog);
         } else if (note instanceof ClientNote.SessionExpired) {
@@ -251,7 +245,7 @@ final class World {
     private void onConsensusNote(SimNode node, ConsensusNote note) {
         switch (note.kind()) {
             case ELECTED -> {
-                if (!isVoter(node.id) && !variant.changesMembers()) {
+                if (!isVoter(node.id) && !workloads.changesMembers()) {
                     throw new ViolationException(node + " leads, but is not a voter");
                 }
                 count("election");
@@ -359,27 +353,10 @@ final class World {
     // ---- the run
 
     WorldResult run() {
-        trace(null, voters + " voters, " + (nodes.size() - voters) + " observers, " + plan);
+        trace(null, voters() + " voters, " + (nodes.size() - voters()) + " observers, " + plan);
+        String failure = null;
         try {
-            if (nodes.size() > voters) {
-                count("observer");
-            }
-            count("reads " + reads);
-            if (localSessions) {
-                count("local sessions");
-            }
-            nodes.forEach(SimNode::start);
-            clients.forEach(SimClient::start);
-            form();
-            variant.onFormed(this);
-            planFaults();
-            runUntil(now() + settings.safetyNanos());
-            int badDisks = plan.badDisks();
-            endFaults();
-            variant.onHealed(this);
-            new HealthyPhase(this, badDisks, faultsRandom).run();
-            check("linearizability", Linearizability.check(history, LINEARIZABILITY_STEPS));
-            check("session guarantees", SessionGuarantees.check(history));
+            runPhases();
         } catch (ViolationException | InvariantViolationException broken) {
             failure = String.valueOf(broken.getMessage());
         } catch (RuntimeException unexpected) {
@@ -389,12 +366,42 @@ final class World {
         if (failure != null) {
             trace(null, "FAILURE: " + failure);
         }
-        return result();
+        return result(failure);
     }
 
-    WorldResult result() {
-        SortedMap<String, Integer> counted = new TreeMap<>(effects);
-        return new WorldResult(seed, failure, now(), timeline.events(), operations, counted, fingerprint);
+    private void runPhases() {
+        if (nodes.size() > voters()) {
+            count("observer");
+        }
+        count("reads " + reads);
+        nodes.forEach(SimNode::start);
+        clients.forEach(SimClient::start);
+        form();
+        workloads.forEach(workload -> workload.onFormed(this));
+        planFaults();
+        runUntil(now() + settings.safetyNanos());
+        int badDisks = plan.badDisks();
+        endFaults();
+        workloads.forEach(workload -> workload.onFaultsEnded(this));
+        workloads.forEach(workload -> workload.onHealed(this));
+        new HealthyPhase(this, badDisks, faultsRandom).run();
+        workloads.forEach(workload -> workload.onFinished(this));
+    }
+
+    WorldResult result(@Nullable String failure) {
+        SortedMap<String, Integer> counted = new TreeMap<>(tally.effects);
+        return new WorldResult(seed, failure, now(), timeline.events(), tally.operations, counted, tally.fingerprint);
+    }
+
+    /** Runs until a condition is true, and fails after the time limit. */
+    void await(String what, long limitNanos, BooleanSupplier condition) {
+        long end = now() + limitNanos;
+        while (!condition.getAsBoolean()) {
+            if (now() >= end) {
+                throw new ViolationException("not within " + limitNanos / SECOND + " s after the faults: " + what);
+            }
+            runUntil(now() + SECOND / 10);
+        }
     }
 
     void endFaults() {
@@ -573,9 +580,5 @@ final class World {
                 faultsRandom.nextLong(SECOND, 6 * SECOND), () -> node.disk().capacity(Long.MAX_VALUE));
     }
 
-    private static void check(String what, Verdict verdict) {
-        if (!verdict.isGood()) {
-            throw new ViolationException(what + ": " + verdict);
-        }
-    }
+    
 }

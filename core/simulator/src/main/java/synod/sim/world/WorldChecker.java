@@ -96,7 +96,8 @@ final class WorldChecker {
 
     void onStarted(SimNode node, NodeStorage opened) {
         if (!node.mayLoseDisk() && !opened.damagedSnapshots().isEmpty()) {
-            world.variant.onDamagedSnapshots(node, opened.damagedSnapshots().toString());
+            String findings = opened.damagedSnapshots().toString();
+ world.workloads.forEach(workload -> workload.onDamagedSnapshots(node, findings));
         }
         // Records without an fsync may have survived. All records that the journal found are durable now.
         onForced(node, opened.journal().lastPosition());
@@ -110,7 +111,7 @@ final class WorldChecker {
         Replica replica = node.replica();
         if (replica != null) {
             watched.applied = Math.min(watched.applied, replica.status().appliedSlot());
-            watched.resources = new ResourceChecker(replica);
+            watched.resources = new ResourceChecker(replica, world.workloads.longestValueBytes());
         }
     }
 
@@ -215,13 +216,13 @@ final class WorldChecker {
         if (turns % TURNS_PER_SESSION_CHECK == 0) {
             checkEphemerals(node, replica);
         }
-        world.variant.onTurn(node, replica);
+        world.workloads.forEach(workload -> workload.onTurn(node, replica));
     }
 
     /** Checks that a majority of the disks has all applied slots when a node replies to a client. */
     void onReply(SimNode node, Replica replica) {
         long slot = replica.appliedSlot();
-        if (world.mayLoseDisks() || world.variant.changesMembers()) {
+        if (world.mayLoseDisks() || world.workloads.changesMembers()) {
             // Chosen values may be lost from some disks. The simulation of the log checks the quorums of changing
             // members.
             return;
@@ -244,7 +245,7 @@ final class WorldChecker {
 
     private void checkEphemerals(SimNode node, Replica replica) {
         for (long owner : replica.tree().ephemeralOwners()) {
-            if (!replica.sessions().contains(owner) && world.variant.needsSession(replica, owner)) {
+            if (!replica.sessions().contains(owner) && world.workloads.needsSession(replica, owner)) {
                 throw new ViolationException(node + " has an ephemeral znode of session " + Long.toHexString(owner)
                         + ", which does not exist");
             }

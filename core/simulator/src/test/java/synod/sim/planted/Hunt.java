@@ -16,12 +16,12 @@ import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
 import synod.sim.transactions.BankWorld;
-import synod.sim.world.LockWorld;
-import synod.sim.world.MemoryWorld;
+import synod.sim.world.LockWorkload;
+import synod.sim.world.OverloadWorkload;
 import synod.sim.world.MirrorScripts;
 import synod.sim.world.MirrorWorld;
 import synod.sim.world.MixedLevelWorld;
-import synod.sim.world.RegistryWorld;
+import synod.sim.world.RegistryWorkload;
 import synod.sim.world.SiteLockWorld;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldRun;
@@ -43,7 +43,7 @@ public final class Hunt {
 
     /** Simulates whole replicas with clients of the outcome registry. Returns the first error, or null. */
     public static @Nullable String registry(long seed) {
-        return RegistryWorld.run(seed, 0, null).failure();
+        return RegistryWorkload.run(seed, 0, null).failure();
     }
 
     /** Simulates an ensemble of whole replicas. Returns the first error, or null. */
@@ -55,7 +55,7 @@ public final class Hunt {
 
     /** Simulates whole replicas with little memory and greedy clients. Returns the first error, or null. */
     public static @Nullable String memory(long seed) {
-        return MemoryWorld.run(seed, 0, null).failure();
+        return OverloadWorkload.run(seed, 0, null).failure();
     }
 
     /** Simulates a rolling upgrade. Returns the first error, or null. */
@@ -65,7 +65,7 @@ public final class Hunt {
 
     /** Simulates clients that share a fenced resource by means of a lock. Returns the first error, or null. */
     public static @Nullable String locks(long seed) {
-        return LockWorld.run(seed, 0, null).failure();
+        return LockWorkload.run(seed, 0, null).failure();
     }
 
     /** Simulates a source and its mirror, mostly with one server each, which is faster. Returns the first error, or null. */

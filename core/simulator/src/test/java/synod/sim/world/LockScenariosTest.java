@@ -102,7 +102,7 @@ final class LockScenariosTest {
     }
 
     private static void play(Consumer<Cell> scenario) {
-        WorldVariant variant = new WorldVariant() {
+        Workload variant = new Workload() {
             @Override
             public void onFormed(World world) {
                 Contender holder = new Contender(world);
@@ -113,7 +113,7 @@ final class LockScenariosTest {
             }
         };
         WorldSettings settings = new WorldSettings(3, 0, 0, 60 * SECOND, 1, false, true);
-        assertThat(new World(settings, 1, null, variant).run().failure()).isNull();
+        assertThat(WorldRun.run(settings, 1, null, variant).failure()).isNull();
     }
 
     /** Acceptance test 5. */

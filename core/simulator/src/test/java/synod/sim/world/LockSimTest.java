@@ -36,7 +36,7 @@ final class LockSimTest {
         for (long seed = 1;
                 seed <= WORLDS || (seed <= MAX_WORLDS && !totals.keySet().containsAll(EFFECTS));
                 seed++) {
-            WorldResult result = LockWorld.run(seed, 0, null);
+            WorldResult result = LockWorkload.run(seed, 0, null);
             result.effects().forEach((effect, count) -> totals.merge(effect, count, Integer::sum));
             if (!result.isGood()) {
                 failures.add("bin/synod sim locks --seed " + seed + ": " + result.failure());

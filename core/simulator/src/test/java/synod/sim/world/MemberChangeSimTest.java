@@ -17,7 +17,7 @@ final class MemberChangeSimTest {
         List<String> failures = new ArrayList<>();
         int requested = 0;
         for (long seed = 1; seed <= WORLDS; seed++) {
-            WorldResult result = MemberChangeWorld.run(seed, null);
+            WorldResult result = MemberWorkload.run(seed, null);
             requested += result.effects().containsKey("member change requested") ? 1 : 0;
             if (!result.isGood()) {
                 failures.add("seed " + seed + ": " + result.failure());

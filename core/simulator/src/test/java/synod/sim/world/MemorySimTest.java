@@ -18,7 +18,7 @@ final class MemorySimTest {
         List<String> failures = new ArrayList<>();
         TreeSet<String> effects = new TreeSet<>();
         for (long seed = 1; seed <= WORLDS; seed++) {
-            WorldResult result = MemoryWorld.run(seed, 0, null);
+            WorldResult result = OverloadWorkload.run(seed, 0, null);
             effects.addAll(result.effects().keySet());
             if (!result.isGood()) {
                 failures.add("bin/synod sim memory --seed " + seed + "   # " + result.failure());

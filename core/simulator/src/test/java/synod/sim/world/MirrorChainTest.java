@@ -48,7 +48,7 @@ final class MirrorChainTest {
         assertThat(last.operate((tasks, then) -> tasks.promote("b", then))).isEmpty();
         pair.sites.await("the promotion ends", () -> last.isIn(MirrorPhase.FINISHED, pair.mirror));
         assertThat(view(last).znodes()).containsKeys("/a", "/b");
-        assertThat(last.world.result().effects()).containsEntry("copy completed", 1);
+        assertThat(last.world.countOf("copy completed")).isEqualTo(1);
     }
 
     @ParameterizedTest

@@ -2,7 +2,6 @@ package synod.sim.world;
 
 import static synod.sim.world.Sites.SECOND;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -10,7 +9,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.service.locks.state.Sequencer;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.PathFilter;
 import synod.service.mirror.state.ShippingCommand;
@@ -23,23 +21,17 @@ import synod.sim.disk.DiskFaults;
  * in the end. Two clients must never believe at the same time that they hold the lock, each holder must have a higher token, and no site
  * may accept the fenced write of a former holder.
  */
-public final class SiteLockWorld implements LockHolder.Checker {
+public final class SiteLockWorld  {
     private static final PathFilter WHOLE = PathFilter.whole(true);
     private static final int HOLDERS_OF_SITE = 2;
     private static final int SWITCHES = 3;
 
     private final Sites sites;
     private final SplittableRandom random;
-    private final List<LockHolder> holders = new ArrayList<>();
-    private final List<GuardedZnode> znodes = new ArrayList<>();
-    private final FencedResource resource = new FencedResource();
+    private final LockLedger ledger = new LockLedger();
     private Site active;
     private Site standby;
-    private @Nullable Sequencer newest;
-    private long acquisitions;
-
-    /** All acquisitions up to this one are known to have ended. */
-    private long ended;
+    
 
     private SiteLockWorld(Sites sites, int nodes) {
         this.sites = sites;
@@ -89,14 +81,7 @@ public final class SiteLockWorld implements LockHolder.Checker {
     }
 
     private void startClients(Site site) {
-        GuardedZnode znode = new GuardedZnode(site.world, random.split());
-        znodes.add(znode);
-        znode.run();
-        for (int i = 0; i < HOLDERS_OF_SITE; i++) {
-            LockHolder holder = new LockHolder(this, site.world, random.split());
-            holders.add(holder);
-            holder.connect();
-        }
+        ledger.start(site.world, HOLDERS_OF_SITE, random);
     }
 
     /** Sends a request to the standby site. It can get lost. */
@@ -148,32 +133,7 @@ public final class SiteLockWorld implements LockHolder.Checker {
     }
 
     private void awaitHolder() {
-        long before = acquisitions;
-        sites.await("a client of " + active + " gets the lock", () -> acquisitions > before + 1);
-    }
-
-    @Override
-    public long onHeld(LockHolder holder, Sequencer sequencer) {
-        active.world.count("lock acquired");
-        if (holders.stream().anyMatch(other -> other != holder && other.believesToHold())) {
-            throw new ViolationException("a client gets the lock while another holds it, or during the lock delay");
-        }
-        if (newest != null && !newest.isOlderThan(sequencer)) {
-            throw new ViolationException("a new holder has " + sequencer + " after " + newest);
-        }
-        newest = sequencer;
-        ended = acquisitions;
-        return ++acquisitions;
-    }
-
-    @Override
-    public void onReleased(long acquisition) {
-        ended = Math.max(ended, acquisition);
-    }
-
-    @Override
-    public void write(long acquisition, Sequencer sequencer, int fence) {
-        znodes.forEach(znode -> znode.write(acquisition, fence, acquisition <= ended));
-        active.world.count(resource.write(acquisition, sequencer) ? "fenced write accepted" : "fenced write refused");
+        long before = ledger.acquisitions();
+        sites.await("a client of " + active + " gets the lock", () -> ledger.acquisitions() > before + 1);
     }
 }

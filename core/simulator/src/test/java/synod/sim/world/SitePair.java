@@ -150,7 +150,7 @@ final class SitePair {
 
     /** Returns the number of copies that the servers of the mirror have completed. */
     int copies() {
-        return mirror.world.result().effects().getOrDefault("copy completed", 0);
+        return mirror.world.countOf("copy completed");
     }
 
     String beginPromotion() {

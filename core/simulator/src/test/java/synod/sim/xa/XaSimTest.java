@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.sim.world.RegistryWorld;
+import synod.sim.world.RegistryWorkload;
 import synod.sim.world.WorldResult;
 
 /** Runs transaction managers with faults. */
@@ -39,7 +39,7 @@ final class XaSimTest {
     void r8_completeServersNeverGiveAnOldAnswer() {
         Set<String> seen = new TreeSet<>();
         for (long seed = 1; seed <= Integer.getInteger("synod.worlds", 200) / 10; seed++) {
-            WorldResult result = RegistryWorld.run(seed, 0, null);
+            WorldResult result = RegistryWorkload.run(seed, 0, null);
             assertThat(result.failure())
                     .as("bin/synod sim registry --seed %d", seed)
                     .isNull();

@@ -27,9 +27,10 @@ import synod.wire.zookeeper.ReplyDecoder;
  * Clients that decide, abort and look up transactions in the outcome registry of complete servers, under faults. A transaction
  * must never have two outcomes (R1). A question that is sent after any client got the outcome must get that outcome too (R8).
  */
-public final class RegistryWorld implements WorldVariant {
+public final class RegistryWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
-    private static final String REALM = "sim";
+    private static final long PATIENCE_NANOS = 60 * SECOND;
+ private static final String REALM = "sim";
     private static final List<BranchRecord> BRANCHES = List.of(new BranchRecord(0, "a", BranchState.PENDING, ""));
 
     /** Questions are about the newest transactions, because only their outcomes can be missing at a server. */
@@ -38,29 +39,50 @@ public final class RegistryWorld implements WorldVariant {
     private final SplittableRandom random;
     private final List<GlobalId> begun = new ArrayList<>();
 
-    /** The outcomes that a client has received; true is a commit. No branch finishes, so every commit stays in the registry. */
+    /** The outcomes that a client has received; true is a commit. No branch finishes under faults, so every commit stays in the registry. */
     private final Map<GlobalId, Boolean> outcomes = new HashMap<>();
 
-    private boolean isStopped;
+    private final List<Coordinator> coordinators = new ArrayList<>();
+ private boolean isStopped;
 
-    private RegistryWorld(long seed) {
+    /** Creates the clients of a seed. */
+ public RegistryWorkload(long seed) {
         random = new SplittableRandom(seed ^ 0x7e9L);
     }
 
     /** Runs the world of a seed. With 0 nodes the seed decides their number. */
     public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
         WorldSettings settings = new WorldSettings(nodes, 3, 20 * SECOND, 60 * SECOND, 15, true, true);
-        return new World(settings, seed, trace, new RegistryWorld(seed)).run();
+        return WorldRun.run(settings, seed, trace, new RegistryWorkload(seed));
     }
 
     @Override
     public void onFormed(World world) {
-        world.clients().forEach(client -> new Coordinator(world, client).act());
+        world.clients().forEach(client -> coordinators.add(new Coordinator(world, client)));
+ coordinators.forEach(Coordinator::act);
     }
 
     @Override
-    public void onHealed(World world) {
+    public void onFaultsEnded(World world) {
         isStopped = true;
+    }
+
+    /** Asks for all known outcomes once more. Then it finishes the transactions, because their entries can fill the memory. */
+    @Override
+    public void onHealed(World world) {
+        world.await("the registry answers", PATIENCE_NANOS, () -> coordinators.stream().noneMatch(each -> each.isWaiting));
+        Coordinator auditor = coordinators.get(0);
+        for (GlobalId id : begun) {
+            if (outcomes.containsKey(id)) {
+                auditor.call(new RegistryCommand.Resolve(EpochId.NONE, List.of(id)), reply -> auditor.check(id, true, reply));
+            }
+            auditor.call(new RegistryCommand.Forget(id, "a", "operator"), reply -> {});
+        }
+        for (Coordinator coordinator : coordinators) {
+            if (coordinator.epoch != null) {
+                auditor.call(new RegistryCommand.Close(coordinator.epoch), reply -> {});
+            }
+        }
     }
 
     /** Sends one command at a time over the connection of a client. */
@@ -108,12 +130,32 @@ public final class RegistryWorld implements WorldVariant {
             }
             send(
                     new RegistryCommand.Open(client.toString().replace(' ', '-'), 1),
-                    reply -> epoch = reply.epochs().get(0).id());
+                    // A full registry opens no epoch.
+ reply -> epoch = reply.epochs().isEmpty() ? null : reply.epochs().get(0).id());
         }
 
         private void ask(GlobalId id, RegistryCommand command) {
-            Boolean knownAtSend = outcomes.get(id);
-            send(command, reply -> {
+            boolean wasKnown = outcomes.containsKey(id);
+            send(command, reply -> check(id, wasKnown, reply));
+        }
+
+        /** Repeats a command until it has a reply. */
+        void call(RegistryCommand command, Consumer<RegistryReply> onReply) {
+            List<RegistryReply> replies = new ArrayList<>();
+            long end = world.now() + PATIENCE_NANOS;
+            while (replies.isEmpty()) {
+                if (world.now() >= end) {
+                    throw new ViolationException("the registry does not answer " + command + " after the faults");
+                }
+                if (!isWaiting && client.isConnected()) {
+                    send(command, replies::add);
+                }
+                world.runUntil(world.now() + SECOND / 500);
+            }
+            onReply.accept(replies.get(0));
+        }
+
+        void check(GlobalId id, boolean wasKnown, RegistryReply reply) {
                 Ruling ruling = reply.rulings().get(0);
                 world.count("registry answers " + ruling);
                 if (ruling == Ruling.FENCED && id.epoch().equals(epoch)) {
@@ -124,10 +166,8 @@ public final class RegistryWorld implements WorldVariant {
                     if (earlier != null && earlier != (ruling == Ruling.COMMITTED)) {
                         throw new ViolationException("R1: " + id + " is " + ruling + " after the opposite outcome");
                     }
-                } else if (knownAtSend != null || ruling == Ruling.UNKNOWN) {
-                    throw new ViolationException("R8: " + client + " gets the old answer " + ruling + " for " + id);
-                }
-            });
+                } else if (wasKnown || ruling == Ruling.UNKNOWN) {
+                    throw new ViolationException("R8: " + client + " gets the old answer " + ruling + " for " + id); }
         }
 
         private void send(RegistryCommand command, Consumer<RegistryReply> onReply) {

@@ -9,10 +9,24 @@ import synod.replica.log.ReplyBacklog;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.sim.disk.CrashStyle;
 
-/** Variation of a world: the release, settings and services of each node, and events besides the random faults. */
-interface WorldVariant {
-    /** All nodes run the present release, and nothing else happens. */
-    WorldVariant USUAL = new WorldVariant() {};
+/**
+ * One thing that happens in a {@link World} besides its faults: the clients of a feature or an operator, with the checks of their
+ * results. A check throws {@link ViolationException}. A workload must not assume that it is the only one in its world.
+ */
+public interface Workload {
+
+    /** The world has its nodes and clients, but none of them has started. */
+    default void onCreated(World world) {}
+
+    /** Returns the part of this workload that runs in a mirror of its world, or null. */
+    default @Nullable Workload atMirror() {
+        return null;
+    }
+
+    /** Returns the length of the longest value that this workload writes. Some limits may be exceeded by one write. */
+    default int longestValueBytes() {
+        return 0;
+    }
 
     /** Returns true if the members of the ensemble change. */
     default boolean changesMembers() {
@@ -25,17 +39,17 @@ interface WorldVariant {
     }
 
     /** Returns the services of a node that starts with these settings. */
-    default Services services(ReplicaSettings settings) {
-        return Services.all(settings.zookeeper());
+    default Services services(ReplicaSettings settings, Services services) {
+        return services;
     }
 
     /**
      * A node's release refuses to work with the feature level of the ensemble. The node has stopped and will start again.
      *
-     * @param why the reason that the server gives to its operator
+     * @return true if this workload has installed an older release there
      */
-    default void onRefused(SimNode node, String why) {
-        throw new ViolationException(node + " refuses the feature level: " + why);
+    default boolean expectsRefusal(SimNode node) {
+        return false;
     }
 
     /** Returns the port for mirrors of a node that starts now, or null. */
@@ -68,6 +82,12 @@ interface WorldVariant {
     /** The ensemble has formed, and faults begin. */
     default void onFormed(World world) {}
 
-    /** No more faults happen, and the network is whole. */
+    /** No more faults happen, and the network is whole. The workload stops everything that can keep others from finishing. */
+    default void onFaultsEnded(World world) {}
+
+    /** Runs the world until this workload has finished. It must leave an ensemble that takes writes, with its first members. */
     default void onHealed(World world) {}
+
+    /** The run is over. */
+    default void onFinished(World world) {}
 }

@@ -16,20 +16,21 @@ import synod.replica.Replica;
  * Whole servers whose voters change under faults and load. At the end the first members return, so that the usual checks of the
  * healthy phase apply.
  */
-public final class MemberChangeWorld implements WorldVariant {
+public final class MemberWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final long RETURN_NANOS = 120 * SECOND;
 
     private final SplittableRandom random;
     private boolean isReturning;
 
-    private MemberChangeWorld(long seed) {
+    /** Creates the operator of a seed. */
+ public MemberWorkload(long seed) {
         random = new SplittableRandom(seed ^ 0x3e3beL);
     }
 
     /** Runs the world of a seed. */
     public static WorldResult run(long seed, @Nullable Consumer<String> trace) {
-        return new World(WorldSettings.usual(), seed, trace, new MemberChangeWorld(seed)).run();
+        return WorldRun.run(WorldSettings.usual(), seed, trace, new MemberWorkload(seed));
     }
 
     @Override
@@ -133,8 +134,9 @@ public final class MemberChangeWorld implements WorldVariant {
     }
 
     @Override
-    public void onHealed(World world) {
-        isReturning = true;
+    public void onFaultsEnded(World world) { isReturning = true; }
+
+ @Override public void onHealed(World world) {
         Membership first = world.membership();
         for (SimNode node : world.nodes()) {
             node.disk().capacity(Long.MAX_VALUE);

@@ -10,7 +10,7 @@ import synod.wire.zookeeper.ClientRequest;
  * Creates a container with one child, writes to the child and deletes it. Only one client uses the container. The server may
  * delete an empty container at any time, but never a child.
  */
-final class ContainerWorkload {
+final class ContainerRequests {
     private final SimClient client;
     private final String prefix;
     private int container;
@@ -18,7 +18,7 @@ final class ContainerWorkload {
     /** True if the child existed after its creation was answered. */
     private boolean hasChild;
 
-    ContainerWorkload(SimClient client, int number) {
+    ContainerRequests(SimClient client, int number) {
         this.client = client;
         this.prefix = "/box" + number + "-";
     }

@@ -2,10 +2,12 @@ package synod.sim.world;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.Replica;
@@ -20,44 +22,68 @@ import synod.service.zookeeper.StateMemory;
  * Greedy clients next to the usual ones, on servers with very little and unequal memory, under faults. After each batch of inputs,
  * every server must be within its limits, and servers at the same slot must count the same data.
  */
-public final class MemoryWorld implements WorldVariant {
+public final class OverloadWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
-    private static final int GREEDY_CLIENTS = 6;
+    
     private static final int MAX_STATE_BYTES = 90_000;
     private static final int REPLY_BYTES = 8_000;
 
-    /** The last accepted write may exceed the limit. */
-    private static final int WRITE_BYTES = 2 * GreedyClient.MAX_VALUE_BYTES;
+    
 
     private final SplittableRandom random;
+ private final int greedyClients;
+ private final int extraBytes;
     private final Map<NodeId, ClientLimits> limits = new TreeMap<>();
     private final Map<NodeId, SlowSockets> sockets = new TreeMap<>();
     private final Map<Long, Long> dataBytesAtSlot = new HashMap<>();
-    private boolean isHealed;
+    private @Nullable World world;
+ private boolean isHealed;
 
-    private MemoryWorld(long seed) {
+    /** The most data at feature level 1, which has no limit. */
+    private long unlimitedBytes;
+
+    /**
+     * @param greedyClients the number of greedy clients
+     * @param extraBytes the memory that each server has in addition, for the state of other workloads
+     */
+    public OverloadWorkload(long seed, int greedyClients, int extraBytes) {
+        this.extraBytes = extraBytes;
+ this.greedyClients = greedyClients;
         random = new SplittableRandom(seed ^ 0x3e30L);
     }
 
     /** Runs the world of a seed. With 0 nodes the seed decides their number. */
     public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
         WorldSettings settings = new WorldSettings(nodes, 3, 15 * SECOND, 60 * SECOND, 30, true, true);
-        return new World(settings, seed, trace, new MemoryWorld(seed)).run();
+        return WorldRun.run(settings, seed, trace, new OverloadWorkload(seed, 6, 0));
     }
 
     @Override
-    public ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
+    public void onCreated(World created) {
+        world = created;
+    }
+
+    private World world() {
+        return Objects.requireNonNull(world);
+    }
+
+    @Override public ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
         sockets.put(node.id, new SlowSockets(node));
         ClientLimits own = limits.computeIfAbsent(
                 node.id,
                 id -> new ClientLimits(
-                        random.nextInt(MAX_STATE_BYTES / 2, MAX_STATE_BYTES),
+                        extraBytes + random.nextInt(MAX_STATE_BYTES / 2, MAX_STATE_BYTES),
                         REPLY_BYTES,
                         2_000,
                         40_000,
                         1_000,
                         4_000));
         return settings.withZooKeeper(settings.zookeeper().withLimits(own));
+    }
+
+    @Override
+    public int longestValueBytes() {
+        return GreedyClient.MAX_VALUE_BYTES;
     }
 
     SlowSockets socketsOf(SimNode node) {
@@ -71,13 +97,13 @@ public final class MemoryWorld implements WorldVariant {
 
     @Override
     public void onFormed(World world) {
-        for (int i = 0; i < GREEDY_CLIENTS; i++) {
+        for (int i = 0; i < greedyClients; i++) {
             new GreedyClient(world, this, i, random.split()).act();
         }
     }
 
     @Override
-    public void onHealed(World world) {
+    public void onFaultsEnded(World world) {
         isHealed = true;
     }
 
@@ -89,9 +115,9 @@ public final class MemoryWorld implements WorldVariant {
     @Override
     public void onNote(SimNode node, Note note) {
         if (note instanceof ClientNote.LimitReached reached) {
-            node.world().count("limit " + reached.limit());
+            world().count("limit " + reached.limit());
         } else if (note instanceof ClientNote.DataLevel level) {
-            node.world().count("data " + level.level());
+            world().count("data " + level.level());
         }
     }
 
@@ -104,7 +130,12 @@ public final class MemoryWorld implements WorldVariant {
                 memory.replies().bytes(),
                 memory.replies().limitBytes());
         require(node, "watches", memory.watches().bytes(), memory.watches().limitBytes());
-        require(node, "data", memory.data().bytes(), StateMemory.forData(MAX_STATE_BYTES) + WRITE_BYTES);
+        if (replica.featureLevel() < FeatureLevel.SECOND) {
+            unlimitedBytes = Math.max(unlimitedBytes, memory.data().bytes());
+        }
+        // The last accepted write may exceed the limit.
+        long writeBytes = 2L * world().workloads.longestValueBytes();
+        require(node, "data", memory.data().bytes(), Math.max(StateMemory.forData(extraBytes + MAX_STATE_BYTES), unlimitedBytes) + writeBytes);
         Long others =
                 dataBytesAtSlot.putIfAbsent(replica.appliedSlot(), memory.data().bytes());
         if (others != null && others != memory.data().bytes()) {

@@ -10,7 +10,7 @@ import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
 
 /** Requests of a group of clients that do not wait for answers before they send the next one. */
-final class Workload {
+final class StormLoad {
     static final String ZNODE = "/storm";
 
     private final Storm storm;
@@ -18,7 +18,7 @@ final class Workload {
     private int next;
     private boolean isStopped;
 
-    Workload(Storm storm, List<StormClient> clients) {
+    StormLoad(Storm storm, List<StormClient> clients) {
         this.storm = storm;
         this.clients = clients;
     }

@@ -17,36 +17,37 @@ import synod.service.zookeeper.ClientRules;
  * effect. After the faults, every client must get the lock
  * again.
  */
-public final class LockWorld implements WorldVariant, LockHolder.Checker {
+public final class LockWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final long RECOVERY_NANOS = 120 * SECOND;
-    private static final int CLIENTS = 4;
-    private static final int READERS = 3;
+    
     private static final int SOLE_HOLDERS = 2;
 
     private final SplittableRandom random;
+ private final int holders;
+ private final int readers;
     private final List<LockHolder> clients = new ArrayList<>();
-    private final FencedResource resource = new FencedResource();
+    private final LockLedger ledger = new LockLedger();
     private final List<Sequencer> releases = new ArrayList<>();
-    private @Nullable World world;
-    private long acquisitions;
-    private @Nullable GuardedZnode znode;
-    private @Nullable Sequencer newest;
-
-    /** All acquisitions up to this one are known to have ended. */
-    private long ended;
+    
 
     /** The generation of the newest content whose writer has the reply. */
     private long completedWrite;
 
-    private LockWorld(long seed) {
+    /**
+     * @param holders the number of clients that want the same lock, at each site
+     * @param readers the number of clients that share the file
+     */
+    public LockWorkload(long seed, int holders, int readers) {
+        this.holders = holders;
+        this.readers = readers;
         random = new SplittableRandom(seed ^ 0x10c4L);
     }
 
     /** Runs the world of a seed. With 0 nodes the seed decides their number. */
     public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
         WorldSettings settings = new WorldSettings(nodes, 1, 40 * SECOND, 60 * SECOND, 5, true, true);
-        return new World(settings, seed, trace, new LockWorld(seed)).run();
+        return WorldRun.run(settings, seed, trace, new LockWorkload(seed, 4, 3));
     }
 
     /** The early check lets a planted bug test a fence on arrival. */
@@ -57,32 +58,13 @@ public final class LockWorld implements WorldVariant, LockHolder.Checker {
     }
 
     @Override
-    public void onReleased(long acquisition) {
-        ended = Math.max(ended, acquisition);
-    }
-
-    @Override
-    public long onHeld(LockHolder holder, Sequencer sequencer) {
-        count("lock acquired");
-        if (newest != null && !newest.isOlderThan(sequencer)) {
-            throw new ViolationException("a new holder has " + sequencer + " after " + newest);
-        }
-        newest = sequencer;
-        for (LockHolder other : clients) {
-            if (other != holder && other.believesToHold()) {
-                throw new ViolationException("a client gets the lock while another holds it, or during the lock delay");
+    public Workload atMirror() {
+        return new Workload() {
+            @Override
+            public void onFormed(World mirror) {
+                ledger.start(mirror, holders, random);
             }
-        }
-        ended = acquisitions;
-        return ++acquisitions;
-    }
-
-    @Override
-    public void write(long holder, Sequencer sequencer, int fence) {
-        if (znode != null) {
-            znode.write(holder, fence, holder <= ended);
-        }
-        count(resource.write(holder, sequencer) ? "fenced write accepted" : "fenced write refused");
+        };
     }
 
     long completedWrite() {
@@ -101,23 +83,9 @@ public final class LockWorld implements WorldVariant, LockHolder.Checker {
         }
     }
 
-    private void count(String effect) {
-        if (world != null) {
-            world.count(effect);
-        }
-    }
-
-    @Override
-    public void onFormed(World formed) {
-        world = formed;
-        znode = new GuardedZnode(formed, random.split());
-        znode.run();
-        for (int i = 0; i < CLIENTS; i++) {
-            LockHolder client = new LockHolder(this, formed, random.split());
-            clients.add(client);
-            client.connect();
-        }
-        for (int i = 0; i < READERS; i++) {
+    @Override public void onFormed(World formed) {
+        clients.addAll(ledger.start(formed, holders, random));
+ for (int i = 0; i < readers; i++) {
             new CacheClient(this, formed, random.split()).connect();
         }
         for (int i = 0; i < SOLE_HOLDERS; i++) {

@@ -10,7 +10,7 @@ import synod.wire.zookeeper.ReplyDecoder;
  * Writes to a znode that only one client uses. Each write expects the exact version, so the server refuses it if an earlier
  * request of the same connection was lost, duplicated or reordered.
  */
-final class CounterWorkload {
+final class CounterRequests {
     private final SimClient client;
     private final String prefix;
 
@@ -22,7 +22,7 @@ final class CounterWorkload {
     private int version;
     private int pending;
 
-    CounterWorkload(SimClient client, int number) {
+    CounterRequests(SimClient client, int number) {
         this.client = client;
         this.prefix = "/counter" + number + "-";
     }

@@ -1,0 +1,97 @@
+package synod.sim.world;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.replica.Replica;
+import synod.replica.ReplicaSettings;
+import synod.replica.Services;
+import synod.replica.log.ReplyBacklog;
+import synod.service.mirror.tasks.MirrorPort;
+import synod.sim.disk.CrashStyle;
+
+/** The workloads of one world. They get each event in the order of their list. */
+public final class Workloads {
+
+    private final List<Workload> all;
+    private final boolean changesMembers;
+    private final int longestValueBytes;
+
+    Workloads(List<? extends Workload> all) {
+        this.all = List.copyOf(all);
+        this.changesMembers = all.stream().anyMatch(Workload::changesMembers);
+        this.longestValueBytes = all.stream().mapToInt(Workload::longestValueBytes).max().orElse(0);
+    }
+
+    /** Gives an event to each workload. */
+    public void forEach(Consumer<Workload> event) {
+        all.forEach(event);
+    }
+
+    /** Returns the parts of the workloads that run in a mirror. */
+    public List<Workload> atMirror() {
+        return all.stream().map(Workload::atMirror).filter(Objects::nonNull).toList();
+    }
+
+    /** Returns true if a workload changes the members. */
+    public boolean changesMembers() {
+        return changesMembers;
+    }
+
+    /** Returns the length of the longest value of any workload. */
+    public int longestValueBytes() {
+        return longestValueBytes;
+    }
+
+    ReplicaSettings settings(SimNode node, ReplicaSettings usual) {
+        ReplicaSettings settings = usual;
+        for (Workload workload : all) {
+            settings = workload.settings(node, settings);
+        }
+        return settings;
+    }
+
+    Services services(ReplicaSettings settings) {
+        Services services = Services.all(settings.zookeeper());
+        for (Workload workload : all) {
+            services = workload.services(settings, services);
+        }
+        return services;
+    }
+
+    void onRefused(SimNode node, String why) {
+        if (all.stream().noneMatch(workload -> workload.expectsRefusal(node))) {
+            throw new ViolationException(node + " refuses the feature level: " + why);
+        }
+    }
+
+    @Nullable
+    MirrorPort mirrors(SimNode node) {
+        for (Workload workload : all) {
+            MirrorPort port = workload.mirrors(node);
+            if (port != null) {
+                return port;
+            }
+        }
+        return null;
+    }
+
+    ReplyBacklog backlog(SimNode node) {
+        for (Workload workload : all) {
+            ReplyBacklog backlog = workload.backlog(node);
+            if (backlog != ReplyBacklog.NONE) {
+                return backlog;
+            }
+        }
+        return ReplyBacklog.NONE;
+    }
+
+    boolean needsSession(Replica replica, long owner) {
+        return all.stream().allMatch(workload -> workload.needsSession(replica, owner));
+    }
+
+    void onEnded(SimNode node, CrashStyle style) {
+        forEach(workload -> workload.onEnded(node, style));
+    }
+}
