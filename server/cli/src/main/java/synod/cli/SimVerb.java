@@ -40,7 +40,7 @@ import synod.sim.run.SimMain.Subject;
             "",
             "Examples:",
             "  synod sim all --seeds 1000 --from 5001",
-"  synod sim paxos",
+            "  synod sim paxos",
             "  synod sim multipaxos --seeds 1000",
             "  synod sim replica --seed 42 --trace",
             "  synod sim commit --seeds 1700             100,000 runs of each protocol"

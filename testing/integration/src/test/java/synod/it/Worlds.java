@@ -5,8 +5,8 @@ import synod.sim.multipaxos.LogSimulation;
 import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.world.WorldResult;
-import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
+import synod.sim.world.zookeeper.WorldRun;
 
 /** Prints the result of some seeds, one line each, to compare two Java versions. */
 public final class Worlds {

@@ -15,15 +15,15 @@ import synod.sim.multipaxos.LogSimulation;
 import synod.sim.multipaxos.LogSimulationSettings;
 import synod.sim.multipaxos.TraceSink;
 import synod.sim.paxos.SmallWorld;
-import synod.sim.world.CombinedWorld;
-import synod.sim.world.LockWorkload;
-import synod.sim.world.MirrorWorld;
-import synod.sim.world.OverloadWorkload;
-import synod.sim.world.RegistryWorkload;
-import synod.sim.world.WorkloadKind;
 import synod.sim.world.WorldResult;
-import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
+import synod.sim.world.all.CombinedWorld;
+import synod.sim.world.all.WorkloadKind;
+import synod.sim.world.locks.LockWorkload;
+import synod.sim.world.mirror.MirrorWorld;
+import synod.sim.world.outcomes.RegistryWorkload;
+import synod.sim.world.overload.OverloadWorkload;
+import synod.sim.world.zookeeper.WorldRun;
 import synod.sim.xa.XaWorld;
 import synod.sim.zab.ZabSimulation;
 import synod.sim.zab.ZabWorld;
@@ -57,8 +57,10 @@ public final class SimMain {
         REGISTRY,
         /** Complete servers with little memory and greedy clients. */
         MEMORY,
-        /** The commit protocols. */ COMMIT,
-/** Complete servers with any set of workloads. */ ALL;
+        /** The commit protocols. */
+        COMMIT,
+        /** Complete servers with any set of workloads. */
+        ALL;
 
         /** Returns the name on the command line. */
         public String word() {
@@ -94,7 +96,7 @@ public final class SimMain {
     private final Map<String, Long> faults = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
     private final Map<WorkloadKind, Integer> workloads = new TreeMap<>();
- private long events;
+    private long events;
     private long simulatedNanos;
 
     private SimMain(Options options, PrintStream out) {
@@ -162,7 +164,7 @@ public final class SimMain {
                 case SWITCH -> runSwitches(seed);
                 case XA -> runManagers(seed);
                 case REPLICA -> runReplica(seed);
- case ALL -> runAll(seed);
+                case ALL -> runAll(seed);
                 case LOCKS ->
                     report(Subject.LOCKS, LockWorkload.run(seed, options.nodes, options.trace ? out::println : null));
                 case REGISTRY ->
@@ -170,7 +172,9 @@ public final class SimMain {
                             Subject.REGISTRY,
                             RegistryWorkload.run(seed, options.nodes, options.trace ? out::println : null));
                 case MEMORY ->
-                    report(Subject.MEMORY, OverloadWorkload.run(seed, options.nodes, options.trace ? out::println : null));
+                    report(
+                            Subject.MEMORY,
+                            OverloadWorkload.run(seed, options.nodes, options.trace ? out::println : null));
                 case MIRROR ->
                     report(Subject.MIRROR, MirrorWorld.run(seed, options.nodes, options.trace ? out::println : null));
                 case MULTIPAXOS -> {
@@ -199,7 +203,8 @@ public final class SimMain {
                 out.printf(Locale.ROOT, "  %,9d  %s%n", workloads.getOrDefault(kind, 0), kind.word());
             }
         }
-        printReplays(failures, out); return failures.isEmpty() ? 0 : 1;
+        printReplays(failures, out);
+        return failures.isEmpty() ? 0 : 1;
     }
 
     static String count(int number, String noun) {

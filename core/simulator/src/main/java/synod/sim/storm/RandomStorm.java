@@ -3,8 +3,8 @@ package synod.sim.storm;
 import java.util.ArrayList;
 import java.util.List;
 import synod.sim.world.WorldResult;
-import synod.sim.world.WorldRun;
 import synod.sim.world.WorldSettings;
+import synod.sim.world.zookeeper.WorldRun;
 
 /**
  * S12: random ensembles with crashes, stalls, lost messages and slow disks. Their limits are so small that requests often wait. All rules

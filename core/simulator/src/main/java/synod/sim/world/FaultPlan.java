@@ -31,7 +31,7 @@ import synod.sim.disk.DiskFaults;
  * @param reformatPerMille restarts of these nodes with an empty disk, per thousand
  * @param fullDisks true if disks are temporarily full
  */
-record FaultPlan(
+public record FaultPlan(
         long delayNanos,
         int delaySpread,
         int lossPerMille,

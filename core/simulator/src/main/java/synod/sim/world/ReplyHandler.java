@@ -4,7 +4,7 @@ import synod.kernel.MalformedBytesException;
 import synod.wire.zookeeper.ReplyDecoder;
 
 /** Handles the reply to one request of a {@link SimClient}. */
-interface ReplyHandler {
+public interface ReplyHandler {
     /** Ignores the reply. */
     ReplyHandler NONE = reply -> {};
 

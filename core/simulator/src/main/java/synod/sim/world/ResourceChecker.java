@@ -15,17 +15,17 @@ final class ResourceChecker {
     private final long bytesAtStart;
 
     private final long spareBytes;
- private long overdue;
+    private long overdue;
     private int overdueTurns;
 
     ResourceChecker(Replica replica, int longestValueBytes) {
- this.spareBytes = Math.max(SPARE_BYTES, 2L * longestValueBytes);
+        this.spareBytes = Math.max(SPARE_BYTES, 2L * longestValueBytes);
         this.bytesAtStart = replica.log().memoryBytes();
     }
 
     void onTurn(SimNode node, Replica replica) {
         OrderedLog log = replica.log();
-        
+
         if (log.memoryBytes() > Math.max(bytesAtStart, log.maxMemoryBytes()) + spareBytes) {
             throw new ViolationException("the log of " + node + " occupies " + log.memoryBytes()
                     + " bytes, and its limit is " + log.maxMemoryBytes());
@@ -33,7 +33,8 @@ final class ResourceChecker {
         // The sockets count these bytes, not the node.
         long unread = node.backlog().bytes();
         if (unread > 0 && unread > replica.figures().memory().replies().limitBytes()) {
-            throw new ViolationException(unread + " bytes wait for the clients of " + node + ", which is above its limit");
+            throw new ViolationException(
+                    unread + " bytes wait for the clients of " + node + ", which is above its limit");
         }
         // A node with work returns the present time. A deadline that stays in the past makes the event loop spin.
         long deadline = replica.deadline();

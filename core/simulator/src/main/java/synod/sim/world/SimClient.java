@@ -20,11 +20,10 @@ import synod.wire.zookeeper.Xid;
  * Simulated client that uses ZooKeeper's binary protocol. It connects to a random server, keeps its session alive, sends random
  * requests, and moves to another server if it gets no replies. Several requests can be pending.
  */
-final class SimClient implements SimConnection {
+public final class SimClient implements SimConnection {
     private static final long MILLISECOND = 1_000_000L;
     private static final long CONNECT_TIMEOUT_NANOS = 2_000 * MILLISECOND;
     private static final int MAX_PENDING = 4;
-    
 
     /** Request without a reply. */
     private record Call(int xid, ClientRequest request, ReplyHandler handler) {}
@@ -36,12 +35,12 @@ final class SimClient implements SimConnection {
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
 
     private List<SimNode> servers;
- private @Nullable SimNode server;
+    private @Nullable SimNode server;
     private long connection;
     private boolean isConnected;
-    
-/** The time of the last frame from the server, or of the connect request. */
-private long lastReceivedAt;
+
+    /** The time of the last frame from the server, or of the connect request. */
+    private long lastReceivedAt;
 
     private long lastSentAt;
     private long lastArrivalAt;
@@ -50,7 +49,7 @@ private long lastReceivedAt;
     private int timeoutMillis;
     private long lastZxid;
     private int lastXid;
-    
+
     private boolean isStopped;
 
     /** Number of answered writes in the second phase of the run. */
@@ -67,17 +66,17 @@ private long lastReceivedAt;
         this.servers = world.nodes();
     }
 
-    ClientScript script() {
+    public ClientScript script() {
         return script;
     }
 
     /** Replaces the connect string, from the next connection on. */
-    void useServers(List<SimNode> others) {
+    public void useServers(List<SimNode> others) {
         servers = others;
     }
 
     /** Returns true if all reads are known to be linearizable, not only those after a sync. */
-    boolean areReadsLinearizable() {
+    public boolean areReadsLinearizable() {
         return world.areReadsLinearizable() && world.nodes().contains(server);
     }
 
@@ -86,21 +85,21 @@ private long lastReceivedAt;
         return connection;
     }
 
-    long session() {
+    public long session() {
         return session;
     }
 
     /** Returns true for every fourth client, which sends only reads. A pending write would delay the later reads of its session. */
-    boolean isReader() {
+    public boolean isReader() {
         return number % 4 == 3;
     }
 
-    boolean isConnected() {
+    public boolean isConnected() {
         return server != null && isConnected;
     }
 
     /** Returns true if this client has received something from a server within the last second. */
-    boolean isServedBy(SimNode node) {
+    public boolean isServedBy(SimNode node) {
         return server == node && isConnected && world.now() - lastReceivedAt < 1_000 * MILLISECOND;
     }
 
@@ -156,7 +155,8 @@ private long lastReceivedAt;
             send(new ClientRequest.Ping(), ReplyHandler.NONE);
         }
         if (!isStopped && calls.size() < MAX_PENDING) {
-            script.sendRandomRequest(); }
+            script.sendRandomRequest();
+        }
         if (!isStopped && random.nextInt(400) == 0) {
             disconnect("random change of the server");
         }
@@ -192,7 +192,7 @@ private long lastReceivedAt;
         }
     }
 
-    void send(ClientRequest request, ReplyHandler handler) {
+    public void send(ClientRequest request, ReplyHandler handler) {
         boolean isPing = request instanceof ClientRequest.Ping;
         int xid = isPing ? Xid.PING : ++lastXid;
         calls.addLast(new Call(xid, request, handler));
@@ -284,10 +284,10 @@ private long lastReceivedAt;
         world.count("session ended");
         world.checker().onSessionRefused(session);
         script.report(listener -> listener.onSessionEnded(session));
- session = 0;
+        session = 0;
         password = Bytes.EMPTY;
         lastZxid = 0;
-        
+
         disconnect("the session has ended");
     }
 
@@ -299,7 +299,7 @@ private long lastReceivedAt;
         int error = in.error();
         if (xid == Xid.NOTIFICATION) {
             String path = in.readEvent().path();
- script.report(listener -> listener.onEvent(zxid, path));
+            script.report(listener -> listener.onEvent(zxid, path));
             return;
         }
         if (xid == Xid.PING) {

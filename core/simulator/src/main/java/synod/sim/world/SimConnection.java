@@ -4,7 +4,7 @@ import synod.kernel.Bytes;
 import synod.replica.log.CloseReason;
 
 /** The client's end of a connection to a simulated node. */
-interface SimConnection {
+public interface SimConnection {
     /** Returns the number of the present connection. */
     long connection();
 

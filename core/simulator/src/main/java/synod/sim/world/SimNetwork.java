@@ -10,7 +10,7 @@ import synod.replica.wire.peer.PeerCodec;
 import synod.replica.wire.peer.PeerMessage;
 
 /** Network between the nodes, with the faults of the {@link FaultPlan}. */
-final class SimNetwork {
+public final class SimNetwork {
     /** One message out of this many is encoded and decoded, as on a real link. */
     private static final int ENCODED_EVERY = 8;
 
@@ -126,7 +126,7 @@ final class SimNetwork {
     }
 
     /** Cuts all paths of a node. */
-    void isolate(NodeId node) {
+    public void isolate(NodeId node) {
         for (int other = 1; other <= nodes; other++) {
             if (other != node.value()) {
                 setCut(node.value(), other, true, false);
@@ -153,7 +153,7 @@ final class SimNetwork {
     }
 
     /** Repairs all paths. */
-    void heal() {
+    public void heal() {
         for (int a = 1; a <= nodes; a++) {
             for (int b = 1; b <= nodes; b++) {
                 clear[a][b] = 0;

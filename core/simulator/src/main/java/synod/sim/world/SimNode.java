@@ -36,11 +36,11 @@ import synod.snapshot.SnapshotInfo;
  * Simulated server: the production replica with a simulated disk and a clock that drifts. This class replaces the event loop of
  * the server, which handles inputs in batches. {@link SimFiles} replaces its journal and snapshot threads.
  */
-final class SimNode implements Ports {
+public final class SimNode implements Ports {
     private static final long MICROSECOND = 1_000L;
     private static final int MAX_INBOX = 20_000;
 
-    final NodeId id;
+    public final NodeId id;
     private final World world;
     private final ReplicaSettings settings;
     private LevelRange levels;
@@ -91,16 +91,16 @@ final class SimNode implements Ports {
         return world;
     }
 
-    boolean isUp() {
+    public boolean isUp() {
         return replica != null;
     }
 
     /** Returns the feature levels that this node's release supports. */
-    LevelRange levels() {
+    public LevelRange levels() {
         return levels;
     }
 
-    boolean mayLoseDisk() {
+    public boolean mayLoseDisk() {
         return mayLoseDisk;
     }
 
@@ -109,35 +109,35 @@ final class SimNode implements Ports {
     }
 
     /** Returns true if the process runs, is not paused, and serves clients. */
-    boolean isServing() {
+    public boolean isServing() {
         return replica != null && !isPaused() && replica.status().serving();
     }
 
     /** Returns true if the process runs, is not paused, and leads the ensemble. */
-    boolean isLeading() {
+    public boolean isLeading() {
         return replica != null && !isPaused() && replica.status().role() == Status.Role.LEADER;
     }
 
     /** Returns the replica, or null if the process is down. */
     @Nullable
-    Replica replica() {
+    public Replica replica() {
         return replica;
     }
 
-    SimDisk disk() {
+    public SimDisk disk() {
         return disk;
     }
 
-    long clock() {
+    public long clock() {
         return clock.nanos();
     }
 
-    void jumpWall(long millis) {
+    public void jumpWall(long millis) {
         clock.jumpWall(millis);
     }
 
     /** Stops the node for the rest of the run. */
-    void die() {
+    public void die() {
         dead = true;
         if (isUp()) {
             end(CrashStyle.KEPT, false);
@@ -150,7 +150,7 @@ final class SimNode implements Ports {
 
     // ---- start and end of the process
 
-    void start() {
+    public void start() {
         if (dead || isUp()) {
             return;
         }
@@ -198,12 +198,12 @@ final class SimNode implements Ports {
     }
 
     /** Sets the faults of the disk as the current plan wants them. */
-    void applyDiskFaults() {
+    public void applyDiskFaults() {
         disk.faults(mayLoseDisk ? world.plan().diskFaults() : DiskFaults.NONE);
     }
 
     /** Lets the process crash after this number of effects. */
-    void crashAfter(long effects) {
+    public void crashAfter(long effects) {
         effectsUntilCrash = effects;
     }
 
@@ -211,7 +211,7 @@ final class SimNode implements Ports {
         pausedUntil = Math.max(pausedUntil, world.now() + nanos);
     }
 
-    void effect() {
+    public void effect() {
         if (--effectsUntilCrash <= 0) {
             throw new CrashException();
         }
@@ -224,7 +224,7 @@ final class SimNode implements Ports {
         world.planRestart(this);
     }
 
-    void crashHere() {
+    public void crashHere() {
         if (isUp()) {
             crashed();
         }
@@ -284,7 +284,7 @@ final class SimNode implements Ports {
         planTurn();
     }
 
-    void input(Consumer<Replica> action) {
+    public void input(Consumer<Replica> action) {
         input(() -> action.accept(current()));
     }
 
@@ -303,7 +303,7 @@ final class SimNode implements Ports {
     }
 
     /** Opens the node's end of a connection, for any service. Returns false if the node is down. */
-    boolean attach(SimConnection client) {
+    public boolean attach(SimConnection client) {
         if (isUp()) {
             clients.put(client.connection(), client);
         }
@@ -318,11 +318,11 @@ final class SimNode implements Ports {
         return true;
     }
 
-    void frame(long connection, Bytes frame) {
+    public void frame(long connection, Bytes frame) {
         input(() -> current().onClientFrame(connection, frame));
     }
 
-    void disconnect(long connection) {
+    public void disconnect(long connection) {
         if (clients.remove(connection) != null) {
             input(() -> current().onClientGone(connection));
         }
@@ -409,7 +409,7 @@ final class SimNode implements Ports {
         }
     }
 
-    void guarded(Runnable work) {
+    public void guarded(Runnable work) {
         int startedIn = incarnation;
         try {
             work.run();

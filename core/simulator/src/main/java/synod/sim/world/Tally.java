@@ -2,7 +2,7 @@ package synod.sim.world;
 
 import java.util.TreeMap;
 
-/** What a run has done so far. */
+/** The counts and the fingerprint of a run. */
 final class Tally {
 
     final TreeMap<String, Integer> effects = new TreeMap<>();

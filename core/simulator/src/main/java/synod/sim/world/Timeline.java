@@ -3,7 +3,7 @@ package synod.sim.world;
 import synod.sim.time.EventQueue;
 
 /** Virtual time and the queue of future events. */
-final class Timeline {
+public final class Timeline {
     private final EventQueue queue = new EventQueue();
     private long connections;
 
@@ -13,21 +13,21 @@ final class Timeline {
     }
 
     /** Returns the virtual time in nanoseconds since the start of the run. */
-    long now() {
+    public long now() {
         return queue.now();
     }
 
     /** Returns the number of events, including those that have not run yet. */
-    long events() {
+    public long events() {
         return queue.completed() + queue.size();
     }
 
-    void after(long nanos, Runnable action) {
+    public void after(long nanos, Runnable action) {
         queue.at(queue.now() + Math.max(0, nanos), action);
     }
 
     /** Runs the next event if it is due by {@code until} and returns true. Otherwise advances the time to {@code until}. */
-    boolean step(long until) {
+    public boolean step(long until) {
         if (queue.next() > until) {
             queue.advanceTo(until);
             return false;

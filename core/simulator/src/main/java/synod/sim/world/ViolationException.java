@@ -1,10 +1,10 @@
 package synod.sim.world;
 
 /** Thrown by a checker that finds a broken rule. */
-final class ViolationException extends RuntimeException {
+public final class ViolationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    ViolationException(String message) {
+    public ViolationException(String message) {
         super(message);
     }
 }

@@ -21,7 +21,8 @@ public final class Workloads {
     Workloads(List<? extends Workload> all) {
         this.all = List.copyOf(all);
         this.changesMembers = all.stream().anyMatch(Workload::changesMembers);
-        this.longestValueBytes = all.stream().mapToInt(Workload::longestValueBytes).max().orElse(0);
+        this.longestValueBytes =
+                all.stream().mapToInt(Workload::longestValueBytes).max().orElse(0);
     }
 
     /** Gives an event to each workload. */

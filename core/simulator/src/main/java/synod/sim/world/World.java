@@ -28,12 +28,11 @@ import synod.service.zookeeper.SessionRules;
 import synod.sim.disk.CrashStyle;
 
 /** Simulated ensemble with its clients, network and faults. The settings and the seed determine the whole run. */
-final class World {
-    static final Bytes ADDRESS = Bytes.wrap("127.0.0.1".getBytes(StandardCharsets.US_ASCII));
+public final class World {
+    public static final Bytes ADDRESS = Bytes.wrap("127.0.0.1".getBytes(StandardCharsets.US_ASCII));
 
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
-    
 
     /** Seeds a separate random stream for local sessions, so that this option does not change the rest of a run. */
     private static final long LOCAL_SESSIONS = 0x10ca1L;
@@ -46,7 +45,7 @@ final class World {
     private final WorldSettings settings;
     private final long seed;
     private final @Nullable Consumer<String> trace;
-    final Workloads workloads;
+    public final Workloads workloads;
 
     /** The first members. */
     private final Membership membership;
@@ -56,7 +55,7 @@ final class World {
     private final SplittableRandom clientRandom;
     private final Timeline timeline;
     private final WorldChecker checker = new WorldChecker(this);
-    
+
     private final ReadMode reads;
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
@@ -64,22 +63,23 @@ final class World {
     private final TreeMap<NodeId, Long> fetched = new TreeMap<>();
     private final SimNetwork network;
     private final boolean mayLoseDisks;
-    
+
     private FaultPlan plan;
     /** True in the first phase, in which faults occur. */
     private boolean hasFaults = true;
 
-    
-
-    World(WorldSettings settings, long seed, @Nullable Consumer<String> trace, List<? extends Workload> workloads) { this(settings, seed, trace, workloads, new Timeline());
+    public World(
+            WorldSettings settings, long seed, @Nullable Consumer<String> trace, List<? extends Workload> workloads) {
+        this(settings, seed, trace, workloads, new Timeline());
     }
 
     /** Creates one of several ensembles that share their time. */
-    World(
+    public World(
             WorldSettings settings,
             long seed,
             @Nullable Consumer<String> trace,
-            List<? extends Workload> workloads, Timeline timeline) {
+            List<? extends Workload> workloads,
+            Timeline timeline) {
         this.timeline = timeline;
         this.settings = settings;
         this.seed = seed;
@@ -121,8 +121,8 @@ final class World {
         }
         for (int i = 0; i < settings.clients(); i++) {
             clients.add(new SimClient(this, i, clientRandom.split()));
-}
- this.workloads.forEach(workload -> workload.onCreated(this));
+        }
+        this.workloads.forEach(workload -> workload.onCreated(this));
     }
 
     /** Returns the members. The voters have the lowest numbers, and the observers follow. */
@@ -142,11 +142,12 @@ final class World {
     }
 
     /** Returns the first members. */
-    Membership membership() {
+    public Membership membership() {
         return membership;
     }
 
-    int voters() { return membership.voters().size();
+    int voters() {
+        return membership.voters().size();
     }
 
     /** Returns true if all reads are linearizable, not only those after a sync. */
@@ -162,31 +163,31 @@ final class World {
         return new JournalSettings(1 << 20, 1 << 16, 1 << 22, 1);
     }
 
-    FaultPlan plan() {
+    public FaultPlan plan() {
         return plan;
     }
 
-    Timeline timeline() {
+    public Timeline timeline() {
         return timeline;
     }
 
-    long now() {
+    public long now() {
         return timeline.now();
     }
 
-    SimNetwork network() {
+    public SimNetwork network() {
         return network;
     }
 
-    WorldChecker checker() {
+    public WorldChecker checker() {
         return checker;
     }
 
-    List<SimClient> clients() {
+    public List<SimClient> clients() {
         return clients;
     }
 
-    List<SimNode> nodes() {
+    public List<SimNode> nodes() {
         return nodes;
     }
 
@@ -194,28 +195,28 @@ final class World {
         return nodes.get(id.value() - 1);
     }
 
-    long nextConnection() {
+    public long nextConnection() {
         return timeline.nextConnection();
     }
 
-    void onOperation() {
+    public void onOperation() {
         tally.operations++;
     }
 
-    void count(String effect) {
+    public void count(String effect) {
         tally.effects.merge(effect, 1, Integer::sum);
     }
 
-    int countOf(String effect) {
+    public int countOf(String effect) {
         return tally.effects.getOrDefault(effect, 0);
     }
 
     /** Adds two numbers and the current time to the fingerprint. Texts stay out of it, so that they can be reworded. */
-    void mix(long one, long other) {
+    public void mix(long one, long other) {
         tally.fingerprint = (tally.fingerprint ^ one ^ (now() << 1)) * 0x9E3779B97F4A7C15L + other;
     }
 
-    void trace(@Nullable NodeId node, String what) {
+    public void trace(@Nullable NodeId node, String what) {
         if (trace != null) {
             trace.accept(String.format(
                     java.util.Locale.ROOT, "%12.6f %-3s %s", now() / 1e9, node == null ? "" : node.toString(), what));
@@ -352,7 +353,7 @@ final class World {
 
     // ---- the run
 
-    WorldResult run() {
+    public WorldResult run() {
         trace(null, voters() + " voters, " + (nodes.size() - voters()) + " observers, " + plan);
         String failure = null;
         try {
@@ -388,13 +389,13 @@ final class World {
         workloads.forEach(workload -> workload.onFinished(this));
     }
 
-    WorldResult result(@Nullable String failure) {
+    public WorldResult result(@Nullable String failure) {
         SortedMap<String, Integer> counted = new TreeMap<>(tally.effects);
         return new WorldResult(seed, failure, now(), timeline.events(), tally.operations, counted, tally.fingerprint);
     }
 
     /** Runs until a condition is true, and fails after the time limit. */
-    void await(String what, long limitNanos, BooleanSupplier condition) {
+    public void await(String what, long limitNanos, BooleanSupplier condition) {
         long end = now() + limitNanos;
         while (!condition.getAsBoolean()) {
             if (now() >= end) {
@@ -404,20 +405,20 @@ final class World {
         }
     }
 
-    void endFaults() {
+    public void endFaults() {
         hasFaults = false;
         plan = FaultPlan.none();
         network.heal();
     }
 
-    void runUntil(long end) {
+    public void runUntil(long end) {
         while (timeline.step(end)) {
             // The condition runs the events.
         }
     }
 
     /** Forms the ensemble without faults. A new ensemble needs all its voters once, so it need not tolerate faults here. */
-    void form() {
+    public void form() {
         long end = now() + 60 * SECOND;
         FaultPlan drawn = plan;
         plan = FaultPlan.none();
@@ -433,7 +434,7 @@ final class World {
     }
 
     /** Returns the status of a node, or null if it is down. */
-    static @Nullable Status status(SimNode node) {
+    public static @Nullable Status status(SimNode node) {
         Replica replica = node.replica();
         return replica == null ? null : replica.status();
     }
@@ -443,7 +444,7 @@ final class World {
         return status != null && (isVoter(node.id) ? status.voting() : status.serving());
     }
 
-    void planFaults() {
+    public void planFaults() {
         if (!settings.faults()) {
             return;
         }
@@ -579,6 +580,4 @@ final class World {
         timeline.after(
                 faultsRandom.nextLong(SECOND, 6 * SECOND), () -> node.disk().capacity(Long.MAX_VALUE));
     }
-
-    
 }

@@ -22,7 +22,7 @@ import synod.replica.wire.peer.RecordCodec;
  * Checks the records, messages, states and replies of all nodes. It shares no code with the decisions of the nodes. Each rule is
  * checked at the event that could break it.
  */
-final class WorldChecker {
+public final class WorldChecker {
     private static final int TURNS_PER_SESSION_CHECK = 64;
 
     /** Durable records of one disk, derived from the persisted records and the fsyncs. */
@@ -97,7 +97,7 @@ final class WorldChecker {
     void onStarted(SimNode node, NodeStorage opened) {
         if (!node.mayLoseDisk() && !opened.damagedSnapshots().isEmpty()) {
             String findings = opened.damagedSnapshots().toString();
- world.workloads.forEach(workload -> workload.onDamagedSnapshots(node, findings));
+            world.workloads.forEach(workload -> workload.onDamagedSnapshots(node, findings));
         }
         // Records without an fsync may have survived. All records that the journal found are durable now.
         onForced(node, opened.journal().lastPosition());
@@ -220,7 +220,7 @@ final class WorldChecker {
     }
 
     /** Checks that a majority of the disks has all applied slots when a node replies to a client. */
-    void onReply(SimNode node, Replica replica) {
+    public void onReply(SimNode node, Replica replica) {
         long slot = replica.appliedSlot();
         if (world.mayLoseDisks() || world.workloads.changesMembers()) {
             // Chosen values may be lost from some disks. The simulation of the log checks the quorums of changing

@@ -28,7 +28,7 @@ import synod.journal.Journal;
 import synod.kernel.NodeId;
 import synod.paxos.Ballot;
 import synod.replica.Replica;
-import synod.sim.world.WorldRun;
+import synod.sim.world.zookeeper.WorldRun;
 import synod.transactions.Participant;
 
 /**

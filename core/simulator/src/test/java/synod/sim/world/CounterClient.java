@@ -13,7 +13,7 @@ import synod.replica.log.CloseReason;
  * A client of the {@link CounterService} that sends one request after the other, each to any node. Every acknowledged
  * command must have a number of its own: a second command with the same number proves that the first one was lost.
  */
-final class CounterClient implements SimConnection {
+public final class CounterClient implements SimConnection {
     private static final long MILLISECOND = 1_000_000L;
     private static final long PATIENCE_NANOS = 2_000 * MILLISECOND;
     private static final int CLEARS = 5;
@@ -25,13 +25,13 @@ final class CounterClient implements SimConnection {
     private long highest;
 
     /** @param numbers the numbers of all acknowledged commands, shared by all clients of the world */
-    CounterClient(World world, SplittableRandom random, Set<Long> numbers) {
+    public CounterClient(World world, SplittableRandom random, Set<Long> numbers) {
         this.world = world;
         this.random = random;
         this.numbers = numbers;
     }
 
-    static Set<Long> noNumbers() {
+    public static Set<Long> noNumbers() {
         return new HashSet<>();
     }
 
@@ -41,7 +41,7 @@ final class CounterClient implements SimConnection {
     }
 
     /** Sends the next request on a new connection. */
-    void send() {
+    public void send() {
         connection = world.nextConnection();
         long current = connection;
         SimNode node = world.nodes().get(random.nextInt(world.nodes().size()));

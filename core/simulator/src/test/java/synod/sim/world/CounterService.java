@@ -30,7 +30,7 @@ import synod.tree.Identity;
  * snapshot          = number of commands:8  sum:8
  * </pre>
  */
-final class CounterService implements Service<CounterService.Counter> {
+public final class CounterService implements Service<CounterService.Counter> {
     static final int ID = 200;
 
     /** Adds 1; from level 2 on it adds 2. */

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.sim.world.RegistryWorkload;
 import synod.sim.world.WorldResult;
+import synod.sim.world.outcomes.RegistryWorkload;
 
 /** Runs transaction managers with faults. */
 final class XaSimTest {

@@ -1,0 +1,67 @@
+package synod.sim.world.all;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+import synod.sim.world.WorldResult;
+import synod.sim.world.WorldSettings;
+import synod.sim.world.locks.LockWorkload;
+import synod.sim.world.members.MemberWorkload;
+import synod.sim.world.mirror.MirrorWorkload;
+import synod.sim.world.outcomes.RegistryWorkload;
+import synod.sim.world.overload.OverloadWorkload;
+import synod.sim.world.upgrade.UpgradeWorkload;
+import synod.sim.world.zookeeper.KeyWorkload;
+import synod.sim.world.zookeeper.LargeValueWorkload;
+import synod.sim.world.zookeeper.SessionWorkload;
+import synod.sim.world.zookeeper.WatchWorkload;
+
+/** Runs any set of workloads in one world, for {@code bin/synod sim all}. */
+public final class CombinedWorld {
+
+    private static final long SECOND = 1_000_000_000L;
+
+    /** Sessions get a tenth of the memory, and each one of the lock service counts as 2,000 bytes. */
+    private static final int LOCK_SESSION_BYTES = 120_000;
+
+    private CombinedWorld() {}
+
+    /** Runs the workloads of a seed. With 0 nodes the seed decides their number. */
+    public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
+        return run(seed, nodes, WorkloadKind.of(seed), trace);
+    }
+
+    /** Runs these workloads with the faults of a seed. */
+    public static WorldResult run(long seed, int nodes, Set<WorkloadKind> kinds, @Nullable Consumer<String> trace) {
+        WorldSettings settings = new WorldSettings(nodes, 4, 12 * SECOND, 60 * SECOND, 24, true, true);
+        return kinds.contains(WorkloadKind.MIRROR)
+                ? MirrorWorkload.run(settings, seed, trace, mirror -> workloads(seed, kinds, mirror))
+                : new World(settings, seed, trace, workloads(seed, kinds, null)).run();
+    }
+
+    private static List<Workload> workloads(long seed, Set<WorkloadKind> kinds, @Nullable Workload mirror) {
+        List<Workload> workloads = new ArrayList<>(List.of(new SessionWorkload()));
+        kinds.stream().sorted().map(kind -> create(kind, kinds, seed, mirror)).forEach(workloads::add);
+        return workloads;
+    }
+
+    private static Workload create(WorkloadKind kind, Set<WorkloadKind> kinds, long seed, @Nullable Workload mirror) {
+        return switch (kind) {
+            case KEYS -> new KeyWorkload();
+            case WATCHES -> new WatchWorkload(true);
+            case MEMBERS -> new MemberWorkload(seed);
+            case UPGRADE -> new UpgradeWorkload(new SplittableRandom(seed ^ 0x1e7e15L));
+            case OVERLOAD -> new OverloadWorkload(seed, 2, kinds.contains(WorkloadKind.LOCKS) ? LOCK_SESSION_BYTES : 0);
+            case LARGE_VALUES -> new LargeValueWorkload(seed);
+            case MIRROR -> Objects.requireNonNull(mirror);
+            case XA -> new RegistryWorkload(seed);
+            case LOCKS -> new LockWorkload(seed, 2, 2);
+        };
+    }
+}

@@ -1,0 +1,52 @@
+package synod.sim.world.all;
+
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** The workloads among which a seed chooses. After the faults they finish in this order, so the operators come first. */
+public enum WorkloadKind {
+    /** Linearizable reads and writes of shared znodes. */
+    KEYS(2),
+    /** A persistent watch on the whole tree. */
+    WATCHES(2),
+    /** Changes of the voters and observers. */
+    MEMBERS(3),
+    /** A rolling upgrade from feature level 1. */
+    UPGRADE(3),
+    /** Little memory, and greedy clients. */
+    OVERLOAD(3),
+    /** Values that are longer than all buffers. */
+    LARGE_VALUES(3),
+    /** A second site, sometimes with a switch to it and back. */
+    MIRROR(4),
+    /** Decisions of transaction managers in the outcome registry. */
+    XA(3),
+    /** Holders of locks, fenced resources and cached files. */
+    LOCKS(3);
+
+    /** One of this many seeds has the workload. */
+    private final int oneIn;
+
+    WorkloadKind(int oneIn) {
+        this.oneIn = oneIn;
+    }
+
+    /** Returns the name in reports. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    /** Returns the workloads of a seed. Each choice has its own random number, so a new workload changes no other one. */
+    public static Set<WorkloadKind> of(long seed) {
+        long mixed = new SplittableRandom(seed).nextLong();
+        Set<WorkloadKind> kinds = EnumSet.noneOf(WorkloadKind.class);
+        for (WorkloadKind kind : values()) {
+            if (new SplittableRandom(mixed + kind.name().hashCode()).nextInt(kind.oneIn) == 0) {
+                kinds.add(kind);
+            }
+        }
+        return kinds;
+    }
+}

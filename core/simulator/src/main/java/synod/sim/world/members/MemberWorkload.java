@@ -1,0 +1,183 @@
+package synod.sim.world.members;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.MajorityQuorums;
+import synod.kernel.Member;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.members.ServerList;
+import synod.replica.Replica;
+import synod.sim.world.SimNode;
+import synod.sim.world.ViolationException;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+import synod.sim.world.WorldResult;
+import synod.sim.world.WorldSettings;
+import synod.sim.world.zookeeper.WorldRun;
+
+/**
+ * Whole servers whose voters change under faults and load. At the end the first members return, so that the usual checks of the
+ * healthy phase apply.
+ */
+public final class MemberWorkload implements Workload {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long RETURN_NANOS = 120 * SECOND;
+
+    private final SplittableRandom random;
+    private boolean isReturning;
+
+    /** Creates the operator of a seed. */
+    public MemberWorkload(long seed) {
+        random = new SplittableRandom(seed ^ 0x3e3beL);
+    }
+
+    /** Runs the world of a seed. */
+    public static WorldResult run(long seed, @Nullable Consumer<String> trace) {
+        return WorldRun.run(WorldSettings.usual(), seed, trace, new MemberWorkload(seed));
+    }
+
+    @Override
+    public boolean changesMembers() {
+        return true;
+    }
+
+    @Override
+    public void onFormed(World world) {
+        changeLater(world);
+    }
+
+    private void changeLater(World world) {
+        world.timeline().after(SECOND / 2 + random.nextLong(SECOND), () -> {
+            if (!isReturning) {
+                Membership wanted = draw(world);
+                if (random.nextBoolean()) {
+                    propose(world, wanted);
+                } else {
+                    request(world, wanted);
+                }
+                changeLater(world);
+            }
+        });
+    }
+
+    /** Draws voters. Each voter with a bad disk needs two others. All other nodes are observers. */
+    private Membership draw(World world) {
+        List<Member> voters = new ArrayList<>();
+        List<NodeId> observers = new ArrayList<>();
+        int bad = 1;
+        while (voters.isEmpty() || 2 * bad >= voters.size()) {
+            voters.clear();
+            observers.clear();
+            bad = 0;
+            for (SimNode node : world.nodes()) {
+                if (random.nextInt(3) > 0) {
+                    voters.add(new Member(node.id, 0));
+                    bad += node.mayLoseDisk() ? 1 : 0;
+                } else {
+                    observers.add(node.id);
+                }
+            }
+        }
+        return new Membership(voters, observers, new MajorityQuorums(voters.size()));
+    }
+
+    private static void propose(World world, Membership membership) {
+        for (SimNode node : world.nodes()) {
+            // Only the leader can do it.
+            node.input(replica -> {
+                if (!replica.membership().equals(membership)) {
+                    world.count("member change requested");
+                    replica.changeMembership(membership);
+                }
+            });
+        }
+    }
+
+    /** Asks one server for a change, as an operator does. Some observers are not listed, so they have left the ensemble. */
+    private void request(World world, Membership wanted) {
+        StringBuilder lines = new StringBuilder();
+        for (SimNode node : world.nodes()) {
+            boolean isVoter = wanted.indexOf(node.id) >= 0;
+            if (isVoter || random.nextBoolean()) {
+                int id = node.id.value();
+                lines.append("server.%d=n%d:1:2:%s\n".formatted(id, id, isVoter ? "participant" : "observer"));
+            }
+        }
+
+        SimNode asked = world.nodes().get(random.nextInt(world.nodes().size()));
+        asked.input(replica -> {
+            if (!replica.members().isBusy()) {
+                world.count("server asked for members");
+                replica.members()
+                        .beginSteadily(
+                                asked.clock(),
+                                ServerList.parse(lines.toString()),
+                                2 * SECOND,
+                                outcome -> world.count("server asked for members: " + outcome));
+            }
+        });
+    }
+
+    /** Returns the first members, or the present ones with the nodes that have to learn before they can return. */
+    private static Membership next(World world, Membership first) {
+        for (SimNode node : world.nodes()) {
+            Replica replica = node.replica();
+            if (replica != null && node.id.equals(replica.status().leader())) {
+                Membership present = replica.membership();
+                List<NodeId> others = world.nodes().stream()
+                        .map(each -> each.id)
+                        .filter(id -> present.indexOf(id) < 0)
+                        .toList();
+                return present.observers().size() == others.size()
+                        ? first
+                        : new Membership(present.voters(), others, present.quorums());
+            }
+        }
+        return first;
+    }
+
+    @Override
+    public void onFaultsEnded(World world) {
+        isReturning = true;
+    }
+
+    @Override
+    public void onHealed(World world) {
+        Membership first = world.membership();
+        for (SimNode node : world.nodes()) {
+            node.disk().capacity(Long.MAX_VALUE);
+            node.applyDiskFaults();
+            node.start();
+        }
+        long end = world.now() + RETURN_NANOS;
+        long otherMembersAt = world.now();
+        // An earlier proposal may still be chosen, and the last change needs some time to be complete.
+        while (world.now() - otherMembersAt < 3 * SECOND) {
+            if (world.now() >= end) {
+                throw new ViolationException("the first members do not return within two minutes: "
+                        + world.nodes().stream()
+                                .map(node -> node + "="
+                                        + (node.replica() == null
+                                                ? "down"
+                                                : node.replica().membership()))
+                                .toList());
+            }
+            propose(world, next(world, first));
+            world.runUntil(world.now() + SECOND / 5);
+            if (!world.nodes().stream().allMatch(node -> hasMembers(node, first))) {
+                otherMembersAt = world.now();
+            }
+        }
+    }
+
+    private static boolean hasMembers(SimNode node, Membership members) {
+        Replica replica = node.replica();
+        return replica != null
+                && replica.membership().equals(members)
+                && !replica.members().isBusy();
+    }
+}

@@ -1,0 +1,190 @@
+package synod.sim.world.mirror;
+
+import static synod.sim.world.mirror.Sites.MILLISECOND;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.service.mirror.tasks.MirrorLink;
+import synod.service.mirror.tasks.MirrorMessage;
+import synod.sim.world.ViolationException;
+
+/** The network between ensembles. A connection delivers encoded messages in order, or it breaks. */
+final class SiteLine {
+    /** Sees each message when it is sent. */
+    interface Tap {
+        /** Returns the bytes that arrive; null to leave the message out. */
+        @Nullable
+        Bytes carry(SiteServer from, SiteServer to, MirrorMessage message);
+    }
+
+    /** Changes nothing. */
+    static final Tap FAITHFUL = (from, to, message) -> message.encode();
+
+    Tap tap = FAITHFUL;
+
+    /** The time that a message needs. */
+    long delayNanos = MILLISECOND;
+
+    /** The length of all messages so far. */
+    long bytes;
+
+    private final Sites sites;
+    private final SplittableRandom random;
+    private final List<End> ends = new ArrayList<>();
+    private Predicate<SiteServer> isCut = server -> false;
+
+    SiteLine(Sites sites, SplittableRandom random) {
+        this.sites = sites;
+        this.random = random;
+    }
+
+    MirrorLink dial(SiteServer mirror, SiteServer source, MirrorLink receiver) {
+        ends.removeIf(end -> end.isClosed);
+        End near = new End(mirror);
+        End far = new End(source);
+        near.other = far;
+        far.other = near;
+        near.receiver = receiver;
+        ends.add(near);
+        ends.add(far);
+        if (source.node.isUp()) {
+            near.carry(() -> far.receiver = source.tasks().accept(far));
+        } else {
+            far.close("connection refused");
+        }
+        return near;
+    }
+
+    /** Loses all messages from and to some servers, without notice. Their connections never work again. */
+    void cut(Predicate<SiteServer> servers) {
+        isCut = servers;
+    }
+
+    void heal() {
+        cut(server -> false);
+    }
+
+    /** Closes all connections, and notifies both ends. */
+    void reset() {
+        for (End end : List.copyOf(ends)) {
+            end.deliver(() -> end.onClosed("connection reset"));
+        }
+    }
+
+    /** Closes the connections of a process. After a power loss, the other ends get no notice. */
+    void onEnded(SiteServer server, boolean isSilent) {
+        for (End end : List.copyOf(ends)) {
+            if (end.server == server) {
+                end.isBroken |= isSilent;
+                end.close("connection reset");
+            }
+        }
+    }
+
+    /** The socket at one server. */
+    private final class End implements MirrorLink {
+        final SiteServer server;
+        final int incarnation;
+        End other = this;
+
+        @Nullable
+        MirrorLink receiver;
+
+        long lastArrival;
+
+        /** The bytes that were sent and have not arrived, and the longest message so far. */
+        long waitingBytes;
+
+        int longestBytes;
+
+        boolean isClosed;
+        boolean isBroken;
+
+        End(SiteServer server) {
+            this.server = server;
+            this.incarnation = server.incarnation;
+        }
+
+        @Override
+        public void send(MirrorMessage message) {
+            server.node.effect();
+            if (isClosed) {
+                return;
+            }
+            sites.checker.onSend(server, message);
+            server.site.world.trace(server.node.id, "sends " + message.kind() + " to " + other.server);
+            Bytes encoded = tap.carry(server, other.server, message);
+            if (encoded != null) {
+                bytes += encoded.length();
+                server.site.world.mix(other.server.node.id.value(), encoded.length());
+                onWritten(encoded.length());
+                carry(() -> {
+                    waitingBytes -= encoded.length();
+                    other.receive(encoded);
+                });
+            }
+        }
+
+        /** A window counts only batches, and the last one may exceed it. As much again is left for the other messages. */
+        private void onWritten(int length) {
+            waitingBytes += length;
+            longestBytes = Math.max(longestBytes, length);
+            if (waitingBytes > 2L * (server.site.limits.windowBytes() + longestBytes)) {
+                throw new ViolationException(
+                        waitingBytes + " bytes wait for the connection from " + server + " to " + other.server);
+            }
+        }
+
+        @Override
+        public void close(String reason) {
+            if (!isClosed) {
+                isClosed = true;
+                carry(() -> other.onClosed(reason));
+            }
+        }
+
+        void carry(Runnable arrival) {
+            lastArrival = Math.max(lastArrival, sites.now() + delayNanos + random.nextLong(MILLISECOND / 10));
+            sites.timeline.after(lastArrival - sites.now(), () -> {
+                if (isCut.test(server) || isCut.test(other.server)) {
+                    isBroken = true;
+                    other.isBroken = true;
+                }
+                if (!isBroken) {
+                    other.deliver(arrival);
+                }
+            });
+        }
+
+        void deliver(Runnable arrival) {
+            if (incarnation == server.incarnation && !isClosed) {
+                server.node.input(replica -> arrival.run());
+            }
+        }
+
+        void receive(Bytes encoded) {
+            try {
+                if (receiver != null && !isClosed) {
+                    receiver.send(MirrorMessage.decode(encoded));
+                }
+            } catch (MalformedBytesException e) {
+                if (tap == FAITHFUL) {
+                    throw new ViolationException(server + " cannot decode a message: " + e.getMessage());
+                }
+                onClosed(String.valueOf(e.getMessage()));
+            }
+        }
+
+        void onClosed(String reason) {
+            if (!isClosed && receiver != null) {
+                receiver.close(reason);
+            }
+            close(reason);
+        }
+    }
+}

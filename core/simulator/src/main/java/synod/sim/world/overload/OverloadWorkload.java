@@ -1,0 +1,163 @@
+package synod.sim.world.overload;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.replica.Replica;
+import synod.replica.ReplicaSettings;
+import synod.replica.log.ReplyBacklog;
+import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.ClientMemory;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.StateMemory;
+import synod.sim.world.SimNode;
+import synod.sim.world.ViolationException;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+import synod.sim.world.WorldResult;
+import synod.sim.world.WorldSettings;
+import synod.sim.world.zookeeper.WorldRun;
+
+/**
+ * Greedy clients next to the usual ones, on servers with very little and unequal memory, under faults. After each batch of inputs,
+ * every server must be within its limits, and servers at the same slot must count the same data.
+ */
+public final class OverloadWorkload implements Workload {
+    private static final long SECOND = 1_000_000_000L;
+
+    private static final int MAX_STATE_BYTES = 90_000;
+    private static final int REPLY_BYTES = 8_000;
+
+    private final SplittableRandom random;
+    private final int greedyClients;
+    private final int extraBytes;
+    private final Map<NodeId, ClientLimits> limits = new TreeMap<>();
+    private final Map<NodeId, SlowSockets> sockets = new TreeMap<>();
+    private final Map<Long, Long> dataBytesAtSlot = new HashMap<>();
+    private @Nullable World world;
+    private boolean isHealed;
+
+    /** The most data at feature level 1, which has no limit. */
+    private long unlimitedBytes;
+
+    /**
+     * @param greedyClients the number of greedy clients
+     * @param extraBytes the memory that each server has in addition, for the state of other workloads
+     */
+    public OverloadWorkload(long seed, int greedyClients, int extraBytes) {
+        this.extraBytes = extraBytes;
+        this.greedyClients = greedyClients;
+        random = new SplittableRandom(seed ^ 0x3e30L);
+    }
+
+    /** Runs the world of a seed. With 0 nodes the seed decides their number. */
+    public static WorldResult run(long seed, int nodes, @Nullable Consumer<String> trace) {
+        WorldSettings settings = new WorldSettings(nodes, 3, 15 * SECOND, 60 * SECOND, 30, true, true);
+        return WorldRun.run(settings, seed, trace, new OverloadWorkload(seed, 6, 0));
+    }
+
+    @Override
+    public void onCreated(World created) {
+        world = created;
+    }
+
+    private World world() {
+        return Objects.requireNonNull(world);
+    }
+
+    @Override
+    public ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
+        sockets.put(node.id, new SlowSockets(node));
+        ClientLimits own = limits.computeIfAbsent(
+                node.id,
+                id -> new ClientLimits(
+                        extraBytes + random.nextInt(MAX_STATE_BYTES / 2, MAX_STATE_BYTES),
+                        REPLY_BYTES,
+                        2_000,
+                        40_000,
+                        1_000,
+                        4_000));
+        return settings.withZooKeeper(settings.zookeeper().withLimits(own));
+    }
+
+    @Override
+    public int longestValueBytes() {
+        return GreedyClient.MAX_VALUE_BYTES;
+    }
+
+    SlowSockets socketsOf(SimNode node) {
+        return sockets.computeIfAbsent(node.id, id -> new SlowSockets(node));
+    }
+
+    @Override
+    public ReplyBacklog backlog(SimNode node) {
+        return socketsOf(node);
+    }
+
+    @Override
+    public void onFormed(World world) {
+        for (int i = 0; i < greedyClients; i++) {
+            new GreedyClient(world, this, i, random.split()).act();
+        }
+    }
+
+    @Override
+    public void onFaultsEnded(World world) {
+        isHealed = true;
+    }
+
+    /** Returns true if the greedy clients must delete their data and wait for their last replies. */
+    boolean isHealed() {
+        return isHealed;
+    }
+
+    @Override
+    public void onNote(SimNode node, Note note) {
+        if (note instanceof ClientNote.LimitReached reached) {
+            world().count("limit " + reached.limit());
+        } else if (note instanceof ClientNote.DataLevel level) {
+            world().count("data " + level.level());
+        }
+    }
+
+    @Override
+    public void onTurn(SimNode node, Replica replica) {
+        ClientMemory memory = replica.figures().memory();
+        require(
+                node,
+                "unread replies",
+                memory.replies().bytes(),
+                memory.replies().limitBytes());
+        require(node, "watches", memory.watches().bytes(), memory.watches().limitBytes());
+        if (replica.featureLevel() < FeatureLevel.SECOND) {
+            unlimitedBytes = Math.max(unlimitedBytes, memory.data().bytes());
+        }
+        // The last accepted write may exceed the limit.
+        long writeBytes = 2L * world().workloads.longestValueBytes();
+        require(
+                node,
+                "data",
+                memory.data().bytes(),
+                Math.max(StateMemory.forData(extraBytes + MAX_STATE_BYTES), unlimitedBytes) + writeBytes);
+        Long others =
+                dataBytesAtSlot.putIfAbsent(replica.appliedSlot(), memory.data().bytes());
+        if (others != null && others != memory.data().bytes()) {
+            throw new ViolationException(node + " counts " + memory.data().bytes() + " bytes of data at slot "
+                    + replica.appliedSlot() + ", and another server " + others);
+        }
+    }
+
+    private static void require(SimNode node, String what, long bytes, long limitBytes) {
+        if (bytes > limitBytes) {
+            throw new ViolationException(
+                    node + " has " + bytes + " bytes of " + what + ", and the limit is " + limitBytes);
+        }
+    }
+}

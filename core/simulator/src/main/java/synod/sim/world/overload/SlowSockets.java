@@ -1,0 +1,83 @@
+package synod.sim.world.overload;
+
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.replica.log.ReplyBacklog;
+import synod.sim.world.SimNode;
+
+/** The sockets of one run of a node whose bytes leave only when their clients read. Other connections take all bytes at once. */
+final class SlowSockets implements ReplyBacklog {
+    private static final int HIGH_WATER_BYTES = 1_000;
+
+    private static final class Socket {
+        final ArrayDeque<Bytes> unsent = new ArrayDeque<>();
+        long bytes;
+        long sentBytes;
+        boolean isWritable = true;
+    }
+
+    private final SimNode node;
+    private final Map<Long, Socket> sockets = new TreeMap<>();
+    private long bytes;
+
+    SlowSockets(SimNode node) {
+        this.node = node;
+    }
+
+    /** The node has written frames to a connection. */
+    void write(long connection, Bytes frames) {
+        Socket socket = sockets.computeIfAbsent(connection, id -> new Socket());
+        socket.unsent.addLast(frames);
+        socket.bytes += frames.length();
+        bytes += frames.length();
+        socket.isWritable &= socket.bytes <= HIGH_WATER_BYTES;
+    }
+
+    /** Returns the frames of the oldest write that the client has not read, or null. */
+    @Nullable
+    Bytes read(long connection) {
+        Socket socket = sockets.get(connection);
+        Bytes frames = socket == null ? null : socket.unsent.pollFirst();
+        if (socket != null && frames != null) {
+            socket.bytes -= frames.length();
+            socket.sentBytes += frames.length();
+            bytes -= frames.length();
+            if (!socket.isWritable && socket.bytes < HIGH_WATER_BYTES / 2) {
+                socket.isWritable = true;
+                node.input(replica -> replica.onClientWritable(connection));
+            }
+        }
+        return frames;
+    }
+
+    void close(long connection) {
+        Socket socket = sockets.remove(connection);
+        bytes -= socket == null ? 0 : socket.bytes;
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public long bytes(long connection) {
+        Socket socket = sockets.get(connection);
+        return socket == null ? 0 : socket.bytes;
+    }
+
+    @Override
+    public long sentBytes(long connection) {
+        Socket socket = sockets.get(connection);
+        return socket == null ? 0 : socket.sentBytes;
+    }
+
+    @Override
+    public boolean isWritable(long connection) {
+        Socket socket = sockets.get(connection);
+        return socket == null || socket.isWritable;
+    }
+}

@@ -1,0 +1,126 @@
+package synod.sim.world.upgrade;
+
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.FeatureLevel;
+import synod.kernel.LevelRange;
+import synod.kernel.NodeId;
+import synod.replica.Replica;
+import synod.replica.ReplicaSettings;
+import synod.replica.log.UpgradeSettings;
+import synod.sim.world.SimNode;
+import synod.sim.world.ViolationException;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+
+/**
+ * A rolling upgrade under faults. Some nodes begin with a release that supports feature level 1, the others with one that
+ * supports level 2 as well. At each restart a node may change its release, in both directions. An operator sometimes asks to
+ * finish the upgrade. At the end all nodes get the newer release, and the level must rise.
+ */
+public final class UpgradeWorkload implements Workload {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long UPGRADE_NANOS = 60 * SECOND;
+
+    /** So long after its start, every leader knows the release of a node. */
+    private static final long KNOWN_NANOS = 10 * SECOND;
+
+    private static final LevelRange OLDER = new LevelRange(FeatureLevel.FIRST, FeatureLevel.FIRST);
+    private static final LevelRange NEWER = new LevelRange(FeatureLevel.FIRST, FeatureLevel.SECOND);
+
+    private final SplittableRandom random;
+
+    /** The nodes that refused to work with their release. Their operator installs the newer one. */
+    private final TreeSet<NodeId> refused = new TreeSet<>();
+
+    private final TreeMap<NodeId, Long> startedAt = new TreeMap<>();
+
+    private @Nullable World world;
+    private boolean isLastPhase;
+
+    /** Creates an operator who takes these random decisions. */
+    public UpgradeWorkload(SplittableRandom random) {
+        this.random = random;
+    }
+
+    @Override
+    public void onCreated(World created) {
+        world = created;
+    }
+
+    private World world() {
+        return Objects.requireNonNull(world);
+    }
+
+    @Override
+    public ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
+        // A node with data refuses an older release by itself. Only without data does it get as far as the other nodes.
+        boolean isReplaced = startedAt.put(node.id, world().now()) != null
+                && node.disk().list().isEmpty();
+        boolean isNewer = isLastPhase || refused.remove(node.id) || (random.nextInt(4) > 0 && !isReplaced);
+        return settings.withUpgrade(
+                new UpgradeSettings(isNewer ? NEWER : OLDER, 5 * SECOND + random.nextLong(20 * SECOND)));
+    }
+
+    /** The leader need not know the release of a node that has left the ensemble. */
+    @Override
+    public void onTurn(SimNode node, Replica replica) {
+        if (world().workloads.changesMembers()) {
+            startedAt.replaceAll((id, at) -> replica.membership().contains(id) ? at : world().now());
+        }
+    }
+
+    @Override
+    public boolean expectsRefusal(SimNode node) {
+        if (node.levels().supports(FeatureLevel.SECOND)) {
+            return false;
+        }
+        long age = world().now() - startedAt.getOrDefault(node.id, 0L);
+        if (age > KNOWN_NANOS && world().plan().partitionMeanNanos() == 0) {
+            throw new ViolationException("the level was raised although " + node + " does not support it");
+        }
+        world().count("older release refused");
+        refused.add(node.id);
+        return true;
+    }
+
+    @Override
+    public void onFormed(World world) {
+        askToFinish(world);
+    }
+
+    /** An operator asks any node. */
+    private void askToFinish(World world) {
+        world.timeline().after(random.nextLong(20 * SECOND), () -> {
+            world.nodes().get(random.nextInt(world.nodes().size())).input(Replica::finishUpgrade);
+            askToFinish(world);
+        });
+    }
+
+    @Override
+    public void onFaultsEnded(World world) {
+        isLastPhase = true;
+        for (SimNode node : world.nodes()) {
+            node.applyDiskFaults();
+            node.disk().capacity(Long.MAX_VALUE);
+            node.crashHere();
+        }
+    }
+
+    @Override
+    public void onHealed(World world) {
+        world.await(
+                "all nodes support level 2, so it must be in force",
+                UPGRADE_NANOS,
+                () -> world.nodes().stream().allMatch(UpgradeWorkload::isUpgraded));
+        world.count("upgraded");
+    }
+
+    private static boolean isUpgraded(SimNode node) {
+        Replica replica = node.replica();
+        return replica != null && replica.featureLevel() == FeatureLevel.SECOND;
+    }
+}

@@ -1,0 +1,5 @@
+/** Workloads of ZooKeeper's clients: keys, watches, sessions and large values. */
+@NullMarked
+package synod.sim.world.zookeeper;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,216 @@
+package synod.sim.world.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import synod.kernel.NodeId;
+import synod.service.locks.master.LockOperation;
+import synod.service.locks.master.LockReply;
+import synod.service.locks.master.LockRequest;
+import synod.service.locks.state.LockCommand;
+import synod.service.locks.state.LockHold.Mode;
+import synod.sim.disk.Chance;
+import synod.sim.disk.SimDisk;
+import synod.sim.world.SimNode;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+import synod.sim.world.WorldSettings;
+import synod.sim.world.zookeeper.WorldRun;
+
+/** Planned faults of three simulated servers, while one client holds a lock and another waits for it. */
+final class LockScenariosTest {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long SECOND = 1_000 * MILLISECOND;
+    private static final int DELAY_MILLIS = 10_000;
+
+    /** The instance of the root, whose lock the clients use. */
+    private static final long NODE = 1;
+
+    /** Asks for the lock every 100 ms, with the same handle. */
+    private static final class Contender implements LockConnection.Owner {
+        final LockConnection connection;
+        long generation;
+        int answers;
+        int lostSessions;
+
+        Contender(World world) {
+            connection = new LockConnection(world, new SplittableRandom(world.nextConnection()), this);
+            connection.avoidLongDelays();
+            connection.connect();
+        }
+
+        @Override
+        public void proceed() {
+            LockCommand.Acquire acquire =
+                    new LockCommand.Acquire(connection.session(), 1, NODE, Mode.EXCLUSIVE, true, DELAY_MILLIS, false);
+            connection.request(LockOperation.ACQUIRE, LockRequest.acquire(acquire, LockRequest.NO_LIMIT), 0, reply -> {
+                generation = reply.value();
+                answers++;
+                connection.later(100 * MILLISECOND, connection::proceed);
+            });
+        }
+
+        @Override
+        public List<LockRequest.Handle> handles() {
+            return List.of(new LockRequest.Handle(NODE, 1));
+        }
+
+        @Override
+        public void onEvent(LockReply.Event event) {}
+
+        @Override
+        public void onSessionLost() {
+            lostSessions++;
+            generation = 0;
+        }
+    }
+
+    private record Cell(World world, Contender holder, Contender waiter) {
+        void pass(long seconds) {
+            world.runUntil(world.now() + seconds * SECOND);
+        }
+
+        SimNode master() {
+            await(world, () -> world.nodes().stream().anyMatch(SimNode::isLeading));
+            return world.nodes().stream().filter(SimNode::isLeading).findFirst().orElseThrow();
+        }
+
+        SimNode follower() {
+            return world.nodes().get(master().id.value() % 3);
+        }
+
+        void assertUnchanged() {
+            int before = holder.answers;
+            await(world, () -> holder.answers > before + 1);
+            assertThat(holder.generation).isEqualTo(1);
+            assertThat(waiter.generation).isZero();
+            assertThat(holder.lostSessions + waiter.lostSessions).isZero();
+        }
+    }
+
+    private static void await(World world, BooleanSupplier condition) {
+        long end = world.now() + 60 * SECOND;
+        while (!condition.getAsBoolean()) {
+            assertThat(world.timeline().step(end))
+                    .as("the condition is met within a minute")
+                    .isTrue();
+        }
+    }
+
+    private static void play(Consumer<Cell> scenario) {
+        Workload variant = new Workload() {
+            @Override
+            public void onFormed(World world) {
+                Contender holder = new Contender(world);
+                await(world, () -> holder.generation == 1);
+                Cell cell = new Cell(world, holder, new Contender(world));
+                cell.pass(1);
+                scenario.accept(cell);
+            }
+        };
+        WorldSettings settings = new WorldSettings(3, 0, 0, 60 * SECOND, 1, false, true);
+        assertThat(WorldRun.run(settings, 1, null, variant).failure()).isNull();
+    }
+
+    /** Acceptance test 5. */
+    @Test
+    void sessionsAndLocksSurviveFortySecondsWithoutMaster() {
+        play(cell -> {
+            cell.world.nodes().forEach(node -> cell.world.network().isolate(node.id));
+            cell.pass(40);
+            assertThat(cell.holder.connection.isSafe()).isFalse();
+            cell.world.network().heal();
+            cell.assertUnchanged();
+        });
+    }
+
+    @Test
+    void afterSixtySecondsSessionsExpireAndLockIsFreeAfterItsDelay() {
+        play(cell -> {
+            cell.world.nodes().forEach(node -> cell.world.network().isolate(node.id));
+            cell.pass(60);
+            assertThat(List.of(cell.holder, cell.waiter)).allMatch(client -> client.lostSessions == 1);
+            cell.world.network().heal();
+            long healed = cell.world.now();
+            await(cell.world, () -> cell.holder.generation + cell.waiter.generation > 0);
+            assertThat(cell.holder.generation + cell.waiter.generation).isEqualTo(2);
+            assertThat(cell.world.now() - healed)
+                    .isGreaterThan((LockConnection.LEASE_MILLIS + DELAY_MILLIS) * MILLISECOND);
+        });
+    }
+
+    /** Acceptance test 8. The new master crashes at its first effect, then at its second one, and so on until it serves before. */
+    @Test
+    void newMasterCrashesAtEveryStepOfFailOver() {
+        AtomicBoolean hasServed = new AtomicBoolean();
+        AtomicInteger effects = new AtomicInteger();
+        while (!hasServed.get()) {
+            play(cell -> {
+                cell.master().crashHere();
+                SimNode next = cell.master();
+                int before = cell.holder.answers;
+                next.crashAfter(effects.incrementAndGet());
+                await(cell.world, () -> !next.isUp());
+                hasServed.set(cell.holder.answers > before + 1);
+                cell.assertUnchanged();
+            });
+        }
+        assertThat(effects).hasValueGreaterThan(20);
+    }
+
+    enum Damage {
+        FLIPPED,
+        TRUNCATED,
+        DELETED,
+        ROLLED_BACK
+    }
+
+    /** Acceptance test 10. The damaged server and the master are the only ones that know a new session. */
+    @ParameterizedTest
+    @EnumSource
+    void damageToAnyFileOfOneServerLosesNothing(Damage damage) {
+        AtomicInteger files = new AtomicInteger(1);
+        for (int i = 0; i < files.get(); i++) {
+            int file = i;
+            play(cell -> {
+                cell.pass(10);
+                SimNode master = cell.master();
+                SimNode victim = cell.follower();
+                SimDisk old = victim.disk().copy(Chance.of(new SplittableRandom(file)));
+                cell.world.network().isolate(NodeId.of(6 - master.id.value() - victim.id.value()));
+                Contender late = new Contender(cell.world);
+                await(cell.world, () -> late.connection.session() != 0);
+                cell.pass(1);
+                victim.crashHere();
+                master.crashHere();
+                files.set(victim.disk().list().size());
+                damage(damage, victim.disk(), victim.disk().list().get(file), old);
+                victim.start();
+                cell.world.network().heal();
+                cell.pass(10);
+                cell.assertUnchanged();
+                assertThat(late.lostSessions).isZero();
+            });
+        }
+        assertThat(files).hasValueGreaterThan(2);
+    }
+
+    private static void damage(Damage damage, SimDisk disk, String name, SimDisk old) {
+        byte[] bytes = disk.contents(name);
+        switch (damage) {
+            case FLIPPED -> disk.flipBit(name, 2L * bytes.length);
+            case TRUNCATED -> disk.put(name, Arrays.copyOf(bytes, bytes.length / 4));
+            case DELETED -> disk.remove(name);
+            case ROLLED_BACK -> disk.put(name, old.exists(name) ? old.contents(name) : new byte[0]);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package synod.sim.world.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import synod.sim.world.WorldResult;
+
+/** Sources and mirrors under random faults. {@code -Dsynod.worlds=N} runs N / 25 worlds. */
+@Tag("larger")
+final class MirrorSimTest {
+    private static final int WORLDS = Integer.getInteger("synod.worlds", 100) / 25;
+
+    @Test
+    void m01_everyStateOfTheMirrorWasStateOfTheSource() {
+        List<String> failures = new ArrayList<>();
+        TreeMap<String, Integer> totals = new TreeMap<>();
+        for (long seed = 1; seed <= WORLDS; seed++) {
+            WorldResult result = MirrorWorld.run(seed, 0, null);
+            result.effects().forEach((effect, count) -> totals.merge(effect, count, Integer::sum));
+            if (!result.isGood()) {
+                failures.add("bin/synod sim mirror --seed " + seed + ": " + result.failure());
+            }
+        }
+        assertThat(failures).isEmpty();
+        assertThat(totals)
+                .containsKeys(
+                        "crash", "line cut", "whole mirror", "part mirror", "planned promotion", "copy completed");
+        assertThat(totals.get("state of a mirror compared"))
+                .isGreaterThan(5 * totals.getOrDefault("state of a mirror not compared", 0));
+    }
+
+    @Test
+    void seedDecidesTheRun() {
+        assertThat(MirrorWorld.run(7, 1, null)).isEqualTo(MirrorWorld.run(7, 1, null));
+    }
+}
