@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.LogLine;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
@@ -121,6 +122,12 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.ELECTED;
         }
+
+@Override
+public LogLine logLine() {
+// The host logs changes of the leader, because their text depends on earlier notes.
+return LogLine.NONE;
+}
     }
 
     /** This node started an election under this ballot. */
@@ -129,6 +136,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.CAMPAIGNING;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("asking for promises under ballot {}", ballot);
+}
     }
 
     /** This node no longer leads. */
@@ -137,6 +149,12 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.STEPPED_DOWN;
         }
+
+@Override
+public LogLine logLine() {
+// The host logs changes of the leader, because their text depends on earlier notes.
+return LogLine.NONE;
+}
     }
 
     /**
@@ -150,6 +168,12 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.LEADER_CHANGED;
         }
+
+@Override
+public LogLine logLine() {
+// The host logs changes of the leader, because their text depends on earlier notes.
+return LogLine.NONE;
+}
     }
 
     /** The ensemble was formed without this node's seed, so the initial data of this node is wrong. */
@@ -158,6 +182,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.SEED_REJECTED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("ignored the seed: the ensemble exists already. This server copies its data from the other servers");
+}
     }
 
     /** No value can be chosen now, as far as this node knows. */
@@ -166,6 +195,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.QUORUM_LOST;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.NONE;
+}
     }
 
     /** This node hears a leader again. */
@@ -174,6 +208,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.QUORUM_REGAINED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.NONE;
+}
     }
 
     /** An event had no effect. */
@@ -195,6 +234,20 @@ public sealed interface ConsensusNote extends Note {
         public static Ignored of(IgnoreReason reason) {
             return Objects.requireNonNull(ALL.get(reason));
         }
+
+@Override
+public LogLine logLine() {
+if (reason == IgnoreReason.OTHER_INITIAL_STATE) {
+ return LogLine.warn("cannot form the ensemble: this server and the first voter start with different data or different"
+  + " lists of voters. Give all voters the same server lines, and prepare all of them with"
+  + " bin/synod seed from the same file, or none").limitedPer(reason.name());
+}
+if (reason == IgnoreReason.NOT_ADDED) {
+ return LogLine.info("the ensemble exists, and this server is no member: waiting. Add it with bin/synod member add, or"
+  + " give all servers of the ensemble the same server lines").limitedPer(reason.name());
+}
+return LogLine.NONE;
+}
     }
 
     /**
@@ -208,6 +261,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.READ_READY;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.NONE;
+}
     }
 
     /**
@@ -220,6 +278,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.READ_REFUSED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.NONE;
+}
     }
 
     /**
@@ -233,6 +296,12 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.NEEDS_SNAPSHOT;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("too far behind to replay the log: fetching a snapshot from server {}. Clients must use"
+ + " other servers meanwhile", from.value()).limited();
+}
     }
 
     /** A command was not proposed. */
@@ -241,6 +310,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.PROPOSAL_DROPPED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.NONE;
+}
     }
 
     /**
@@ -253,6 +327,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.TRANSFER_FAILED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("cannot hand over leadership: no other voter was ready in time");
+}
     }
 
     /**
@@ -265,6 +344,12 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.VALUE_LOST;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.error("the ensemble cannot continue: no server has the value of slot {}, which may have been chosen under"
+ + " ballot {}. Start the server whose disk has it, or restore the ensemble from a backup", slot, ballot);
+}
     }
 
     /** A damaged slot has its value again. */
@@ -273,6 +358,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.SLOT_REPAIRED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("repaired slot {}, which was damaged on this disk", slot);
+}
     }
 
     /** The ensemble is formed, or this replica has learnt that it is. */
@@ -281,6 +371,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.ENSEMBLE_FORMED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("this server belongs to ensemble {}", Long.toHexString(ensembleId));
+}
     }
 
     /**
@@ -293,6 +388,12 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.RECOVERING;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("lost promises on disk: this server does not vote until recovery from the other voters is complete."
+ + " Keep the other servers running until then").limited();
+}
     }
 
     /**
@@ -306,6 +407,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.RECOVERED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("this server votes again: recovery is complete up to slot {}", floor);
+}
     }
 
     /** This replica has lost its promises, and the other voters cannot replace them. It needs an operator. */
@@ -314,6 +420,12 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.PROMISES_LOST;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.error("lost promises on disk, and the other voters cannot replace them: this server does not vote."
+ + " Restore the ensemble from a backup");
+}
     }
 
     /** This node knows that another membership was chosen. It applies to all slots after this one. */
@@ -322,6 +434,12 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.MEMBERSHIP_CHANGED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("the ensemble has other members from slot {} on: voters {}, observers {}", slot + 1,
+ membership.voters().stream().map(voter -> voter.id().value()).toList(), membership.observers().stream().map(NodeId::value).toList());
+}
     }
 
     /**
@@ -333,6 +451,11 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.MEMBERSHIP_COMPLETE;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("the change of the members is complete: servers that have left may be stopped now");
+}
     }
 
     /** A requested membership was not proposed. */
@@ -341,5 +464,17 @@ public sealed interface ConsensusNote extends Note {
         public Kind kind() {
             return Kind.MEMBERSHIP_CHANGE_REFUSED;
         }
+
+@Override
+public LogLine logLine() {
+String text = switch (reason) {
+ case NOT_LEADING -> "this server does not lead";
+ case IN_PROGRESS -> "an earlier change is not complete";
+ case NO_QUORUM -> "no quorum of the new voters is connected";
+ case VOTER_BEHIND -> "a new voter is not connected, or has not caught up";
+};
+// The leader is asked again and again while a new voter catches up.
+return LogLine.debug("refused a change of the members: {}", text);
+}
     }
 }

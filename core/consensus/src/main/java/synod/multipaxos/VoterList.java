@@ -47,17 +47,9 @@ public record VoterList(List<NodeId> voters, Quorums quorums) {
                 addresses);
     }
 
-    /** Returns the list for an operator: {@code 1, 2, 3}, followed by the groups and weights if there are any. */
+    /** Returns the list for an operator, see {@link Membership#votersText()}. */
     @Override
     public String toString() {
-        String numbers =
-                voters.stream().map(voter -> Integer.toString(voter.value())).collect(Collectors.joining(", "));
-        if (quorums instanceof MajorityQuorums) {
-            return numbers;
-        }
-        if (quorums instanceof HierarchicalQuorums its) {
-            return numbers + " (in groups " + its.groups() + " with weights " + its.weights() + ")";
-        }
-        return numbers + " (" + quorums + ")";
+        return Membership.votersText(voters, quorums);
     }
 }

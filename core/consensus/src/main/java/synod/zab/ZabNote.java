@@ -1,6 +1,7 @@
 package synod.zab;
 
 import synod.kernel.Bytes;
+import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 
@@ -26,6 +27,11 @@ public sealed interface ZabNote extends Note {
         public Kind kind() {
             return Kind.ELECTED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("the election chose server {}", leader.value());
+}
     }
 
     /** This server now leads and takes proposals. */
@@ -34,6 +40,11 @@ public sealed interface ZabNote extends Note {
         public Kind kind() {
             return Kind.ESTABLISHED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("elected as leader in epoch {}", epoch);
+}
     }
 
     /** This server has the history of its leader and may serve clients. */
@@ -42,6 +53,11 @@ public sealed interface ZabNote extends Note {
         public Kind kind() {
             return Kind.IN_SYNC;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("in sync with the leader of epoch {}", epoch);
+}
     }
 
     /** This server has left its leader, or no longer leads. A new election starts. */
@@ -50,6 +66,11 @@ public sealed interface ZabNote extends Note {
         public Kind kind() {
             return Kind.LOOKING_AGAIN;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("electing a leader: {}", reason);
+}
     }
 
     /** A transaction was not proposed. */
@@ -58,6 +79,12 @@ public sealed interface ZabNote extends Note {
         public Kind kind() {
             return Kind.PROPOSAL_DROPPED;
         }
+
+@Override
+public LogLine logLine() {
+// The client's connection ends with the leadership.
+return LogLine.NONE;
+}
     }
 
     /** Another server has violated a rule. The connection to it is closed. */
@@ -66,6 +93,11 @@ public sealed interface ZabNote extends Note {
         public Kind kind() {
             return Kind.PEER_ERROR;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("closed the connection to server {}: it violated rule {} of ZAB ({})", peer.value(), rule.id(), details);
+}
     }
 
     /** This server uses newer members from now on. */
@@ -74,5 +106,10 @@ public sealed interface ZabNote extends Note {
         public Kind kind() {
             return Kind.MEMBERS_ACTIVATED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("the members have version {}, with the voters {}", Long.toHexString(members.version()), members.membership().votersText());
+}
     }
 }

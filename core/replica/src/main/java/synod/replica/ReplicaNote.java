@@ -1,5 +1,6 @@
 package synod.replica;
 
+import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 
@@ -34,6 +35,15 @@ public sealed interface ReplicaNote extends Note {
         public Kind kind() {
             return Kind.RESTORED;
         }
+
+@Override
+public LogLine logLine() {
+long waiting = journalSlot - snapshotSlot;
+if (snapshotSlot > 0) {
+ return LogLine.info("loaded the snapshot of slot {} ({} znodes, {} sessions, zxid 0x{}); the journal has {}", snapshotSlot, znodes, sessions, Long.toHexString(zxid), waiting == 0 ? "no newer slots" : waiting + " newer slots to replay");
+}
+return waiting > 0 ? LogLine.info("no snapshot yet; the journal has {} slots to replay", waiting) : LogLine.info("no data on disk yet");
+}
     }
 
     /** Clients are served: there is a leader, and this server has caught up with it. */
@@ -42,6 +52,12 @@ public sealed interface ReplicaNote extends Note {
         public Kind kind() {
             return Kind.SERVING;
         }
+
+@Override
+public LogLine logLine() {
+// The host logs outages, because their text depends on earlier notes.
+return LogLine.NONE;
+}
     }
 
     /** Clients are sent away: there has been no leader for {@code nanos}. */
@@ -50,6 +66,12 @@ public sealed interface ReplicaNote extends Note {
         public Kind kind() {
             return Kind.NOT_SERVING;
         }
+
+@Override
+public LogLine logLine() {
+// The host logs outages, because their text depends on earlier notes.
+return LogLine.NONE;
+}
     }
 
     /** Clients are sent away one after the other: this server was removed from the ensemble. */
@@ -58,6 +80,12 @@ public sealed interface ReplicaNote extends Note {
         public Kind kind() {
             return Kind.REMOVED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("this server is no member of the ensemble and serves no clients. If it was removed, you can stop it when"
+ + " bin/synod member wait has ended. bin/synod member add makes it a member");
+}
     }
 
     /**
@@ -69,6 +97,12 @@ public sealed interface ReplicaNote extends Note {
         public Kind kind() {
             return Kind.NOT_HEARD;
         }
+
+@Override
+public LogLine logLine() {
+// The host logs outages, because their text depends on earlier notes.
+return LogLine.NONE;
+}
     }
 
     /**
@@ -83,6 +117,14 @@ public sealed interface ReplicaNote extends Note {
         public Kind kind() {
             return Kind.LEADER_HAS_BAD_DISK;
         }
+
+@Override
+public LogLine logLine() {
+if (isShort) {
+ return LogLine.warn("handing over leadership to server {}: the disk of this server is almost full. Free disk space", to.value());
+}
+return LogLine.warn("handing over leadership to server {}: an fsync takes {} ms here and {} ms there. Check the disk", to.value(), ownMicros / 1000, otherMicros / 1000);
+}
     }
 
     /** Clients that only read are served: there has been no leader for {@code nanos}. */
@@ -91,5 +133,10 @@ public sealed interface ReplicaNote extends Note {
         public Kind kind() {
             return Kind.READ_ONLY;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("no leader for {} ms: serving only clients that accept a read-only server", nanos / 1_000_000);
+}
     }
 }

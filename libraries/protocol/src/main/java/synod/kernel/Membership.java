@@ -2,6 +2,7 @@ package synod.kernel;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Voters and observers of an ensemble, and the quorums. The membership is a value in the log.
@@ -94,5 +95,23 @@ public record Membership(List<Member> voters, List<NodeId> observers, Quorums qu
         voters.forEach(voter -> all.add(voter.id()));
         all.addAll(observers);
         return all;
+    }
+
+    /** Returns the voters for an operator: {@code 1, 2, 3}, followed by the groups and weights if there are any. */
+    public String votersText() {
+        return votersText(voters.stream().map(Member::id).toList(), quorums);
+    }
+
+    /** Returns {@link #votersText()} for voters that have no membership. */
+    public static String votersText(List<NodeId> voters, Quorums quorums) {
+        String numbers =
+                voters.stream().map(voter -> Integer.toString(voter.value())).collect(Collectors.joining(", "));
+        if (quorums instanceof MajorityQuorums) {
+            return numbers;
+        }
+        if (quorums instanceof HierarchicalQuorums its) {
+            return numbers + " (in groups " + its.groups() + " with weights " + its.weights() + ")";
+        }
+        return numbers + " (" + quorums + ")";
     }
 }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
-import synod.server.loop.LimitNames;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
 import synod.service.flow.AdmissionStats;
+import synod.service.flow.LimitNames;
 import synod.service.flow.LoadSignal;
 
 /** Writes the metrics of flow control. */

@@ -13,6 +13,7 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
 import synod.replica.Status;
+import synod.replica.admission.LimitNames;
 import synod.server.gateway.RequestTimes;
 import synod.server.http.AdminPage;
 import synod.server.loop.ConnectionBudget;

@@ -8,9 +8,9 @@ import synod.kernel.NodeId;
 import synod.members.ServerList;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
-import synod.server.loop.LimitNames;
 import synod.server.loop.PeerProgress;
 import synod.service.flow.AdmissionStats;
+import synod.service.flow.LimitNames;
 
 /**
  * State of the server at one moment. The event loop makes a new one every second, so that other threads can answer

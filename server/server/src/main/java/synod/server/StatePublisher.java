@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.replica.Node;
+import synod.replica.admission.LimitNames;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.gateway.GatewayReport;
 import synod.server.loop.LimitNames;

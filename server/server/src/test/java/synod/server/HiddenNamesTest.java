@@ -16,7 +16,7 @@ import synod.kernel.Bytes;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminRequest;
-import synod.server.loop.LimitNames;
+import synod.service.flow.LimitNames;
 
 /** A caller without a login sees no user and no protected path, and no caller sees the hash of a password. */
 final class HiddenNamesTest extends ApiTestCase {

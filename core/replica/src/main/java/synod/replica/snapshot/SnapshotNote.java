@@ -1,5 +1,6 @@
 package synod.replica.snapshot;
 
+import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 
@@ -27,6 +28,11 @@ public sealed interface SnapshotNote extends Note {
         public Kind kind() {
             return Kind.SNAPSHOT_BEGUN;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("{}", this);
+}
     }
 
     /** A snapshot is durable. */
@@ -35,6 +41,11 @@ public sealed interface SnapshotNote extends Note {
         public Kind kind() {
             return Kind.SNAPSHOT_SAVED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("saved a snapshot of slot {}", slot);
+}
     }
 
     /** A snapshot was deleted before it was complete, because the disk is full. */
@@ -43,6 +54,11 @@ public sealed interface SnapshotNote extends Note {
         public Kind kind() {
             return Kind.SNAPSHOT_ABANDONED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("{}", this);
+}
     }
 
     /** The peers have forgotten the slots that this server needs, so it fetches a snapshot. */
@@ -51,6 +67,11 @@ public sealed interface SnapshotNote extends Note {
         public Kind kind() {
             return Kind.SNAPSHOT_FETCH_BEGUN;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("{}", this);
+}
     }
 
     /** A snapshot of {@code length} bytes has arrived and is used from now on. */
@@ -59,5 +80,10 @@ public sealed interface SnapshotNote extends Note {
         public Kind kind() {
             return Kind.SNAPSHOT_FETCHED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("fetched a snapshot of slot {} ({} bytes) from server {}", slot, length, from.value());
+}
     }
 }

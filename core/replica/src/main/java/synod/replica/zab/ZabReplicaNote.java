@@ -1,5 +1,6 @@
 package synod.replica.zab;
 
+import synod.kernel.LogLine;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 
@@ -22,6 +23,12 @@ public sealed interface ZabReplicaNote extends Note {
         public Kind kind() {
             return Kind.MALFORMED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("closed a connection between servers: {}. Check that only servers of this ensemble connect"
+ + " to its ports", problem).limited();
+}
     }
 
     /** The limits that another server can reach. */
@@ -46,6 +53,25 @@ public sealed interface ZabReplicaNote extends Note {
         public Kind kind() {
             return Kind.LIMIT_REACHED;
         }
+
+@Override
+public LogLine logLine() {
+String text = switch (limit) {
+            case BACKLOG ->
+                "closed the connection to server {}: it does not read, and its backlog has reached the limit of {} bytes."
+                        + " Check that server and the network. A higher -Xmx raises the limit";
+            case FORWARDED ->
+                "refused a write from server {} with THROTTLEDOP: its waiting requests have reached the limit of {} bytes."
+                        + " A higher -Xmx raises the limit";
+            case FORWARDED_HEADERS ->
+                "closed the connection to server {}: its waiting requests have reached the limit of {} bytes."
+                        + " Lower its globalOutstandingLimit, or raise -Xmx on this server";
+            case GUESTS ->
+                "closed the connection to server {}: it is no member, and {} such servers are connected already."
+                        + " Add new servers to the members one after the other";
+        };
+return LogLine.warn(text, server.value(), maximum).limitedPer(limit.name());
+}
     }
 
     /** The disk has lost transactions. This server copies the state of a leader and does not help to elect one before. */
@@ -54,6 +80,12 @@ public sealed interface ZabReplicaNote extends Note {
         public Kind kind() {
             return Kind.DATA_LOST;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.error("the disk has lost data of this server: it copies everything from a leader that the others elect,"
+ + " and does not vote before");
+}
     }
 
     /**
@@ -67,5 +99,13 @@ public sealed interface ZabReplicaNote extends Note {
         public Kind kind() {
             return Kind.LOADED;
         }
+
+@Override
+public LogLine logLine() {
+if (lastZxid < 0) {
+ return LogLine.info("no data on disk yet");
+}
+return LogLine.info("loaded {} znodes at zxid 0x{}; the journal ends at zxid 0x{}", znodes, Long.toHexString(snapshotZxid), Long.toHexString(lastZxid));
+}
     }
 }

@@ -1,5 +1,6 @@
 package synod.service.flow;
 
+import synod.kernel.LogLine;
 import synod.kernel.Note;
 
 /** Facts about the admission of requests, for the operator. */
@@ -27,6 +28,12 @@ public sealed interface AdmissionNote extends Note {
         public Kind kind() {
             return Kind.STEP_CHANGED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("overload step {}, before {}: {} (load {} of 1). docs/operate/limits.md lists what waits in each step",
+ step.number(), before.number(), step.includes(before) ? signal.text() : "the load has fallen", Math.round(load * 100) / 100.0);
+}
     }
 
     /** The host cannot measure a signal, so the signal counts as no load. Reported once. */
@@ -35,6 +42,11 @@ public sealed interface AdmissionNote extends Note {
         public Kind kind() {
             return Kind.SIGNAL_MISSING;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("cannot measure the load signal {} with this Java: it stays 0", signal);
+}
     }
 
     /** A request exceeds a limit, for the first time in at least ten seconds. */
@@ -43,6 +55,11 @@ public sealed interface AdmissionNote extends Note {
         public Kind kind() {
             return Kind.LIMIT_REACHED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.info("the limit of {} {} for {} is reached: see {}= below /synod/limits", maximum, measure.text(), LimitNames.withoutHash(limit), measure.field());
+}
     }
 
     /** A connection was closed because none of its requests ran during a whole session timeout. */
@@ -51,5 +68,10 @@ public sealed interface AdmissionNote extends Note {
         public Kind kind() {
             return Kind.CLIENT_CLOSED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("closed a connection of {}: none of its {} requests could run for a whole session timeout", LimitNames.withoutHash(principal), requests).limitedPer(principal);
+}
     }
 }

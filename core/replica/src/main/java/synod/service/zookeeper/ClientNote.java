@@ -1,8 +1,10 @@
 package synod.service.zookeeper;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.LogLine;
 import synod.kernel.Note;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.tree.SoftLimit;
@@ -41,6 +43,12 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.SESSION_SILENT;
         }
+
+@Override
+public LogLine logLine() {
+// The host logs the end of the session, with its history.
+return LogLine.debug("{}", this);
+}
     }
 
     /** A session has expired, by an entry of the log from this time, in milliseconds since 1970. */
@@ -49,6 +57,11 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.SESSION_EXPIRED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("{}", this);
+}
     }
 
     /** A client has closed its session, by an entry of the log from this time, in milliseconds since 1970. */
@@ -57,6 +70,11 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.SESSION_CLOSED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("{}", this);
+}
     }
 
     /** A subtree has grown while it was above a soft limit of its quota. */
@@ -65,6 +83,16 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.SOFT_LIMIT_PASSED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("{} exceeds its quota: {} znodes ({}), {} bytes of data ({}). Writes are still accepted",
+ limit.path(), limit.count(), text(limit.mostCount()), limit.bytes(), text(limit.mostBytes())).limitedPer(limit.path());
+}
+
+private static String text(long maximum) {
+return maximum < 0 ? "no limit" : "limit " + maximum;
+}
     }
 
     /**
@@ -77,6 +105,11 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.CONNECTION_ENDED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("{}", this);
+}
     }
 
     /** A client has sent bytes that are not of the protocol. */
@@ -85,6 +118,11 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.CLIENT_MALFORMED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("cannot read a request of a client: {}", reason).limited();
+}
     }
 
     /**
@@ -99,6 +137,16 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.CLIENT_AHEAD;
         }
+
+@Override
+public LogLine logLine() {
+String client = new String(address.toArray(), StandardCharsets.UTF_8);
+// One line in ten minutes, because the client retries all the time.
+return LogLine.warn("refused a client from {}: it has seen zxid 0x{}, and this server has only applied 0x{}. This is normal"
+ + " while the server catches up. If it lasts, the client was connected to another ensemble, or"
+ + " this ensemble has lost or replaced its data: restart the client", client, Long.toHexString(seenZxid), Long.toHexString(zxid))
+ .limitedBy(new LogLine.Limit(client, 600, false));
+}
     }
 
     /**
@@ -113,6 +161,12 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.AUDITED;
         }
+
+@Override
+public LogLine logLine() {
+// The audit log has it.
+return LogLine.NONE;
+}
     }
 
     /**
@@ -127,6 +181,12 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.EPHEMERALS_ENDED;
         }
+
+@Override
+public LogLine logLine() {
+// The audit log has it.
+return LogLine.NONE;
+}
     }
 
     /** A client has named the ensemble that it looks for, with the scheme {@code ensemble}. */
@@ -145,6 +205,11 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.ENSEMBLE_NAMED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.debug("{}", this);
+}
     }
 
     /** A request was refused, or a connection closed, at a limit with this value. The address is that of the client. */
@@ -153,6 +218,11 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.LIMIT_REACHED;
         }
+
+@Override
+public LogLine logLine() {
+return LogLine.warn("{}", limit.text(new String(address.toArray(), StandardCharsets.UTF_8), value)).limitedBy(new LogLine.Limit(limit.name(), 10, true));
+}
     }
 
     /** The replicated data has crossed a threshold of its limit. */
@@ -171,5 +241,17 @@ public sealed interface ClientNote extends Note {
         public Kind kind() {
             return Kind.DATA_LEVEL;
         }
+
+@Override
+public LogLine logLine() {
+long used = usedBytes >> 20;
+long limit = limitBytes >> 20;
+String advice = "Delete znodes, or raise -Xmx or synod.memory.dataMiB on all voters";
+return switch (level) {
+ case NORMAL -> LogLine.info("the data has enough room again: it uses {} of {} MiB", used, limit);
+ case HIGH -> LogLine.warn("the data uses {} of {} MiB. At this limit, writes that add data are refused. {}", used, limit, advice);
+ case FULL -> LogLine.error("the data has reached its limit of {} MiB: writes that add data are refused. {}", limit, advice);
+};
+}
     }
 }

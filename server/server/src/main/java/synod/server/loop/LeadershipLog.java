@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.NodeId;
+import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
@@ -49,25 +50,41 @@ final class LeadershipLog {
         this.disconnectedVoters = disconnectedVoters;
     }
 
-    void onElected(ConsensusNote.Elected elected, long now) {
+    /** Follows the notes about leaders, votes and outages, and ignores all others. */
+    void onNote(Note note, long now) {
+        if (note instanceof ConsensusNote.Elected elected) {
+            onElected(elected, now);
+        } else if (note instanceof ConsensusNote.SteppedDown steppedDown) {
+            onSteppedDown(steppedDown);
+        } else if (note instanceof ConsensusNote.LeaderChanged changed) {
+            onLeaderChanged(changed, now);
+        } else if (note instanceof ConsensusNote.Recovering || note instanceof ConsensusNote.Recovered) {
+            isVoting = note instanceof ConsensusNote.Recovered;
+        } else if (note instanceof ReplicaNote.Serving serving) {
+            onServing(serving, now);
+        } else if (note instanceof ReplicaNote.NotServing notServing) {
+            onNotServing(notServing, now);
+        } else if (note instanceof ReplicaNote.NotHeard notHeard) {
+            onNotHeard(notHeard, now);
+        } else if (note instanceof ReplicaNote.Removed) {
+            isRemoved = true;
+        }
+    }
+
+    private void onElected(ConsensusNote.Elected elected, long now) {
         if (!isAlone) {
             log.info("elected as leader under ballot {}{}", elected.ballot(), sinceLoss(now));
         }
         isLeaderLost = false;
     }
 
-    void onSteppedDown(ConsensusNote.SteppedDown steppedDown) {
+    private void onSteppedDown(ConsensusNote.SteppedDown steppedDown) {
         if (!isAlone) {
             log.info("lost leadership: {}", reason(steppedDown.reason()));
         }
     }
 
-    /** @param voting false while this server recovers lost promises and therefore does not vote */
-    void onVoting(boolean voting) {
-        isVoting = voting;
-    }
-
-    void onLeaderChanged(ConsensusNote.LeaderChanged changed, long now) {
+    private void onLeaderChanged(ConsensusNote.LeaderChanged changed, long now) {
         NodeId last = leader;
         leader = changed.leader();
         if (leader == null) {
@@ -97,7 +114,7 @@ final class LeadershipLog {
         };
     }
 
-    void onNotServing(ReplicaNote.NotServing notServing, long now) {
+    private void onNotServing(ReplicaNote.NotServing notServing, long now) {
         if (!isAlone) {
             beginOutage(notServing.nanos(), now);
             log.warn(
@@ -107,7 +124,7 @@ final class LeadershipLog {
         }
     }
 
-    void onNotHeard(ReplicaNote.NotHeard notHeard, long now) {
+    private void onNotHeard(ReplicaNote.NotHeard notHeard, long now) {
         if (!isOutage) {
             beginOutage(notHeard.nanos(), now);
             log.warn(
@@ -125,14 +142,7 @@ final class LeadershipLog {
         nextReminder = now + REMINDER_NANOS;
     }
 
-    void onRemoved() {
-        isRemoved = true;
-        log.warn(
-                "this server is no member of the ensemble and serves no clients. If it was removed, you can stop it when"
-                        + " bin/synod member wait has ended. bin/synod member add makes it a member");
-    }
-
-    void onServing(ReplicaNote.Serving serving, long now) {
+    private void onServing(ReplicaNote.Serving serving, long now) {
         isRemoved = false;
         if (isAlone) {
             return;

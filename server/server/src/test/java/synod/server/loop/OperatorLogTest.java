@@ -14,12 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
+import synod.kernel.LogLine;
 import synod.kernel.NodeId;
+import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.ConsensusNote.StepDownReason;
 import synod.paxos.Ballot;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
+import synod.replica.admission.AdmissionNote;
 import synod.service.zookeeper.ClientNote;
 
 final class OperatorLogTest {
@@ -61,6 +64,45 @@ final class OperatorLogTest {
         assertThat(history.of(1_000)).hasSize(1);
         history.onNote(new ClientNote.SessionSilent(0xabc, 4_000, 4_100), 11 * SECOND_NANOS, 0, 0);
         assertThat(lines()).singleElement().asString().contains("session 0xabc expired");
+    }
+
+    @Test
+    void logsNoteThatItDoesNotKnow() {
+        record Plain(int count) implements Note {}
+        record Worded(String name) implements Note {
+            @Override
+            public LogLine logLine() {
+                return LogLine.warn("lost {} after {} s", name, 3);
+            }
+        }
+        log.onNote(new Plain(2), 0);
+        log.onNote(new Worded("{}"), 0);
+        assertThat(lines()).containsExactly("INFO Plain[count=2]", "WARN lost {} after 3 s");
+    }
+
+    @Test
+    void limitsLinesPerSubjectAndCountsTheOmittedOnes() {
+        record Refused(String client) implements Note {
+            @Override
+            public LogLine logLine() {
+                return LogLine.warn("refused {}", client).limitedBy(new LogLine.Limit(client, 60, true));
+            }
+        }
+        for (int second = 0; second <= 60; second += 20) {
+            log.onNote(new Refused("a"), second * SECOND_NANOS);
+        }
+        log.onNote(new Refused("b"), 60 * SECOND_NANOS);
+        assertThat(lines()).containsExactly("WARN refused a", "WARN refused a (2 similar lines omitted)", "WARN refused b");
+    }
+
+    @Test
+    void linesAboutManyClientsDoNotDisplaceOthers() {
+        for (int client = 0; client < 1_000; client++) {
+            log.onNote(new AdmissionNote.ClientClosed(client, "digest:user" + client + ":secret", 1), 0);
+        }
+        assertThat(lines()).hasSize(64).noneMatch(line -> line.contains("secret"));
+        log.onNote(new ConsensusNote.Recovering(0), 0);
+        assertThat(lines()).singleElement().asString().startsWith("WARN lost promises on disk");
     }
 
     private List<String> lines() {

@@ -1,5 +1,6 @@
 package synod.service.mirror.tasks;
 
+import synod.kernel.LogLine;
 import synod.kernel.Note;
 
 /**
@@ -7,4 +8,9 @@ import synod.kernel.Note;
  *
  * @param isWarning true if the operator may have to act
  */
-public record MirrorNote(boolean isWarning, String text) implements Note {}
+public record MirrorNote(boolean isWarning, String text) implements Note {
+@Override
+public LogLine logLine() {
+return LogLine.of(isWarning ? LogLine.Level.WARN : LogLine.Level.INFO, "{}", text);
+}
+}

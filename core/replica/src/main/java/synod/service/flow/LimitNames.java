@@ -1,4 +1,4 @@
-package synod.server.loop;
+package synod.service.flow;
 
 import java.util.List;
 import java.util.regex.Pattern;
