@@ -123,11 +123,11 @@ public sealed interface ConsensusNote extends Note {
             return Kind.ELECTED;
         }
 
-@Override
-public LogLine logLine() {
-// The host logs changes of the leader, because their text depends on earlier notes.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The host logs changes of the leader, because their text depends on earlier notes.
+            return LogLine.NONE;
+        }
     }
 
     /** This node started an election under this ballot. */
@@ -137,10 +137,10 @@ return LogLine.NONE;
             return Kind.CAMPAIGNING;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("asking for promises under ballot {}", ballot);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("asking for promises under ballot {}", ballot);
+        }
     }
 
     /** This node no longer leads. */
@@ -150,11 +150,11 @@ return LogLine.debug("asking for promises under ballot {}", ballot);
             return Kind.STEPPED_DOWN;
         }
 
-@Override
-public LogLine logLine() {
-// The host logs changes of the leader, because their text depends on earlier notes.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The host logs changes of the leader, because their text depends on earlier notes.
+            return LogLine.NONE;
+        }
     }
 
     /**
@@ -169,11 +169,11 @@ return LogLine.NONE;
             return Kind.LEADER_CHANGED;
         }
 
-@Override
-public LogLine logLine() {
-// The host logs changes of the leader, because their text depends on earlier notes.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The host logs changes of the leader, because their text depends on earlier notes.
+            return LogLine.NONE;
+        }
     }
 
     /** The ensemble was formed without this node's seed, so the initial data of this node is wrong. */
@@ -183,10 +183,11 @@ return LogLine.NONE;
             return Kind.SEED_REJECTED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("ignored the seed: the ensemble exists already. This server copies its data from the other servers");
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "ignored the seed: the ensemble exists already. This server copies its data from the other servers");
+        }
     }
 
     /** No value can be chosen now, as far as this node knows. */
@@ -196,10 +197,10 @@ return LogLine.warn("ignored the seed: the ensemble exists already. This server 
             return Kind.QUORUM_LOST;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.NONE;
+        }
     }
 
     /** This node hears a leader again. */
@@ -209,10 +210,10 @@ return LogLine.NONE;
             return Kind.QUORUM_REGAINED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.NONE;
+        }
     }
 
     /** An event had no effect. */
@@ -235,19 +236,23 @@ return LogLine.NONE;
             return Objects.requireNonNull(ALL.get(reason));
         }
 
-@Override
-public LogLine logLine() {
-if (reason == IgnoreReason.OTHER_INITIAL_STATE) {
- return LogLine.warn("cannot form the ensemble: this server and the first voter start with different data or different"
-  + " lists of voters. Give all voters the same server lines, and prepare all of them with"
-  + " bin/synod seed from the same file, or none").limitedPer(reason.name());
-}
-if (reason == IgnoreReason.NOT_ADDED) {
- return LogLine.info("the ensemble exists, and this server is no member: waiting. Add it with bin/synod member add, or"
-  + " give all servers of the ensemble the same server lines").limitedPer(reason.name());
-}
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            if (reason == IgnoreReason.OTHER_INITIAL_STATE) {
+                return LogLine.warn(
+                                "cannot form the ensemble: this server and the first voter start with different data or different"
+                                        + " lists of voters. Give all voters the same server lines, and prepare all of them with"
+                                        + " bin/synod seed from the same file, or none")
+                        .limitedPer(reason.name());
+            }
+            if (reason == IgnoreReason.NOT_ADDED) {
+                return LogLine.info(
+                                "the ensemble exists, and this server is no member: waiting. Add it with bin/synod member add, or"
+                                        + " give all servers of the ensemble the same server lines")
+                        .limitedPer(reason.name());
+            }
+            return LogLine.NONE;
+        }
     }
 
     /**
@@ -262,10 +267,10 @@ return LogLine.NONE;
             return Kind.READ_READY;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.NONE;
+        }
     }
 
     /**
@@ -279,10 +284,10 @@ return LogLine.NONE;
             return Kind.READ_REFUSED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.NONE;
+        }
     }
 
     /**
@@ -297,11 +302,14 @@ return LogLine.NONE;
             return Kind.NEEDS_SNAPSHOT;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("too far behind to replay the log: fetching a snapshot from server {}. Clients must use"
- + " other servers meanwhile", from.value()).limited();
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info(
+                            "too far behind to replay the log: fetching a snapshot from server {}. Clients must use"
+                                    + " other servers meanwhile",
+                            from.value())
+                    .limited();
+        }
     }
 
     /** A command was not proposed. */
@@ -311,10 +319,10 @@ return LogLine.info("too far behind to replay the log: fetching a snapshot from 
             return Kind.PROPOSAL_DROPPED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.NONE;
+        }
     }
 
     /**
@@ -328,10 +336,10 @@ return LogLine.NONE;
             return Kind.TRANSFER_FAILED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("cannot hand over leadership: no other voter was ready in time");
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("cannot hand over leadership: no other voter was ready in time");
+        }
     }
 
     /**
@@ -345,11 +353,14 @@ return LogLine.info("cannot hand over leadership: no other voter was ready in ti
             return Kind.VALUE_LOST;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.error("the ensemble cannot continue: no server has the value of slot {}, which may have been chosen under"
- + " ballot {}. Start the server whose disk has it, or restore the ensemble from a backup", slot, ballot);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.error(
+                    "the ensemble cannot continue: no server has the value of slot {}, which may have been chosen under"
+                            + " ballot {}. Start the server whose disk has it, or restore the ensemble from a backup",
+                    slot,
+                    ballot);
+        }
     }
 
     /** A damaged slot has its value again. */
@@ -359,10 +370,10 @@ return LogLine.error("the ensemble cannot continue: no server has the value of s
             return Kind.SLOT_REPAIRED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("repaired slot {}, which was damaged on this disk", slot);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("repaired slot {}, which was damaged on this disk", slot);
+        }
     }
 
     /** The ensemble is formed, or this replica has learnt that it is. */
@@ -372,10 +383,10 @@ return LogLine.info("repaired slot {}, which was damaged on this disk", slot);
             return Kind.ENSEMBLE_FORMED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("this server belongs to ensemble {}", Long.toHexString(ensembleId));
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("this server belongs to ensemble {}", Long.toHexString(ensembleId));
+        }
     }
 
     /**
@@ -389,11 +400,13 @@ return LogLine.info("this server belongs to ensemble {}", Long.toHexString(ensem
             return Kind.RECOVERING;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("lost promises on disk: this server does not vote until recovery from the other voters is complete."
- + " Keep the other servers running until then").limited();
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                            "lost promises on disk: this server does not vote until recovery from the other voters is complete."
+                                    + " Keep the other servers running until then")
+                    .limited();
+        }
     }
 
     /**
@@ -408,10 +421,10 @@ return LogLine.warn("lost promises on disk: this server does not vote until reco
             return Kind.RECOVERED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("this server votes again: recovery is complete up to slot {}", floor);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("this server votes again: recovery is complete up to slot {}", floor);
+        }
     }
 
     /** This replica has lost its promises, and the other voters cannot replace them. It needs an operator. */
@@ -421,11 +434,12 @@ return LogLine.info("this server votes again: recovery is complete up to slot {}
             return Kind.PROMISES_LOST;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.error("lost promises on disk, and the other voters cannot replace them: this server does not vote."
- + " Restore the ensemble from a backup");
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.error(
+                    "lost promises on disk, and the other voters cannot replace them: this server does not vote."
+                            + " Restore the ensemble from a backup");
+        }
     }
 
     /** This node knows that another membership was chosen. It applies to all slots after this one. */
@@ -435,11 +449,16 @@ return LogLine.error("lost promises on disk, and the other voters cannot replace
             return Kind.MEMBERSHIP_CHANGED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("the ensemble has other members from slot {} on: voters {}, observers {}", slot + 1,
- membership.voters().stream().map(voter -> voter.id().value()).toList(), membership.observers().stream().map(NodeId::value).toList());
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info(
+                    "the ensemble has other members from slot {} on: voters {}, observers {}",
+                    slot + 1,
+                    membership.voters().stream()
+                            .map(voter -> voter.id().value())
+                            .toList(),
+                    membership.observers().stream().map(NodeId::value).toList());
+        }
     }
 
     /**
@@ -452,10 +471,10 @@ return LogLine.info("the ensemble has other members from slot {} on: voters {}, 
             return Kind.MEMBERSHIP_COMPLETE;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("the change of the members is complete: servers that have left may be stopped now");
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("the change of the members is complete: servers that have left may be stopped now");
+        }
     }
 
     /** A requested membership was not proposed. */
@@ -465,16 +484,16 @@ return LogLine.info("the change of the members is complete: servers that have le
             return Kind.MEMBERSHIP_CHANGE_REFUSED;
         }
 
-@Override
-public LogLine logLine() {
-String text = switch (reason) {
- case NOT_LEADING -> "this server does not lead";
- case IN_PROGRESS -> "an earlier change is not complete";
- case NO_QUORUM -> "no quorum of the new voters is connected";
- case VOTER_BEHIND -> "a new voter is not connected, or has not caught up";
-};
-// The leader is asked again and again while a new voter catches up.
-return LogLine.debug("refused a change of the members: {}", text);
-}
+        @Override
+        public LogLine logLine() {
+            String text = switch (reason) {
+                case NOT_LEADING -> "this server does not lead";
+                case IN_PROGRESS -> "an earlier change is not complete";
+                case NO_QUORUM -> "no quorum of the new voters is connected";
+                case VOTER_BEHIND -> "a new voter is not connected, or has not caught up";
+            };
+            // The leader is asked again and again while a new voter catches up.
+            return LogLine.debug("refused a change of the members: {}", text);
+        }
     }
 }

@@ -2,10 +2,7 @@ package synod.multipaxos;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import synod.kernel.Bytes;
-import synod.kernel.HierarchicalQuorums;
-import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;

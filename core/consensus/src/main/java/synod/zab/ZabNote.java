@@ -28,10 +28,10 @@ public sealed interface ZabNote extends Note {
             return Kind.ELECTED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("the election chose server {}", leader.value());
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("the election chose server {}", leader.value());
+        }
     }
 
     /** This server now leads and takes proposals. */
@@ -41,10 +41,10 @@ return LogLine.debug("the election chose server {}", leader.value());
             return Kind.ESTABLISHED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("elected as leader in epoch {}", epoch);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("elected as leader in epoch {}", epoch);
+        }
     }
 
     /** This server has the history of its leader and may serve clients. */
@@ -54,10 +54,10 @@ return LogLine.info("elected as leader in epoch {}", epoch);
             return Kind.IN_SYNC;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("in sync with the leader of epoch {}", epoch);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("in sync with the leader of epoch {}", epoch);
+        }
     }
 
     /** This server has left its leader, or no longer leads. A new election starts. */
@@ -67,10 +67,10 @@ return LogLine.info("in sync with the leader of epoch {}", epoch);
             return Kind.LOOKING_AGAIN;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("electing a leader: {}", reason);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("electing a leader: {}", reason);
+        }
     }
 
     /** A transaction was not proposed. */
@@ -80,11 +80,11 @@ return LogLine.info("electing a leader: {}", reason);
             return Kind.PROPOSAL_DROPPED;
         }
 
-@Override
-public LogLine logLine() {
-// The client's connection ends with the leadership.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The client's connection ends with the leadership.
+            return LogLine.NONE;
+        }
     }
 
     /** Another server has violated a rule. The connection to it is closed. */
@@ -94,10 +94,14 @@ return LogLine.NONE;
             return Kind.PEER_ERROR;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("closed the connection to server {}: it violated rule {} of ZAB ({})", peer.value(), rule.id(), details);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "closed the connection to server {}: it violated rule {} of ZAB ({})",
+                    peer.value(),
+                    rule.id(),
+                    details);
+        }
     }
 
     /** This server uses newer members from now on. */
@@ -107,9 +111,12 @@ return LogLine.warn("closed the connection to server {}: it violated rule {} of 
             return Kind.MEMBERS_ACTIVATED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("the members have version {}, with the voters {}", Long.toHexString(members.version()), members.membership().votersText());
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info(
+                    "the members have version {}, with the voters {}",
+                    Long.toHexString(members.version()),
+                    members.membership().votersText());
+        }
     }
 }

@@ -36,14 +36,22 @@ public sealed interface ReplicaNote extends Note {
             return Kind.RESTORED;
         }
 
-@Override
-public LogLine logLine() {
-long waiting = journalSlot - snapshotSlot;
-if (snapshotSlot > 0) {
- return LogLine.info("loaded the snapshot of slot {} ({} znodes, {} sessions, zxid 0x{}); the journal has {}", snapshotSlot, znodes, sessions, Long.toHexString(zxid), waiting == 0 ? "no newer slots" : waiting + " newer slots to replay");
-}
-return waiting > 0 ? LogLine.info("no snapshot yet; the journal has {} slots to replay", waiting) : LogLine.info("no data on disk yet");
-}
+        @Override
+        public LogLine logLine() {
+            long waiting = journalSlot - snapshotSlot;
+            if (snapshotSlot > 0) {
+                return LogLine.info(
+                        "loaded the snapshot of slot {} ({} znodes, {} sessions, zxid 0x{}); the journal has {}",
+                        snapshotSlot,
+                        znodes,
+                        sessions,
+                        Long.toHexString(zxid),
+                        waiting == 0 ? "no newer slots" : waiting + " newer slots to replay");
+            }
+            return waiting > 0
+                    ? LogLine.info("no snapshot yet; the journal has {} slots to replay", waiting)
+                    : LogLine.info("no data on disk yet");
+        }
     }
 
     /** Clients are served: there is a leader, and this server has caught up with it. */
@@ -53,11 +61,11 @@ return waiting > 0 ? LogLine.info("no snapshot yet; the journal has {} slots to 
             return Kind.SERVING;
         }
 
-@Override
-public LogLine logLine() {
-// The host logs outages, because their text depends on earlier notes.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The host logs outages, because their text depends on earlier notes.
+            return LogLine.NONE;
+        }
     }
 
     /** Clients are sent away: there has been no leader for {@code nanos}. */
@@ -67,11 +75,11 @@ return LogLine.NONE;
             return Kind.NOT_SERVING;
         }
 
-@Override
-public LogLine logLine() {
-// The host logs outages, because their text depends on earlier notes.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The host logs outages, because their text depends on earlier notes.
+            return LogLine.NONE;
+        }
     }
 
     /** Clients are sent away one after the other: this server was removed from the ensemble. */
@@ -81,11 +89,12 @@ return LogLine.NONE;
             return Kind.REMOVED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("this server is no member of the ensemble and serves no clients. If it was removed, you can stop it when"
- + " bin/synod member wait has ended. bin/synod member add makes it a member");
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "this server is no member of the ensemble and serves no clients. If it was removed, you can stop it when"
+                            + " bin/synod member wait has ended. bin/synod member add makes it a member");
+        }
     }
 
     /**
@@ -98,11 +107,11 @@ return LogLine.warn("this server is no member of the ensemble and serves no clie
             return Kind.NOT_HEARD;
         }
 
-@Override
-public LogLine logLine() {
-// The host logs outages, because their text depends on earlier notes.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The host logs outages, because their text depends on earlier notes.
+            return LogLine.NONE;
+        }
     }
 
     /**
@@ -118,13 +127,19 @@ return LogLine.NONE;
             return Kind.LEADER_HAS_BAD_DISK;
         }
 
-@Override
-public LogLine logLine() {
-if (isShort) {
- return LogLine.warn("handing over leadership to server {}: the disk of this server is almost full. Free disk space", to.value());
-}
-return LogLine.warn("handing over leadership to server {}: an fsync takes {} ms here and {} ms there. Check the disk", to.value(), ownMicros / 1000, otherMicros / 1000);
-}
+        @Override
+        public LogLine logLine() {
+            if (isShort) {
+                return LogLine.warn(
+                        "handing over leadership to server {}: the disk of this server is almost full. Free disk space",
+                        to.value());
+            }
+            return LogLine.warn(
+                    "handing over leadership to server {}: an fsync takes {} ms here and {} ms there. Check the disk",
+                    to.value(),
+                    ownMicros / 1000,
+                    otherMicros / 1000);
+        }
     }
 
     /** Clients that only read are served: there has been no leader for {@code nanos}. */
@@ -134,9 +149,10 @@ return LogLine.warn("handing over leadership to server {}: an fsync takes {} ms 
             return Kind.READ_ONLY;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("no leader for {} ms: serving only clients that accept a read-only server", nanos / 1_000_000);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "no leader for {} ms: serving only clients that accept a read-only server", nanos / 1_000_000);
+        }
     }
 }

@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param template the text, with <code>{}</code> in the place of each argument
  * @param limit the limit for repetitions; null if each line is written
  */
-public record LogLine(Level level, String template, List<Object> arguments, @Nullable Limit limit) {
+public record LogLine(
+        Level level,
+        String template,
+        List<Object> arguments,
+        @Nullable Limit limit) {
     /** The line of a note that is not logged. */
     public static final LogLine NONE = new LogLine(Level.OFF, "", List.of(), null);
 

@@ -13,7 +13,7 @@ import synod.kernel.HostPort;
 import synod.replica.log.CloseReason;
 import synod.server.gateway.SecurePort;
 import synod.server.gateway.ServiceGateway;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.Sockets;
 import synod.service.locks.master.LockService;
 
@@ -47,7 +47,7 @@ public final class GrpcGateway implements ServiceGateway {
     }
 
     @Override
-    public int open(Settings settings, NodeHost node) throws IOException {
+    public int open(Settings settings, NodeView node) throws IOException {
         GrpcLog.install();
         HostPort address = settings.address();
         SecurePort tls = settings.tls();

@@ -19,7 +19,7 @@ import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.MalformedBytesException;
 import synod.server.loop.Background;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.service.locks.master.LockOperation;
 import synod.service.locks.master.LockReply;
 import synod.service.locks.master.LockRequest;
@@ -65,14 +65,14 @@ final class PendingCalls {
     private final Map<Long, Call<?>> calls = new ConcurrentHashMap<>();
     private final RepeatedFailures failures = new RepeatedFailures();
     private final AtomicLong last = new AtomicLong();
-    private @Nullable NodeHost node;
+    private @Nullable NodeView node;
     private @Nullable GrpcConnections connections;
     private @Nullable ScheduledExecutorService executor;
     private Supplier<@Nullable HostPort> master = () -> null;
 
     /** Connects the node, and the thread that sends replies. Call it before all other methods. */
     void connect(
-            NodeHost toNode,
+            NodeView toNode,
             GrpcConnections ofPort,
             ScheduledExecutorService ofReplies,
             Supplier<@Nullable HostPort> leader) {
@@ -84,7 +84,7 @@ final class PendingCalls {
 
     /** Passes a request to the lock service. The observer gets its reply, or the reason of a refusal. */
     <R> void send(LockRequest request, StreamObserver<R> observer, Translation<R> translation) {
-        NodeHost to = node;
+        NodeView to = node;
         StreamMemory stream = StreamMemory.current();
         GrpcConnection connection = stream.connection();
         boolean isUnary = observer instanceof ServerCallStreamObserver;
@@ -129,7 +129,7 @@ final class PendingCalls {
 
     /** @param own the stream that has only this call; null if it has several */
     private void passOn(
-            NodeHost to,
+            NodeView to,
             long number,
             LockRequest request,
             boolean belongsToSession,

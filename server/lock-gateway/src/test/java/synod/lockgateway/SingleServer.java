@@ -19,7 +19,7 @@ import synod.server.gateway.ServiceGateway;
 import synod.server.loop.Clients;
 import synod.server.loop.ConnectionBudget;
 import synod.server.loop.HostEnvironment;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeSettings;
 import synod.server.loop.PortQuota;
 import synod.server.loop.Sockets;
@@ -59,7 +59,7 @@ final class SingleServer implements AutoCloseable {
 
     private final Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
     private final GrpcGateway gateway = new GrpcGateway();
-    private final NodeHost node;
+    private final NodeLifecycle node;
     private final int port;
 
     /** @param port 0 to choose one */
@@ -81,7 +81,7 @@ final class SingleServer implements AutoCloseable {
                 SECOND,
                 HostEnvironment.real(),
                 null);
-        node = new NodeHost(sockets, settings, (code, line, cause) -> {
+        node = new NodeLifecycle(sockets, settings, (code, line, cause) -> {
             throw new AssertionError(line, cause);
         });
         node.connect(LockService.ID, gateway);
@@ -96,7 +96,7 @@ final class SingleServer implements AutoCloseable {
                         () -> null,
                         quota,
                         memory),
-                node);
+                node.view());
         node.start(NONE);
     }
 

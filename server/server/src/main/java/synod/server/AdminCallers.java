@@ -18,7 +18,7 @@ import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
 import synod.server.loop.Background;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.Sockets;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.SessionlessCaller;
@@ -51,7 +51,7 @@ final class AdminCallers {
 
     private final ClientRules rules;
     private final AdminAccess access;
-    private final NodeHost node;
+    private final NodeView node;
     private final Sockets sockets;
     private final TokenFile tokens;
     private final Background background;
@@ -62,7 +62,7 @@ final class AdminCallers {
     /** @param audit receives protected commands and failed logins; null for none */
     AdminCallers(
             ServerConfiguration configuration,
-            NodeHost node,
+            NodeView node,
             Sockets sockets,
             TokenFile tokens,
             Background background,

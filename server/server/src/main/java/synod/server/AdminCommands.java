@@ -21,7 +21,7 @@ import synod.server.gateway.GatewayReport;
 import synod.server.gateway.OpenPorts;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
 import synod.server.loop.Sockets;
 import synod.service.zookeeper.DigestHistory;
@@ -35,7 +35,7 @@ final class AdminCommands {
     private static final int ENTRY_BYTES = 90;
 
     private final ServerConfiguration configuration;
-    private final NodeHost node;
+    private final NodeView node;
     private final ServerFourLetterData data;
     private final GatewayReport report;
     private final Sockets sockets;
@@ -44,7 +44,7 @@ final class AdminCommands {
 
     private AdminCommands(
             ServerConfiguration configuration,
-            NodeHost node,
+            NodeView node,
             ServerFourLetterData data,
             GatewayReport report,
             Sockets sockets,
@@ -59,7 +59,7 @@ final class AdminCommands {
 
     static List<AdminCommand> of(
             ServerConfiguration configuration,
-            NodeHost node,
+            NodeView node,
             ServerFourLetterData data,
             GatewayReport report,
             Sockets sockets,

@@ -16,7 +16,7 @@ import synod.server.http.AdminRequest;
 import synod.server.http.AdminSettings;
 import synod.server.http.AdminStream;
 import synod.server.loop.Backups;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 
 /**
  * HTTP commands for snapshots. The caller must authenticate with the header {@code Authorization}: a scheme, a space
@@ -30,11 +30,11 @@ final class BackupCommands {
     private static final int UNAVAILABLE = 503;
 
     private final ServerConfiguration configuration;
-    private final NodeHost node;
+    private final NodeView node;
     private boolean hasGivenSnapshot;
     private long lastSnapshotNanos;
 
-    BackupCommands(ServerConfiguration configuration, NodeHost node) {
+    BackupCommands(ServerConfiguration configuration, NodeView node) {
         this.configuration = configuration;
         this.node = node;
     }

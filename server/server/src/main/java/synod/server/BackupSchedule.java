@@ -17,7 +17,7 @@ import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.files.TransferException;
 import synod.server.loop.Background;
 import synod.server.loop.Backups;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.Sockets;
 
 /**
@@ -34,7 +34,7 @@ final class BackupSchedule implements AutoCloseable {
     private record Copy(Backups.Snapshot snapshot, BackupWriter writer, BackupName name) {}
 
     private final BackupSettings settings;
-    private final NodeHost node;
+    private final NodeView node;
     private final Sockets sockets;
     private final DiskSpace disks;
     private final Background files = new Background("synod-backup");
@@ -45,7 +45,7 @@ final class BackupSchedule implements AutoCloseable {
     private long notBeforeMillis;
     private long progressMillis;
 
-    BackupSchedule(BackupSettings settings, NodeHost node, Sockets sockets, DiskSpace disks) {
+    BackupSchedule(BackupSettings settings, NodeView node, Sockets sockets, DiskSpace disks) {
         this.disks = disks;
         this.settings = settings;
         this.node = node;

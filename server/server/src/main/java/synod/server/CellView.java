@@ -18,7 +18,7 @@ import synod.kernel.Member;
 import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.replica.Status;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 
 /** The servers of the lock service and its master, for threads other than the event loop. */
 final class CellView {
@@ -26,14 +26,14 @@ final class CellView {
     private static final long LOOKUP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LockSettings settings;
-    private final NodeHost node;
+    private final NodeView node;
     private final Executor background;
     private final Map<String, List<InetAddress>> addresses = new ConcurrentHashMap<>();
     private final AtomicBoolean isLookingUp = new AtomicBoolean();
     private volatile List<CellServer> servers = List.of();
     private long lookupAt = System.nanoTime();
 
-    CellView(LockSettings settings, NodeHost node, Executor background) {
+    CellView(LockSettings settings, NodeView node, Executor background) {
         this.settings = settings;
         this.node = node;
         this.background = background;

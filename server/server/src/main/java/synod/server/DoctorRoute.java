@@ -25,7 +25,7 @@ import synod.server.http.AdminRequest;
 import synod.server.http.AdminSettings;
 import synod.server.loop.Background;
 import synod.server.loop.ConnectionBudget;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 
 /**
  * Answers {@code GET /doctor} with the findings of this server. Callers share one run of the checks, so that they cannot
@@ -38,7 +38,7 @@ final class DoctorRoute implements AutoCloseable {
 
     private final ServerConfiguration configuration;
     private final GatewayReport gateway;
-    private final NodeHost node;
+    private final NodeView node;
     private final ConnectionBudget connections;
     private final Executor loop;
     private final CheckedMachine machine = new LocalMachine();
@@ -54,7 +54,7 @@ final class DoctorRoute implements AutoCloseable {
             ServerConfiguration configuration,
             GatewayReport gateway,
             ConnectionBudget connections,
-            NodeHost node,
+            NodeView node,
             Executor loop) {
         this.connections = connections;
         this.node = node;

@@ -12,16 +12,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.replica.Node;
-import synod.replica.admission.LimitNames;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminRole;
-import synod.server.loop.LimitNames;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.service.flow.Admission;
 import synod.service.flow.AdmissionStats;
 import synod.service.flow.LimitMeasure;
+import synod.service.flow.LimitNames;
 import synod.service.flow.LoadSignal;
 import synod.service.flow.OverloadStep;
 import synod.service.zookeeper.ClientRules;
@@ -33,10 +32,10 @@ final class FlowCommands {
     private static final int MAX_SECONDS = 86_400;
     private static final String DEFAULT_SECONDS = "600";
 
-    private final NodeHost node;
+    private final NodeView node;
     private final ClientRules rules;
 
-    FlowCommands(NodeHost node, ClientRules rules) {
+    FlowCommands(NodeView node, ClientRules rules) {
         this.node = node;
         this.rules = rules;
     }

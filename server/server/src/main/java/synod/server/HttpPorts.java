@@ -28,7 +28,7 @@ import synod.server.http.WebConsole;
 import synod.server.loop.Background;
 import synod.server.loop.ConnectionBudget;
 import synod.server.loop.ConnectionBudget.Port;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.Sockets;
 import synod.server.metrics.PauseMeter;
 
@@ -63,7 +63,7 @@ final class HttpPorts implements AutoCloseable {
 
     private HttpPorts(
             ServerConfiguration configuration,
-            NodeHost node,
+            NodeView node,
             ClientGateway gateway,
             ServerFourLetterData data,
             Sockets sockets,
@@ -154,7 +154,7 @@ final class HttpPorts implements AutoCloseable {
 
     private ApiRoutes api(
             ServerConfiguration configuration,
-            NodeHost node,
+            NodeView node,
             ClientGateway gateway,
             ServerFourLetterData data,
             Sockets sockets) {
@@ -194,7 +194,7 @@ final class HttpPorts implements AutoCloseable {
     }
 
     private List<AdminCommand> routes(
-            ServerConfiguration configuration, NodeHost node, Sockets sockets, AdminCallers callers) {
+            ServerConfiguration configuration, NodeView node, Sockets sockets, AdminCallers callers) {
         HiddenPaths hidden = new HiddenPaths(configuration.mirrors().logins());
         List<AdminCommand> commands =
                 new ArrayList<>(new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules())
@@ -214,7 +214,7 @@ final class HttpPorts implements AutoCloseable {
     }
 
     private AdminPage metrics(
-            NodeHost node, ClientGateway gateway, Upkeep upkeep, @Nullable AuditLog audit, boolean withJvm) {
+            NodeView node, ClientGateway gateway, Upkeep upkeep, @Nullable AuditLog audit, boolean withJvm) {
         MetricsPage page = new MetricsPage(
                 node, state::latest, gateway.times(), upkeep, mirrors, tls, pauses, connections, audit, withJvm);
         return reading((accept, authorization) -> page.write(accept, tokens.entryOf(authorization) != null));
@@ -223,7 +223,7 @@ final class HttpPorts implements AutoCloseable {
     /** Creates the ports without opening them; returns null if the configuration has none. */
     static @Nullable HttpPorts of(
             ServerConfiguration configuration,
-            NodeHost node,
+            NodeView node,
             ClientGateway gateway,
             ServerFourLetterData data,
             Sockets sockets,

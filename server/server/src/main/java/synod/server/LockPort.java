@@ -9,7 +9,8 @@ import synod.server.gateway.ServiceGateway;
 import synod.server.loop.Background;
 import synod.server.loop.ConnectionBudget;
 import synod.server.loop.ConnectionBudget.Port;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeLifecycle;
+import synod.server.loop.NodeView;
 import synod.server.loop.Sockets;
 import synod.server.security.SaslLogins;
 import synod.service.locks.master.LockService;
@@ -37,7 +38,7 @@ final class LockPort implements AutoCloseable {
             ServerConfiguration configuration,
             TlsContexts tls,
             @Nullable SaslLogins sasl,
-            NodeHost node,
+            NodeLifecycle node,
             Sockets sockets,
             ConnectionBudget connections)
             throws IOException {
@@ -50,7 +51,7 @@ final class LockPort implements AutoCloseable {
                 node.connect(LockService.ID, gateway);
                 LockPort port = new LockPort(gateway);
                 try {
-                    port.start(configuration, settings, tls, sasl, node, sockets, connections);
+                    port.start(configuration, settings, tls, sasl, node.view(), sockets, connections);
                 } catch (IOException e) {
                     port.close();
                     throw e;
@@ -68,7 +69,7 @@ final class LockPort implements AutoCloseable {
             LockSettings settings,
             TlsContexts tls,
             @Nullable SaslLogins sasl,
-            NodeHost node,
+            NodeView node,
             Sockets sockets,
             ConnectionBudget connections)
             throws IOException {

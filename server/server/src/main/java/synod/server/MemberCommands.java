@@ -25,7 +25,7 @@ import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminRole;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 
 /** HTTP commands that list and change the members of the ensemble. {@code bin/synod member} uses them. */
 final class MemberCommands {
@@ -34,13 +34,13 @@ final class MemberCommands {
     private static final String ONLY_PAXOS =
             "this ensemble uses ZAB: see its servers with synod status, and change them with reconfig";
 
-    private final NodeHost node;
+    private final NodeView node;
     private final String release;
 
     /** The outcome of the last change that this server was asked for; null before the first one. */
     private @Nullable String outcome;
 
-    MemberCommands(NodeHost node, String release) {
+    MemberCommands(NodeView node, String release) {
         this.node = node;
         this.release = release;
     }

@@ -13,18 +13,17 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
 import synod.replica.Status;
-import synod.replica.admission.LimitNames;
 import synod.server.gateway.RequestTimes;
 import synod.server.http.AdminPage;
 import synod.server.loop.ConnectionBudget;
-import synod.server.loop.LimitNames;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.PeerProgress;
 import synod.server.metrics.JvmMetrics;
 import synod.server.metrics.Metric;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
 import synod.server.metrics.PauseMeter;
+import synod.service.flow.LimitNames;
 
 /**
  * Page {@code /metrics}. It reads the published state of the server and counters that every thread can read, so a
@@ -47,7 +46,7 @@ final class MetricsPage {
 
     private static final String OTHER = "(other)";
 
-    private final NodeHost node;
+    private final NodeView node;
     private final Supplier<PublishedState> state;
     private final RequestTimes requests;
     private final Upkeep upkeep;
@@ -61,7 +60,7 @@ final class MetricsPage {
     private final Release release = Release.current();
 
     MetricsPage(
-            NodeHost node,
+            NodeView node,
             Supplier<PublishedState> state,
             RequestTimes requests,
             Upkeep upkeep,

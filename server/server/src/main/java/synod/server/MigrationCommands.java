@@ -18,7 +18,7 @@ import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminRole;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.service.zookeeper.session.Sessions;
 
 /** HTTP commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
@@ -29,9 +29,9 @@ final class MigrationCommands {
     private static final long ZNODE_BYTES = 100;
 
     private final ServerConfiguration configuration;
-    private final NodeHost node;
+    private final NodeView node;
 
-    MigrationCommands(ServerConfiguration configuration, NodeHost node) {
+    MigrationCommands(ServerConfiguration configuration, NodeView node) {
         this.configuration = configuration;
         this.node = node;
     }

@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.Status;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeLifecycle;
+import synod.server.loop.NodeView;
 import synod.server.loop.PeerProgress;
 import synod.server.loop.Sockets;
 
@@ -33,13 +34,15 @@ final class PoliteStop {
     /** A voter has caught up if it has all slots that are older than this. */
     private static final long MAX_LAG_NANOS = 2_000_000_000L;
 
-    private final NodeHost node;
+    private final NodeLifecycle lifecycle;
+    private final NodeView node;
     private final Sockets sockets;
     private final int patienceMillis;
     private final long drainNanos;
 
-    PoliteStop(ServerConfiguration configuration, NodeHost node, Sockets sockets) {
-        this.node = node;
+    PoliteStop(ServerConfiguration configuration, NodeLifecycle lifecycle, Sockets sockets) {
+        this.lifecycle = lifecycle;
+        this.node = lifecycle.view();
         this.sockets = sockets;
         this.patienceMillis = configuration.timing().stopPatienceMillis();
         this.drainNanos = configuration.members().drainNanos();
@@ -54,7 +57,7 @@ final class PoliteStop {
         Status status =
                 sockets.loop().submit(node::status).syncUninterruptibly().getNow();
         if (status != null && status.serving() && status.role() != Status.Role.STANDALONE) {
-            node.handOver();
+            lifecycle.handOver();
             drain(status.connections(), Math.min(drainNanos, deadline - System.nanoTime()));
         }
     }
@@ -80,7 +83,7 @@ final class PoliteStop {
         long nanos = Math.min(maxNanos, clients * CLIENT_NANOS);
         long end = System.nanoTime() + nanos;
         for (long left = nanos; left > 0; left = end - System.nanoTime()) {
-            node.keepClients((int) (clients * (double) left / nanos));
+            lifecycle.keepClients((int) (clients * (double) left / nanos));
             LockSupport.parkNanos(STEP_NANOS);
         }
     }

@@ -41,9 +41,10 @@ import synod.server.loop.ConnectionBudget.Port;
 import synod.server.loop.FatalExit;
 import synod.server.loop.HostEnvironment;
 import synod.server.loop.LimitReason;
-import synod.server.loop.MembersFile;
-import synod.server.loop.NodeHost;
+import synod.server.loop.MemberFiles;
+import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeSettings;
+import synod.server.loop.NodeView;
 import synod.server.loop.PeerSecurity;
 import synod.server.loop.PeerSettings;
 import synod.server.loop.Sockets;
@@ -69,7 +70,8 @@ public final class Server implements AutoCloseable {
     private final DataFolder folder;
     private final Sockets sockets;
     private final Background background;
-    private final NodeHost node;
+    private final NodeLifecycle lifecycle;
+    private final NodeView node;
     private final ClientGateway gateway;
     private final @Nullable HttpPorts http;
     private @Nullable LockPort locks;
@@ -97,8 +99,9 @@ public final class Server implements AutoCloseable {
         this.sockets = Sockets.open(configuration.transport());
         this.background = new Background();
         NodeSettings settings = settings(configuration, tls, mode(logins), folder, environment);
-        this.node = new NodeHost(sockets, settings, fatalExit);
-        this.audit = audit(configuration.audit(), configuration.memory(), node);
+        this.lifecycle = new NodeLifecycle(sockets, settings, fatalExit);
+        this.node = lifecycle.view();
+        this.audit = audit(configuration.audit(), configuration.memory(), lifecycle);
         ServerFourLetterData data = new ServerFourLetterData(configuration, folder, node, background);
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
@@ -111,7 +114,7 @@ public final class Server implements AutoCloseable {
                 tls.ofServers(),
                 environment,
                 spareMemory());
-        node.connect(mirrors);
+        lifecycle.connect(mirrors);
         this.http = HttpPorts.of(
                 configuration, node, gateway, data, sockets, background, tls, audit, upkeep, mirrors, connections);
         boolean isStarted = false;
@@ -120,8 +123,8 @@ public final class Server implements AutoCloseable {
             if (http != null) {
                 http.start();
             }
-            locks = LockPort.open(configuration, tls, logins, node, sockets, connections);
-            node.start(gateway);
+            locks = LockPort.open(configuration, tls, logins, lifecycle, sockets, connections);
+            lifecycle.start(gateway);
             this.ports = gateway.start();
             tls.watch(sockets, background);
             upkeep.start();
@@ -200,7 +203,7 @@ public final class Server implements AutoCloseable {
                 ConnectionBudget.maxFilesOfProcess(), configuration.memory(), ports, tls.admin() != null);
     }
 
-    private static @Nullable AuditLog audit(@Nullable AuditSettings settings, MemoryBudget memory, NodeHost node) {
+    private static @Nullable AuditLog audit(@Nullable AuditSettings settings, MemoryBudget memory, NodeLifecycle node) {
         if (settings == null) {
             return null;
         }
@@ -211,8 +214,8 @@ public final class Server implements AutoCloseable {
                 file == null
                         ? System.out::println
                         : new AuditFile(file, Volume.share(file, 8, AuditFile.MAX_TOTAL_BYTES) / AuditFile.FILES),
-                isFull -> node.limitWrites(LimitReason.AUDIT, isFull ? WriteLimit.ALL : WriteLimit.NONE));
-        node.auditTo(audit);
+                isFull -> node.view().limitWrites(LimitReason.AUDIT, isFull ? WriteLimit.ALL : WriteLimit.NONE));
+        node.auditTo(audit::onNote);
         return audit;
     }
 
@@ -267,9 +270,9 @@ public final class Server implements AutoCloseable {
         return String.join(" and ", places);
     }
 
-    /** See {@link NodeHost#readServerLinesFrom}. */
+    /** See {@link NodeLifecycle#readServerLinesFrom}. */
     void readServerLinesFrom(Supplier<@Nullable String> source) {
-        node.readServerLinesFrom(source);
+        lifecycle.readServerLinesFrom(source);
     }
 
     /** Keeps the members in the configuration files up to date, as ZooKeeper does: at each interval, and in {@link #stopPolitely}. */
@@ -354,7 +357,7 @@ public final class Server implements AutoCloseable {
         NodeId self = folder.server();
         Ensemble ensemble = configuration.ensemble();
         String listed = ensemble == null ? "" : ensemble.list().text();
-        String recorded = new MembersFile(folder.root()).read();
+        String recorded = MemberFiles.recordedIn(folder.root());
         // An edited file has an effect only when the other servers have the same one.
         String known = recorded == null || listed.isEmpty() ? listed : recorded;
         boolean isEdited = !known.equals(listed);
@@ -446,7 +449,7 @@ public final class Server implements AutoCloseable {
         if (http != null) {
             http.onStopping();
         }
-        new PoliteStop(configuration, node, sockets).run();
+        new PoliteStop(configuration, lifecycle, sockets).run();
         // A script may stop this server right after a change of the members, and read the files before the next start.
         DynamicConfigFiles files = memberFiles;
         if (files != null) {
@@ -462,10 +465,10 @@ public final class Server implements AutoCloseable {
     @Override
     public void close() {
         upkeep.close();
-        node.handOver();
+        lifecycle.handOver();
         gateway.stopAccepting();
         // Disconnect clients only now: they stay connected until another server leads.
-        node.stop();
+        lifecycle.stop();
         if (http != null) {
             http.close();
         }

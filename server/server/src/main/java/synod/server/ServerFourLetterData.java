@@ -19,16 +19,15 @@ import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.members.ServerLine;
 import synod.replica.Node;
-import synod.replica.Replica;
 import synod.replica.ReplicaStats;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.runtime.NodeView;
 import synod.server.gateway.ExpiryDump;
 import synod.server.gateway.FourLetterData;
 import synod.server.gateway.OpenPorts;
 import synod.server.loop.Background;
 import synod.server.loop.JournalThread;
-import synod.server.loop.NodeHost;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.DigestHistory;
 import synod.service.zookeeper.tree.QuotaFigures;
@@ -62,12 +61,12 @@ final class ServerFourLetterData implements FourLetterData {
 
     private final ServerConfiguration configuration;
     private final DataFolder folder;
-    private final NodeHost node;
+    private final NodeView node;
     private final Background background;
     private final Release release = Release.current();
     private final long startedNanos = System.nanoTime();
 
-    ServerFourLetterData(ServerConfiguration configuration, DataFolder folder, NodeHost node, Background background) {
+    ServerFourLetterData(ServerConfiguration configuration, DataFolder folder, NodeView node, Background background) {
         this.configuration = configuration;
         this.folder = folder;
         this.node = node;
@@ -245,11 +244,7 @@ final class ServerFourLetterData implements FourLetterData {
             figures.put("synod_feature_level", replica.featureLevel());
             ClientMemory memory = replica.figures().memory();
             putMemory(figures, "data", memory.data());
-            if (replica instanceof Replica paxos) {
-                figures.put("synod_memory_log_bytes", paxos.log().memoryBytes());
-                figures.put("synod_memory_log_limit_bytes", paxos.log().maxMemoryBytes());
-                figures.put("synod_memory_log_waits_total", paxos.log().memoryWaits());
-            }
+            node.putLogMemory(figures);
             putMemory(figures, "sessions", memory.sessions());
             putMemory(figures, "watches", memory.watches());
             putMemory(figures, "replies", memory.replies());

@@ -15,7 +15,7 @@ import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
 import synod.server.gateway.RequestTimes;
 import synod.server.loop.ConnectionBudget;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
 import synod.service.flow.AdmissionStats;
 
@@ -23,7 +23,7 @@ import synod.service.flow.AdmissionStats;
 final class ServerPicture {
     private static final long BEHIND_SECONDS = 30;
 
-    private final NodeHost node;
+    private final NodeView node;
     private final RequestTimes requests;
     private final Upkeep upkeep;
     private final MirrorHost mirrors;
@@ -39,7 +39,7 @@ final class ServerPicture {
 
     /** @param http runs a task on the thread of the HTTP server */
     ServerPicture(
-            NodeHost node,
+            NodeView node,
             RequestTimes requests,
             Upkeep upkeep,
             MirrorHost mirrors,

@@ -9,13 +9,12 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.replica.Node;
-import synod.replica.admission.LimitNames;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.gateway.GatewayReport;
-import synod.server.loop.LimitNames;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.Sockets;
 import synod.service.flow.Admission;
+import synod.service.flow.LimitNames;
 import synod.service.flow.LoadSignal;
 import synod.service.zookeeper.ClientRules;
 
@@ -24,14 +23,14 @@ final class StatePublisher implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 1_000;
 
     private final Sockets sockets;
-    private final NodeHost node;
+    private final NodeView node;
     private final GatewayReport report;
     private final ClientRules rules;
     private final HeapMeter heap = new HeapMeter();
     private volatile PublishedState latest = PublishedState.loading(System.nanoTime());
     private @Nullable ScheduledFuture<?> task;
 
-    StatePublisher(Sockets sockets, NodeHost node, GatewayReport report, ClientRules rules) {
+    StatePublisher(Sockets sockets, NodeView node, GatewayReport report, ClientRules rules) {
         this.rules = rules;
         this.sockets = sockets;
         this.node = node;

@@ -14,13 +14,13 @@ import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminRole;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 
 /** HTTP commands for the end of a rolling upgrade: the feature level, and the request to raise it. */
 final class UpgradeCommands {
-    private final NodeHost node;
+    private final NodeView node;
 
-    UpgradeCommands(NodeHost node) {
+    UpgradeCommands(NodeView node) {
         this.node = node;
     }
 

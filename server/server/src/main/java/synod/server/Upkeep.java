@@ -10,7 +10,7 @@ import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
 import synod.server.loop.Background;
 import synod.server.loop.LimitReason;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.Sockets;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
@@ -24,7 +24,7 @@ final class Upkeep implements AutoCloseable {
     /** A server has three snapshot files. */
     private static final int MAX_REPLACEMENTS = 3;
 
-    private final NodeHost node;
+    private final NodeView node;
     private final Sockets sockets;
     private final DiskSpace disks;
     private final @Nullable BackupSchedule backups;
@@ -38,7 +38,7 @@ final class Upkeep implements AutoCloseable {
     Upkeep(
             @Nullable BackupSettings settings,
             DataFolder folder,
-            NodeHost node,
+            NodeView node,
             Sockets sockets,
             Background background) {
         this.node = node;

@@ -9,7 +9,7 @@ import synod.replica.ReplicaSettings;
 import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.server.loop.PeerSecurity;
-import synod.server.loop.ZabLinkSettings;
+import synod.server.loop.QuorumLinkSettings;
 import synod.server.loop.ZabNodeSettings;
 import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.ZooKeeperSettings;
@@ -72,7 +72,7 @@ final class ZabConfiguration {
         }
         return new ZabNodeSettings(
                 replica(configuration, ensemble, common),
-                new ZabLinkSettings(
+                new QuorumLinkSettings(
                         ensemble.own(),
                         ensemble.listensOnAll(),
                         configuration.memory().bytes(MemoryShare.PEER_BUFFERS),

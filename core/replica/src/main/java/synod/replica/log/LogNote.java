@@ -27,10 +27,10 @@ public sealed interface LogNote extends Note {
             return Kind.PEER_IGNORED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("ignored a message of server {}: {}", peer.value(), reason);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("ignored a message of server {}: {}", peer.value(), reason);
+        }
     }
 
     /**
@@ -45,10 +45,10 @@ return LogLine.debug("ignored a message of server {}: {}", peer.value(), reason)
             return Kind.RENUMBERED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("{}", this);
+        }
     }
 
     /**
@@ -62,13 +62,16 @@ return LogLine.debug("{}", this);
             return Kind.LEVEL_RAISED;
         }
 
-@Override
-public LogLine logLine() {
-if (before == FeatureLevel.NONE) {
- return LogLine.info("the ensemble begins with feature level {}", level);
-}
-return LogLine.info("the ensemble has feature level {} now, before {}. Older releases cannot join it any more", level, before);
-}
+        @Override
+        public LogLine logLine() {
+            if (before == FeatureLevel.NONE) {
+                return LogLine.info("the ensemble begins with feature level {}", level);
+            }
+            return LogLine.info(
+                    "the ensemble has feature level {} now, before {}. Older releases cannot join it any more",
+                    level,
+                    before);
+        }
     }
 
     /**
@@ -82,11 +85,14 @@ return LogLine.info("the ensemble has feature level {} now, before {}. Older rel
             return Kind.WRITES_WAIT;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("writes wait until the disk has taken a snapshot or the journal: the memory for them is full,"
- + " and the log occupies {} MB. A larger -Xmx raises this limit", logBytes / 1_000_000).limited();
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                            "writes wait until the disk has taken a snapshot or the journal: the memory for them is full,"
+                                    + " and the log occupies {} MB. A larger -Xmx raises this limit",
+                            logBytes / 1_000_000)
+                    .limited();
+        }
     }
 
     /** A majority has another state at this slot than this server, whose state is therefore wrong. */
@@ -96,11 +102,16 @@ return LogLine.warn("writes wait until the disk has taken a snapshot or the jour
             return Kind.DIVERGED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.error("WRONG DATA ON THIS SERVER: at slot {} its digest is {}, but a majority has {} (reported by"
- + " server {}). It disconnects its clients and copies the data from the other servers", slot, Long.toHexString(digest), Long.toHexString(majorityDigest), from.value());
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.error(
+                    "WRONG DATA ON THIS SERVER: at slot {} its digest is {}, but a majority has {} (reported by"
+                            + " server {}). It disconnects its clients and copies the data from the other servers",
+                    slot,
+                    Long.toHexString(digest),
+                    Long.toHexString(majorityDigest),
+                    from.value());
+        }
     }
 
     /** The state of another server differs from the state of this one at a slot, and no majority shows which one is right. */
@@ -110,10 +121,15 @@ return LogLine.error("WRONG DATA ON THIS SERVER: at slot {} its digest is {}, bu
             return Kind.DIGESTS_DIFFER;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.error("this server and server {} have different data at slot {} (digests {} and {}), and no majority"
- + " shows which is right. Start the other servers, so that they can decide", peer.value(), slot, Long.toHexString(mine), Long.toHexString(theirs));
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.error(
+                    "this server and server {} have different data at slot {} (digests {} and {}), and no majority"
+                            + " shows which is right. Start the other servers, so that they can decide",
+                    peer.value(),
+                    slot,
+                    Long.toHexString(mine),
+                    Long.toHexString(theirs));
+        }
     }
 }

@@ -26,10 +26,11 @@ public sealed interface MembersNote extends Note {
             return Kind.FILES_AGREE;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("the configuration files of all voters list other servers: changing the members to\n{}", servers);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info(
+                    "the configuration files of all voters list other servers: changing the members to\n{}", servers);
+        }
     }
 
     /** The change to the servers in the configuration files has failed. It is tried again. */
@@ -39,18 +40,21 @@ return LogLine.info("the configuration files of all voters list other servers: c
             return Kind.FILES_REFUSED;
         }
 
-@Override
-public LogLine logLine() {
-String text = switch (outcome) {
- case DONE, POSSIBLE -> "no reason";
- case IN_PROGRESS -> "an earlier change is not complete";
- case NO_QUORUM -> "no quorum of the new voters is connected, or one of them did not catch up in time";
- case CONFLICT -> "another change was faster";
- case UNKNOWN -> "the leader did not answer";
-};
-return LogLine.warn("cannot change the members as the configuration files say: {}. Start the missing servers, or"
- + " restore the files. Trying again", text).limited();
-}
+        @Override
+        public LogLine logLine() {
+            String text = switch (outcome) {
+                case DONE, POSSIBLE -> "no reason";
+                case IN_PROGRESS -> "an earlier change is not complete";
+                case NO_QUORUM -> "no quorum of the new voters is connected, or one of them did not catch up in time";
+                case CONFLICT -> "another change was faster";
+                case UNKNOWN -> "the leader did not answer";
+            };
+            return LogLine.warn(
+                            "cannot change the members as the configuration files say: {}. Start the missing servers, or"
+                                    + " restore the files. Trying again",
+                            text)
+                    .limited();
+        }
     }
 
     /**
@@ -65,12 +69,14 @@ return LogLine.warn("cannot change the members as the configuration files say: {
             return Kind.FILE_WAITS;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.of(isLate ? LogLine.Level.WARN : LogLine.Level.INFO,
- "the edited server lines have no effect yet, because the voters {} have other lines. Restart them with"
- + " the same lines, or stop them if they leave", others.stream().map(NodeId::value).toList());
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.of(
+                    isLate ? LogLine.Level.WARN : LogLine.Level.INFO,
+                    "the edited server lines have no effect yet, because the voters {} have other lines. Restart them with"
+                            + " the same lines, or stop them if they leave",
+                    others.stream().map(NodeId::value).toList());
+        }
     }
 
     /** Reason to ignore a configuration file. */
@@ -90,16 +96,19 @@ return LogLine.of(isLate ? LogLine.Level.WARN : LogLine.Level.INFO,
             return Kind.FILE_IGNORED;
         }
 
-@Override
-public LogLine logLine() {
-String text = switch (reason) {
- case OUTDATED -> "the members have changed since their last edit";
- case NOT_FOLLOWED -> "reconfigEnabled or synod.membership says so";
- case TOO_MANY_LEAVE -> "the servers that stay are no quorum. Keep the others running, and remove them with a command";
-};
-return LogLine.info("the server lines in the configuration differ from the members and have no effect: {}. bin/synod member"
- + " lists and changes the members", text);
-}
+        @Override
+        public LogLine logLine() {
+            String text = switch (reason) {
+                case OUTDATED -> "the members have changed since their last edit";
+                case NOT_FOLLOWED -> "reconfigEnabled or synod.membership says so";
+                case TOO_MANY_LEAVE ->
+                    "the servers that stay are no quorum. Keep the others running, and remove them with a command";
+            };
+            return LogLine.info(
+                    "the server lines in the configuration differ from the members and have no effect: {}. bin/synod member"
+                            + " lists and changes the members",
+                    text);
+        }
     }
 
     /** The configuration file of a server has a list that cannot be read, or that is no valid ensemble. */
@@ -109,9 +118,10 @@ return LogLine.info("the server lines in the configuration differ from the membe
             return Kind.LIST_UNREADABLE;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("cannot use the server lines of server {}: {}. Correct its configuration", from.value(), reason);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "cannot use the server lines of server {}: {}. Correct its configuration", from.value(), reason);
+        }
     }
 }

@@ -29,10 +29,10 @@ public sealed interface SnapshotNote extends Note {
             return Kind.SNAPSHOT_BEGUN;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("{}", this);
+        }
     }
 
     /** A snapshot is durable. */
@@ -42,10 +42,10 @@ return LogLine.debug("{}", this);
             return Kind.SNAPSHOT_SAVED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("saved a snapshot of slot {}", slot);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("saved a snapshot of slot {}", slot);
+        }
     }
 
     /** A snapshot was deleted before it was complete, because the disk is full. */
@@ -55,10 +55,10 @@ return LogLine.info("saved a snapshot of slot {}", slot);
             return Kind.SNAPSHOT_ABANDONED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("{}", this);
+        }
     }
 
     /** The peers have forgotten the slots that this server needs, so it fetches a snapshot. */
@@ -68,10 +68,10 @@ return LogLine.debug("{}", this);
             return Kind.SNAPSHOT_FETCH_BEGUN;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("{}", this);
+        }
     }
 
     /** A snapshot of {@code length} bytes has arrived and is used from now on. */
@@ -81,9 +81,9 @@ return LogLine.debug("{}", this);
             return Kind.SNAPSHOT_FETCHED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("fetched a snapshot of slot {} ({} bytes) from server {}", slot, length, from.value());
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info("fetched a snapshot of slot {} ({} bytes) from server {}", slot, length, from.value());
+        }
     }
 }

@@ -24,11 +24,14 @@ public sealed interface ZabReplicaNote extends Note {
             return Kind.MALFORMED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("closed a connection between servers: {}. Check that only servers of this ensemble connect"
- + " to its ports", problem).limited();
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                            "closed a connection between servers: {}. Check that only servers of this ensemble connect"
+                                    + " to its ports",
+                            problem)
+                    .limited();
+        }
     }
 
     /** The limits that another server can reach. */
@@ -54,24 +57,24 @@ return LogLine.warn("closed a connection between servers: {}. Check that only se
             return Kind.LIMIT_REACHED;
         }
 
-@Override
-public LogLine logLine() {
-String text = switch (limit) {
-            case BACKLOG ->
-                "closed the connection to server {}: it does not read, and its backlog has reached the limit of {} bytes."
-                        + " Check that server and the network. A higher -Xmx raises the limit";
-            case FORWARDED ->
-                "refused a write from server {} with THROTTLEDOP: its waiting requests have reached the limit of {} bytes."
-                        + " A higher -Xmx raises the limit";
-            case FORWARDED_HEADERS ->
-                "closed the connection to server {}: its waiting requests have reached the limit of {} bytes."
-                        + " Lower its globalOutstandingLimit, or raise -Xmx on this server";
-            case GUESTS ->
-                "closed the connection to server {}: it is no member, and {} such servers are connected already."
-                        + " Add new servers to the members one after the other";
-        };
-return LogLine.warn(text, server.value(), maximum).limitedPer(limit.name());
-}
+        @Override
+        public LogLine logLine() {
+            String text = switch (limit) {
+                case BACKLOG ->
+                    "closed the connection to server {}: it does not read, and its backlog has reached the limit of {} bytes."
+                            + " Check that server and the network. A higher -Xmx raises the limit";
+                case FORWARDED ->
+                    "refused a write from server {} with THROTTLEDOP: its waiting requests have reached the limit of {} bytes."
+                            + " A higher -Xmx raises the limit";
+                case FORWARDED_HEADERS ->
+                    "closed the connection to server {}: its waiting requests have reached the limit of {} bytes."
+                            + " Lower its globalOutstandingLimit, or raise -Xmx on this server";
+                case GUESTS ->
+                    "closed the connection to server {}: it is no member, and {} such servers are connected already."
+                            + " Add new servers to the members one after the other";
+            };
+            return LogLine.warn(text, server.value(), maximum).limitedPer(limit.name());
+        }
     }
 
     /** The disk has lost transactions. This server copies the state of a leader and does not help to elect one before. */
@@ -81,11 +84,12 @@ return LogLine.warn(text, server.value(), maximum).limitedPer(limit.name());
             return Kind.DATA_LOST;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.error("the disk has lost data of this server: it copies everything from a leader that the others elect,"
- + " and does not vote before");
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.error(
+                    "the disk has lost data of this server: it copies everything from a leader that the others elect,"
+                            + " and does not vote before");
+        }
     }
 
     /**
@@ -100,12 +104,16 @@ return LogLine.error("the disk has lost data of this server: it copies everythin
             return Kind.LOADED;
         }
 
-@Override
-public LogLine logLine() {
-if (lastZxid < 0) {
- return LogLine.info("no data on disk yet");
-}
-return LogLine.info("loaded {} znodes at zxid 0x{}; the journal ends at zxid 0x{}", znodes, Long.toHexString(snapshotZxid), Long.toHexString(lastZxid));
-}
+        @Override
+        public LogLine logLine() {
+            if (lastZxid < 0) {
+                return LogLine.info("no data on disk yet");
+            }
+            return LogLine.info(
+                    "loaded {} znodes at zxid 0x{}; the journal ends at zxid 0x{}",
+                    znodes,
+                    Long.toHexString(snapshotZxid),
+                    Long.toHexString(lastZxid));
+        }
     }
 }

@@ -29,11 +29,15 @@ public sealed interface AdmissionNote extends Note {
             return Kind.STEP_CHANGED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("overload step {}, before {}: {} (load {} of 1). docs/operate/limits.md lists what waits in each step",
- step.number(), before.number(), step.includes(before) ? signal.text() : "the load has fallen", Math.round(load * 100) / 100.0);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                    "overload step {}, before {}: {} (load {} of 1). docs/operate/limits.md lists what waits in each step",
+                    step.number(),
+                    before.number(),
+                    step.includes(before) ? signal.text() : "the load has fallen",
+                    Math.round(load * 100) / 100.0);
+        }
     }
 
     /** The host cannot measure a signal, so the signal counts as no load. Reported once. */
@@ -43,10 +47,10 @@ return LogLine.warn("overload step {}, before {}: {} (load {} of 1). docs/operat
             return Kind.SIGNAL_MISSING;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("cannot measure the load signal {} with this Java: it stays 0", signal);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn("cannot measure the load signal {} with this Java: it stays 0", signal);
+        }
     }
 
     /** A request exceeds a limit, for the first time in at least ten seconds. */
@@ -56,10 +60,15 @@ return LogLine.warn("cannot measure the load signal {} with this Java: it stays 
             return Kind.LIMIT_REACHED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.info("the limit of {} {} for {} is reached: see {}= below /synod/limits", maximum, measure.text(), LimitNames.withoutHash(limit), measure.field());
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.info(
+                    "the limit of {} {} for {} is reached: see {}= below /synod/limits",
+                    maximum,
+                    measure.text(),
+                    LimitNames.withoutHash(limit),
+                    measure.field());
+        }
     }
 
     /** A connection was closed because none of its requests ran during a whole session timeout. */
@@ -69,9 +78,13 @@ return LogLine.info("the limit of {} {} for {} is reached: see {}= below /synod/
             return Kind.CLIENT_CLOSED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("closed a connection of {}: none of its {} requests could run for a whole session timeout", LimitNames.withoutHash(principal), requests).limitedPer(principal);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                            "closed a connection of {}: none of its {} requests could run for a whole session timeout",
+                            LimitNames.withoutHash(principal),
+                            requests)
+                    .limitedPer(principal);
+        }
     }
 }

@@ -44,11 +44,11 @@ public sealed interface ClientNote extends Note {
             return Kind.SESSION_SILENT;
         }
 
-@Override
-public LogLine logLine() {
-// The host logs the end of the session, with its history.
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            // The host logs the end of the session, with its history.
+            return LogLine.debug("{}", this);
+        }
     }
 
     /** A session has expired, by an entry of the log from this time, in milliseconds since 1970. */
@@ -58,10 +58,10 @@ return LogLine.debug("{}", this);
             return Kind.SESSION_EXPIRED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("{}", this);
+        }
     }
 
     /** A client has closed its session, by an entry of the log from this time, in milliseconds since 1970. */
@@ -71,10 +71,10 @@ return LogLine.debug("{}", this);
             return Kind.SESSION_CLOSED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("{}", this);
+        }
     }
 
     /** A subtree has grown while it was above a soft limit of its quota. */
@@ -84,15 +84,21 @@ return LogLine.debug("{}", this);
             return Kind.SOFT_LIMIT_PASSED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("{} exceeds its quota: {} znodes ({}), {} bytes of data ({}). Writes are still accepted",
- limit.path(), limit.count(), text(limit.mostCount()), limit.bytes(), text(limit.mostBytes())).limitedPer(limit.path());
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn(
+                            "{} exceeds its quota: {} znodes ({}), {} bytes of data ({}). Writes are still accepted",
+                            limit.path(),
+                            limit.count(),
+                            text(limit.mostCount()),
+                            limit.bytes(),
+                            text(limit.mostBytes()))
+                    .limitedPer(limit.path());
+        }
 
-private static String text(long maximum) {
-return maximum < 0 ? "no limit" : "limit " + maximum;
-}
+        private static String text(long maximum) {
+            return maximum < 0 ? "no limit" : "limit " + maximum;
+        }
     }
 
     /**
@@ -106,10 +112,10 @@ return maximum < 0 ? "no limit" : "limit " + maximum;
             return Kind.CONNECTION_ENDED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("{}", this);
+        }
     }
 
     /** A client has sent bytes that are not of the protocol. */
@@ -119,10 +125,10 @@ return LogLine.debug("{}", this);
             return Kind.CLIENT_MALFORMED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("cannot read a request of a client: {}", reason).limited();
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn("cannot read a request of a client: {}", reason).limited();
+        }
     }
 
     /**
@@ -138,15 +144,19 @@ return LogLine.warn("cannot read a request of a client: {}", reason).limited();
             return Kind.CLIENT_AHEAD;
         }
 
-@Override
-public LogLine logLine() {
-String client = new String(address.toArray(), StandardCharsets.UTF_8);
-// One line in ten minutes, because the client retries all the time.
-return LogLine.warn("refused a client from {}: it has seen zxid 0x{}, and this server has only applied 0x{}. This is normal"
- + " while the server catches up. If it lasts, the client was connected to another ensemble, or"
- + " this ensemble has lost or replaced its data: restart the client", client, Long.toHexString(seenZxid), Long.toHexString(zxid))
- .limitedBy(new LogLine.Limit(client, 600, false));
-}
+        @Override
+        public LogLine logLine() {
+            String client = new String(address.toArray(), StandardCharsets.UTF_8);
+            // One line in ten minutes, because the client retries all the time.
+            return LogLine.warn(
+                            "refused a client from {}: it has seen zxid 0x{}, and this server has only applied 0x{}. This is normal"
+                                    + " while the server catches up. If it lasts, the client was connected to another ensemble, or"
+                                    + " this ensemble has lost or replaced its data: restart the client",
+                            client,
+                            Long.toHexString(seenZxid),
+                            Long.toHexString(zxid))
+                    .limitedBy(new LogLine.Limit(client, 600, false));
+        }
     }
 
     /**
@@ -162,11 +172,11 @@ return LogLine.warn("refused a client from {}: it has seen zxid 0x{}, and this s
             return Kind.AUDITED;
         }
 
-@Override
-public LogLine logLine() {
-// The audit log has it.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The audit log has it.
+            return LogLine.NONE;
+        }
     }
 
     /**
@@ -182,11 +192,11 @@ return LogLine.NONE;
             return Kind.EPHEMERALS_ENDED;
         }
 
-@Override
-public LogLine logLine() {
-// The audit log has it.
-return LogLine.NONE;
-}
+        @Override
+        public LogLine logLine() {
+            // The audit log has it.
+            return LogLine.NONE;
+        }
     }
 
     /** A client has named the ensemble that it looks for, with the scheme {@code ensemble}. */
@@ -206,10 +216,10 @@ return LogLine.NONE;
             return Kind.ENSEMBLE_NAMED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.debug("{}", this);
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.debug("{}", this);
+        }
     }
 
     /** A request was refused, or a connection closed, at a limit with this value. The address is that of the client. */
@@ -219,10 +229,11 @@ return LogLine.debug("{}", this);
             return Kind.LIMIT_REACHED;
         }
 
-@Override
-public LogLine logLine() {
-return LogLine.warn("{}", limit.text(new String(address.toArray(), StandardCharsets.UTF_8), value)).limitedBy(new LogLine.Limit(limit.name(), 10, true));
-}
+        @Override
+        public LogLine logLine() {
+            return LogLine.warn("{}", limit.text(new String(address.toArray(), StandardCharsets.UTF_8), value))
+                    .limitedBy(new LogLine.Limit(limit.name(), 10, true));
+        }
     }
 
     /** The replicated data has crossed a threshold of its limit. */
@@ -242,16 +253,25 @@ return LogLine.warn("{}", limit.text(new String(address.toArray(), StandardChars
             return Kind.DATA_LEVEL;
         }
 
-@Override
-public LogLine logLine() {
-long used = usedBytes >> 20;
-long limit = limitBytes >> 20;
-String advice = "Delete znodes, or raise -Xmx or synod.memory.dataMiB on all voters";
-return switch (level) {
- case NORMAL -> LogLine.info("the data has enough room again: it uses {} of {} MiB", used, limit);
- case HIGH -> LogLine.warn("the data uses {} of {} MiB. At this limit, writes that add data are refused. {}", used, limit, advice);
- case FULL -> LogLine.error("the data has reached its limit of {} MiB: writes that add data are refused. {}", limit, advice);
-};
-}
+        @Override
+        public LogLine logLine() {
+            long used = usedBytes >> 20;
+            long limit = limitBytes >> 20;
+            String advice = "Delete znodes, or raise -Xmx or synod.memory.dataMiB on all voters";
+            return switch (level) {
+                case NORMAL -> LogLine.info("the data has enough room again: it uses {} of {} MiB", used, limit);
+                case HIGH ->
+                    LogLine.warn(
+                            "the data uses {} of {} MiB. At this limit, writes that add data are refused. {}",
+                            used,
+                            limit,
+                            advice);
+                case FULL ->
+                    LogLine.error(
+                            "the data has reached its limit of {} MiB: writes that add data are refused. {}",
+                            limit,
+                            advice);
+            };
+        }
     }
 }

@@ -8,7 +8,7 @@ import synod.server.api.JsonObject;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.FourLetterData;
 import synod.server.http.TokenFile;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.SpareMemory;
 import synod.service.zookeeper.ClientRules;
 
@@ -24,7 +24,7 @@ import synod.service.zookeeper.ClientRules;
  * @param spare lends the memory for the history of znodes
  */
 public record ApiSources(
-        NodeHost node,
+        NodeView node,
         ScheduledExecutorService loop,
         ClientGateway gateway,
         FourLetterData data,

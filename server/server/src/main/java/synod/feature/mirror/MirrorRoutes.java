@@ -26,7 +26,7 @@ import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
 import synod.server.loop.MirrorInputs;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.SessionlessCaller;
 import synod.tree.Identity;
@@ -51,7 +51,7 @@ public final class MirrorRoutes {
     private static final int MAX_READERS = 64;
 
     private final MirrorHost host;
-    private final NodeHost node;
+    private final NodeView node;
     private final ScheduledExecutorService loop;
     private final TokenFile tokens;
     private final ClientRules rules;
@@ -59,7 +59,7 @@ public final class MirrorRoutes {
 
     /** @param loop the event loop of the node */
     public MirrorRoutes(
-            MirrorHost host, NodeHost node, ScheduledExecutorService loop, TokenFile tokens, ClientRules rules) {
+            MirrorHost host, NodeView node, ScheduledExecutorService loop, TokenFile tokens, ClientRules rules) {
         this.host = host;
         this.node = node;
         this.loop = loop;

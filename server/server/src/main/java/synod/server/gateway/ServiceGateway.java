@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
 import synod.server.loop.Clients;
-import synod.server.loop.NodeHost;
+import synod.server.loop.NodeView;
 import synod.server.loop.PortQuota;
 import synod.server.loop.Sockets;
 import synod.server.security.SaslLogins;
@@ -47,7 +47,7 @@ public interface ServiceGateway extends Clients, AutoCloseable {
      * @return the number of the port
      * @throws IOException if the address cannot be used
      */
-    int open(Settings settings, NodeHost node) throws IOException;
+    int open(Settings settings, NodeView node) throws IOException;
 
     /** Closes the port and all connections. Not for the event loop. */
     @Override

@@ -34,13 +34,13 @@ final class ClientRoute implements ClientEvents {
      */
     void moveTo(Supplier<NodeLoop<?>> newest, long latest) {
         NodeLoop<?> next = newest.get();
-        if (next == target && !next.isRetired) {
+        if (next == target && !next.isRetired()) {
             return;
         }
-        if (target.current() != null && ((!next.isRetired && next.isServing()) || System.nanoTime() - latest > 0)) {
+        if (target.current() != null && ((!next.isRetired() && next.isServing()) || System.nanoTime() - latest > 0)) {
             target.stop();
         }
-        if (target.current() == null && !next.isRetired) {
+        if (target.current() == null && !next.isRetired()) {
             target = next;
         } else {
             loop.schedule(() -> moveTo(newest, latest), CHECK_MILLIS, TimeUnit.MILLISECONDS);

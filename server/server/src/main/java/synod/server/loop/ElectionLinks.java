@@ -52,8 +52,8 @@ final class ElectionLinks {
     }
 
     private final Sockets sockets;
-    private final ZabLinkSettings settings;
-    private final NodeLoop<?> events;
+    private final QuorumLinkSettings settings;
+    private final ElectionEvents events;
     private final Background names;
     private final NodeId self;
     private final PeerGuard guard;
@@ -68,13 +68,13 @@ final class ElectionLinks {
     private @Nullable Channel listener;
     private boolean isStopped;
 
-    ElectionLinks(Sockets sockets, ZabLinkSettings settings, NodeLoop<?> events, Background names) {
+    ElectionLinks(Sockets sockets, QuorumLinkSettings settings, ElectionEvents events, Background names) {
         this.sockets = sockets;
         this.settings = settings;
         this.events = events;
         this.names = names;
         this.self = settings.own().id();
-        this.guard = PeerGuard.of(settings.security(), events);
+        this.guard = new PeerGuard(settings.security(), events::memberHosts);
     }
 
     private @Nullable HostPort addressOf(NodeId server) {
@@ -302,7 +302,7 @@ final class ElectionLinks {
                 // An earlier answer is out of date if the server votes again.
                 channel.attr(PEER).set(vote.tag() == null ? Peer.APACHE : Peer.NOT_IN_SYNC);
             }
-            events.take("election", from.value(), node -> node.onElectionMessage(from, message));
+            events.onElectionMessage(from, message);
         } catch (MalformedBytesException e) {
             warn("ignored a message from server " + from.value() + " to the election port: " + e.getMessage());
         }

@@ -2,7 +2,6 @@ package synod.server.loop;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.feature.audit.AuditLog;
 import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
@@ -22,15 +21,16 @@ final class NodeEvents {
     private final NodeStats stats;
     private volatile boolean isServing;
     private @Nullable Backups backups;
-    private @Nullable AuditLog audit;
+    private @Nullable AuditSink audit;
     private Runnable onFormed = () -> {};
     private Runnable onMembers = () -> {};
     private long snapshotZxid;
     private SavedSnapshot saved = SavedSnapshot.NONE;
 
-    NodeEvents(OperatorLog operator, StallHistory stalls) {
+    /** @param isAlone true if this server is the whole ensemble */
+    NodeEvents(OperatorLog operator, StallHistory stalls, boolean isAlone) {
         this.operator = operator;
-        stats = new NodeStats(operator.isAlone());
+        stats = new NodeStats(isAlone);
         sessions = new SessionHistory(stalls);
     }
 
@@ -54,7 +54,7 @@ final class NodeEvents {
         } else if (note instanceof SnapshotNote.SnapshotAbandoned) {
             notifyBackups(Backups::onAbandoned);
         }
-        AuditLog auditLog = audit;
+        AuditSink auditLog = audit;
         if (auditLog != null && note instanceof ClientNote client) {
             auditLog.onNote(client, wallMillis, RECENT_MILLIS);
         }
@@ -83,7 +83,7 @@ final class NodeEvents {
     }
 
     /** Sets the receiver of audited writes. */
-    void auditTo(AuditLog receiver) {
+    void auditTo(AuditSink receiver) {
         audit = receiver;
     }
 

@@ -13,16 +13,18 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.NodeId;
 import synod.members.ServerLine;
+import synod.members.ServerList;
 import synod.replica.Node;
 import synod.replica.Status;
 import synod.replica.log.CloseReason;
 import synod.replica.migration.ProtocolEnd;
+import synod.replica.wire.quorum.ElectionMessage;
 import synod.service.zookeeper.SaslStep;
 import synod.tree.Identity;
 
 /**
- * Connection between the event loop and the node. It passes every input to the node and carries out the node's orders. A
- * subclass connects the protocol between servers.
+ * Connection between the event loop and the node. It passes every input to the node; {@link NodeOrders} carries out the
+ * node's orders. A subclass adds the inputs of the protocol between servers.
  *
  * <p>All inputs of one turn of the event loop form a batch. The first input begins the batch and sets the time. At the
  * end of the turn, this class ends the batch, wakes the journal thread once and flushes every connection that has data
@@ -30,7 +32,7 @@ import synod.tree.Identity;
  *
  * <p>Only this class catches exceptions of the node. It writes the last events to a file and ends the process.
  */
-abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEvents, SnapshotEvents {
+abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents, ElectionEvents {
 
     /** Restores the node from its disk. */
     interface Restart {
@@ -67,14 +69,8 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
             long seed) {}
 
     private final SingleThreadEventLoop loop;
-    private final FatalExit fatalExit;
-    private final Consumer<byte[]> blackBox;
-    private final Restart restart;
-    private final LongSupplier wallClock;
-
-    private final StallHistory stalls;
-    private final Consumer<ProtocolEnd> switchProtocol;
-
+    private final Context process;
+    private final NodeOrders orders;
     private final SplittableRandom coins;
     private final Runnable endOfTurn = this::endTurn;
     private final Runnable durableTask = this::onDurable;
@@ -91,30 +87,27 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
     private int turnInputs;
     private int turnFrames;
     private boolean isFailed;
-    private boolean isReopening;
     private boolean isStopped;
-    private boolean isDiscarding;
-    private @Nullable ProtocolEnd protocolEnd;
 
     private final LoopTimer timer;
 
     NodeLoop(Context process) {
-        super(process.events);
         this.loop = process.loop;
-        this.stalls = process.stalls;
-        this.switchProtocol = process.switchProtocol;
-        this.fatalExit = process.fatalExit;
-        this.blackBox = process.blackBox;
-        this.restart = process.restart;
-        this.wallClock = process.wallClock;
+        this.process = process;
+        this.orders = new NodeOrders(process.events);
         this.coins = new SplittableRandom(process.seed);
         this.timer = new LoopTimer(loop, this::onTimer);
     }
 
     /** Sets the receivers of replies and messages. Call it before all other methods. */
-    final void connect(Clients toClients, @Nullable ServerLinks toServers) {
-        clients = toClients;
+    final void connect(ServiceClients toClients, @Nullable ServerLinks toServers) {
+        orders.connect(toClients);
         links = toServers;
+    }
+
+    /** Returns the receiver of the node's orders. */
+    final NodeOrders orders() {
+        return orders;
     }
 
     /**
@@ -124,16 +117,13 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
      */
     final void install(Start<N> start, long lastPosition, JournalThread newJournal, SnapshotThread newSnapshots) {
         try {
-            journal = newJournal;
-            snapshots = newSnapshots;
+            orders.begin(newJournal, newSnapshots);
             durable = lastPosition;
-            protocolEnd = null;
-            isReopening = false;
             openTurn();
-            N node = start.start(now, wallMillis, coins.nextLong());
+            N node = start.start(now(), wallMillis(), coins.nextLong());
             installed = node;
-            node.measureWith(nodeEvents.stats().clients());
-            node.advance(now, wallMillis);
+            node.measureWith(process.events.stats().clients());
+            node.advance(now(), wallMillis());
             onInstalled();
             node.onTick(coins.nextLong());
         } catch (Throwable e) {
@@ -151,13 +141,12 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
         isTurnOpen = true;
         turnInputs = 0;
         turnFrames = 0;
-        now = System.nanoTime();
-        turnBegan = now;
-        stalls.onLate(now, timer.lateness(now));
-        wallMillis = wallClock.getAsLong();
+        turnBegan = System.nanoTime();
+        process.stalls.onLate(turnBegan, timer.lateness(turnBegan));
+        orders.setTime(turnBegan, process.wallClock.getAsLong());
         N node = installed;
         if (node != null) {
-            node.advance(now, wallMillis);
+            node.advance(now(), wallMillis());
         }
         loop.executeAfterEventLoopIteration(endOfTurn);
     }
@@ -178,9 +167,9 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
                 Bytes frame = frames.take();
                 N node = installed;
                 if (node == null) {
-                    close(connection, CloseReason.NOT_SERVING);
+                    orders.close(connection, CloseReason.NOT_SERVING);
                 } else {
-                    ring.record(now, "client frame", null, connection, frame.length());
+                    orders.record("client frame", null, connection, frame.length());
                     node.onClientFrame(connection, frame);
                 }
             }
@@ -194,16 +183,16 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
         takeFrames();
         try {
             N node = installed;
-            if (node != null && !isReopening) {
-                now = System.nanoTime();
-                stalls.onLate(now, now - turnBegan);
-                node.endOfBatch(now);
+            if (node != null && !orders.isReopening()) {
+                orders.setTime(System.nanoTime(), wallMillis());
+                process.stalls.onLate(now(), now() - turnBegan);
+                node.endOfBatch(now());
             }
             ServerLinks servers = links;
-            JournalThread writer = journal;
+            JournalThread writer = orders.journal();
             if (writer != null) {
                 // With a single request and no peers, the event loop has nothing else to do during the fsync.
-                if (servers == null && turnInputs == 1 && turnFrames == 1 && node != null && !isReopening) {
+                if (servers == null && turnInputs == 1 && turnFrames == 1 && node != null && !orders.isReopening()) {
                     writer.writeOnLoop(durableListener);
                 }
                 writer.flush();
@@ -211,16 +200,15 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
             if (servers != null) {
                 servers.flush();
             }
-            if (clients != null) {
-                clients.flush();
-            }
-            if (isReopening) {
+            orders.flushClients();
+            ProtocolEnd end = orders.protocolEnd();
+            if (orders.isReopening()) {
                 reload();
-            } else if (protocolEnd != null) {
-                retire(protocolEnd);
+            } else if (end != null) {
+                retire(end);
             } else if (node != null) {
                 node.endOfTurn(System.nanoTime());
-                timer.set(node.deadline(), now);
+                timer.set(node.deadline(), now());
             }
         } catch (Throwable e) {
             fail(e);
@@ -233,35 +221,44 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
             return;
         }
         installed = null;
-        nodeEvents.onGivenUp();
-        if (clients != null) {
-            clients.closeAll();
-        }
+        process.events.onGivenUp();
+        orders.closeClients();
         ServerLinks servers = links;
         if (servers != null) {
             servers.closeAll();
         }
-        restart.restart(isDiscarding);
+        process.restart.restart(orders.isDiscarding());
     }
 
     /** Takes the disks from the node, and starts to switch the protocol. */
     private void retire(ProtocolEnd end) {
-        if (!isRetired) {
-            isRetired = true;
-            journal = null;
-            snapshots = null;
-            nodeEvents.onGivenUp();
-            switchProtocol.accept(end);
+        if (!orders.isRetired()) {
+            orders.retire();
+            process.events.onGivenUp();
+            process.switchProtocol.accept(end);
         }
     }
 
-    @Override
-    public void leave(ProtocolEnd end) {
-        ring.record(now, "leave", end.change().to(), end.change().zxid(), 0);
-        protocolEnd = end;
+    /** Returns true after a switch of the protocol. The node then only answers its last clients. */
+    final boolean isRetired() {
+        return orders.isRetired();
     }
 
-    /** Returns the addresses of a member; null for another server, and while no node is installed. */
+    @Override
+    public final List<String> memberHosts() {
+        return installed == null
+                ? List.of()
+                : ServerList.of(installed.membership()).servers().stream()
+                        .map(line -> line.peerAddress().host())
+                        .toList();
+    }
+
+    @Override
+    public final void onElectionMessage(NodeId from, ElectionMessage message) {
+        take("election", from.value(), node -> node.onElectionMessage(from, message));
+    }
+
+    @Override
     public final @Nullable ServerLine lineOf(NodeId server) {
         return installed == null ? null : installed.lineOf(server);
     }
@@ -270,12 +267,12 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
         // Open the turn first: it measures the delay of this timer.
         N node = node();
         timer.fired();
-        if (node == null || isReopening || isRetired) {
+        if (node == null || orders.isReopening() || orders.isRetired()) {
             return;
         }
         try {
-            if (node.deadline() <= now) {
-                ring.record(now, "tick", null, 0, 0);
+            if (node.deadline() <= now()) {
+                orders.record("tick", null, 0, 0);
                 node.onTick(coins.nextLong());
             }
         } catch (Throwable e) {
@@ -294,15 +291,15 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
             return;
         }
         if (failure instanceof InvariantViolationException) {
-            blackBox.accept(ring.dump(System.nanoTime()));
+            process.blackBox.accept(orders.lastEvents());
         }
-        fatalExit.stopAfter(failure);
+        process.fatalExit.stopAfter(failure);
     }
 
     @Override
     public void onClientConnected(long connection, Bytes address, List<Identity> proved) {
         if (installed == null) {
-            close(connection, CloseReason.NOT_SERVING);
+            orders.close(connection, CloseReason.NOT_SERVING);
         }
         take("client connected", connection, node -> node.onClientConnected(connection, address, proved));
     }
@@ -354,16 +351,13 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
             return;
         }
         durable = position;
-        now = System.nanoTime();
-        wallMillis = wallClock.getAsLong();
+        orders.setTime(System.nanoTime(), process.wallClock.getAsLong());
         try {
-            node.advance(now, wallMillis);
-            ring.record(now, "durable", null, position, 1);
+            node.advance(now(), wallMillis());
+            orders.record("durable", null, position, 1);
             node.onDurable(position);
-            node.endOfBatch(now);
-            if (clients != null) {
-                clients.flush();
-            }
+            node.endOfBatch(now());
+            orders.flushClients();
         } catch (Throwable e) {
             fail(e);
         }
@@ -385,7 +379,7 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
         if (node == null) {
             return;
         }
-        ring.record(now, kind, null, number, 0);
+        orders.record(kind, null, number, 0);
         try {
             input.accept(node);
         } catch (Throwable e) {
@@ -401,11 +395,11 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
     @Override
     public void onSaved(long slot, long trimBelow) {
         onLoop("snapshot saved", slot, node -> {
-            JournalThread writer = journal;
+            JournalThread writer = orders.journal();
             if (writer != null) {
                 writer.trimBelow(trimBelow);
             }
-            onSnapshotEnded();
+            orders.onSnapshotEnded();
             node.onSnapshotSaved(slot);
         });
     }
@@ -413,16 +407,9 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
     @Override
     public void onAbandoned() {
         onLoop("snapshot abandoned", 0, node -> {
-            onSnapshotEnded();
+            orders.onSnapshotEnded();
             node.onSnapshotAbandoned();
         });
-    }
-
-    @Override
-    public void reopen(boolean discardSnapshots) {
-        ring.record(now, "reopen", null, discardSnapshots ? 1 : 0, 0);
-        isReopening = !isRetired;
-        isDiscarding = discardSnapshots;
     }
 
     /** Returns the status of the node; null if none is installed. For the event loop only. */
@@ -434,11 +421,6 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
     /** Returns the node for reading; null if none is installed. For the event loop only. */
     final @Nullable N current() {
         return installed;
-    }
-
-    /** Records an order of the node, for the file of the last events. */
-    final void record(String kind, @Nullable Object what, long number) {
-        ring.record(now, kind, what, number, 0);
     }
 
     /** Returns the id of this node's ensemble; 0 if it is unknown. */
@@ -459,12 +441,12 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
 
     @Override
     public long now() {
-        return now;
+        return orders.now();
     }
 
     @Override
     public long wallMillis() {
-        return wallMillis;
+        return orders.wallMillis();
     }
 
     @Override
@@ -494,14 +476,12 @@ abstract class NodeLoop<N extends Node> extends NodeOrders implements ClientEven
      */
     void stop() {
         isStopped = true;
-        JournalThread writer = journal;
+        JournalThread writer = orders.journal();
         if (writer != null) {
             writer.flush();
         }
         installed = null;
-        if (clients != null) {
-            clients.flush();
-            clients.closeAll();
-        }
+        orders.flushClients();
+        orders.closeClients();
     }
 }

@@ -1,50 +1,179 @@
 package synod.server.loop;
 
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.replica.Ports;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
-import synod.replica.log.JournalPort;
 import synod.replica.log.ReplyBacklog;
-import synod.replica.migration.SwitchPort;
-import synod.replica.snapshot.SnapshotPort;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ElectionMessage;
+import synod.replica.zab.ZabPorts;
+import synod.service.mirror.tasks.MirrorPort;
 import synod.snapshot.SnapshotInfo;
 
-/** Carries out the orders of a node to its disks, its clients and the election port. For the event loop only. */
-abstract class NodeOrders implements JournalPort, SnapshotPort, ClientPort, SwitchPort {
+/**
+ * Carries out the orders of a node to its disks, its clients and the other servers, and records them for the file of the last
+ * events. An order to a part that is not connected has no effect. For the event loop only.
+ */
+final class NodeOrders implements Ports, ZabPorts {
     private static final int KEPT_EVENTS = 1024;
 
-    final EventRing ring = new EventRing(KEPT_EVENTS);
-    final NodeEvents nodeEvents;
-
-    @Nullable
-    Clients clients;
-
-    @Nullable
-    JournalThread journal;
-
-    @Nullable
-    SnapshotThread snapshots;
-
-    long now = System.nanoTime();
-    long wallMillis;
+    private final EventRing ring = new EventRing(KEPT_EVENTS);
+    private final NodeEvents events;
+    private final PeerProgress progress;
+    private @Nullable ServiceClients clients;
+    private @Nullable JournalThread journal;
+    private @Nullable SnapshotThread snapshots;
+    private @Nullable PeerLinks peers;
+    private @Nullable QuorumLinks quorum;
+    private @Nullable ElectionLinks elections;
+    private Supplier<@Nullable MirrorPort> mirrors = () -> null;
+    private Consumer<Note> listener = note -> {};
+    private long now = System.nanoTime();
+    private long wallMillis;
+    private boolean isReopening;
+    private boolean isDiscarding;
+    private @Nullable ProtocolEnd protocolEnd;
 
     /** True after a switch of the protocol. The node then only answers its last clients. */
-    boolean isRetired;
+    private boolean isRetired;
 
-    private @Nullable ElectionLinks elections;
-
-    NodeOrders(NodeEvents nodeEvents) {
-        this.nodeEvents = nodeEvents;
+    NodeOrders(NodeEvents events) {
+        this.events = events;
+        this.progress = events.stats().peers();
     }
 
-    /** Sets the connections to the election ports. */
-    final void connect(ElectionLinks toElections) {
+    void connect(ServiceClients toClients) {
+        clients = toClients;
+    }
+
+    void connect(PeerLinks toPeers) {
+        peers = toPeers;
+        progress.countRefusalsWith(toPeers.buffers()::refusals);
+    }
+
+    void connect(QuorumLinks toQuorum) {
+        quorum = toQuorum;
+    }
+
+    void connect(ElectionLinks toElections) {
         elections = toElections;
+    }
+
+    /** Sets the source of the port that each new node gets for its mirrors. */
+    void connectMirrors(Supplier<@Nullable MirrorPort> source) {
+        mirrors = source;
+    }
+
+    /** Sets a further receiver of all notes. */
+    void listen(Consumer<Note> toNotes) {
+        listener = toNotes;
+    }
+
+    /** Takes the disks of a new node, and forgets the last orders of the old one. */
+    void begin(JournalThread newJournal, SnapshotThread newSnapshots) {
+        journal = newJournal;
+        snapshots = newSnapshots;
+        protocolEnd = null;
+        isReopening = false;
+    }
+
+    /** Takes the disks from the node, for good. */
+    void retire() {
+        isRetired = true;
+        journal = null;
+        snapshots = null;
+    }
+
+    boolean isRetired() {
+        return isRetired;
+    }
+
+    /** Returns true if the node has asked to be restored from its disk. */
+    boolean isReopening() {
+        return isReopening;
+    }
+
+    /** Returns true if the next node must not use the snapshots. */
+    boolean isDiscarding() {
+        return isDiscarding;
+    }
+
+    /** Returns the switch of the protocol that the node has asked for, or null. */
+    @Nullable
+    ProtocolEnd protocolEnd() {
+        return protocolEnd;
+    }
+
+    @Nullable
+    JournalThread journal() {
+        return journal;
+    }
+
+    /** Sets the time of the next orders, in monotonic nanoseconds and in milliseconds since 1970. */
+    void setTime(long newNow, long newWallMillis) {
+        now = newNow;
+        wallMillis = newWallMillis;
+    }
+
+    long now() {
+        return now;
+    }
+
+    long wallMillis() {
+        return wallMillis;
+    }
+
+    /** Records an input or an order, for the file of the last events. */
+    void record(String kind, @Nullable Object what, long first, long second) {
+        ring.record(now, kind, what, first, second);
+    }
+
+    /** Returns the content of the file of the last events. */
+    byte[] lastEvents() {
+        return ring.dump(System.nanoTime());
+    }
+
+    void flushClients() {
+        if (clients != null) {
+            clients.flush();
+        }
+    }
+
+    void closeClients() {
+        if (clients != null) {
+            clients.closeAll();
+        }
+    }
+
+    @Override
+    public ClientPort clientsOf(int service) {
+        return clients == null ? this : clients.port(service, this::note);
+    }
+
+    @Override
+    public @Nullable MirrorPort mirrors() {
+        return mirrors.get();
+    }
+
+    @Override
+    public void reopen(boolean discardSnapshots) {
+        ring.record(now, "reopen", null, discardSnapshots ? 1 : 0, 0);
+        isReopening = !isRetired;
+        isDiscarding = discardSnapshots;
+    }
+
+    @Override
+    public void leave(ProtocolEnd end) {
+        ring.record(now, "leave", end.change().to(), end.change().zxid(), 0);
+        protocolEnd = end;
     }
 
     @Override
@@ -106,7 +235,8 @@ abstract class NodeOrders implements JournalPort, SnapshotPort, ClientPort, Swit
         }
         ring.record(now, "note", note.getClass(), 0, 0);
         JournalThread writer = journal;
-        nodeEvents.onNote(note, now, wallMillis, writer == null ? 0 : writer.runningFsyncNanos(now));
+        events.onNote(note, now, wallMillis, writer == null ? 0 : writer.runningFsyncNanos(now));
+        listener.accept(note);
     }
 
     @Override
@@ -143,7 +273,7 @@ abstract class NodeOrders implements JournalPort, SnapshotPort, ClientPort, Swit
     }
 
     /** Lets the journal continue, if it waits for the snapshot. */
-    final void onSnapshotEnded() {
+    void onSnapshotEnded() {
         if (journal != null) {
             journal.onSnapshotEnded();
         }
@@ -160,6 +290,67 @@ abstract class NodeOrders implements JournalPort, SnapshotPort, ClientPort, Swit
     public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
         if (snapshots != null) {
             snapshots.storeChunk(slot, offset, bytes);
+        }
+    }
+
+    @Override
+    public void send(NodeId to, PeerMessage message) {
+        record("send", kind(message), to.value(), 0);
+        if (peers != null) {
+            progress.onSent(to, message);
+            peers.send(to, message);
+        }
+    }
+
+    @Override
+    public void relink(NodeId peer) {
+        record("relink", peer, 0, 0);
+        if (peers != null) {
+            peers.close(peer);
+        }
+    }
+
+    /** Returns only the class of a message, because the ring would keep its data in memory. */
+    static Class<?> kind(PeerMessage message) {
+        return message instanceof PeerMessage.Paxos paxos ? paxos.message().getClass() : message.getClass();
+    }
+
+    @Override
+    public void connect(NodeId leader, long connection) {
+        record("connect", leader, connection, 0);
+        if (quorum != null) {
+            quorum.connect(leader, connection);
+        }
+    }
+
+    @Override
+    public void write(long connection, Bytes bytes) {
+        record("write", null, bytes.length(), 0);
+        if (quorum != null) {
+            quorum.write(connection, bytes);
+        }
+    }
+
+    @Override
+    public void confirmSent(long connection) {
+        if (quorum != null) {
+            quorum.confirmSent(connection);
+        }
+    }
+
+    @Override
+    public void setReceiving(long connection, boolean on) {
+        record(on ? "resume" : "pause", null, connection, 0);
+        if (quorum != null) {
+            quorum.setReceiving(connection, on);
+        }
+    }
+
+    @Override
+    public void disconnect(long connection) {
+        record("disconnect", null, connection, 0);
+        if (quorum != null) {
+            quorum.disconnect(connection);
         }
     }
 }

@@ -7,14 +7,22 @@ import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
+import synod.replica.members.MemberSettings;
+import synod.replica.wire.quorum.ServerProtocol;
 
 /** The parts of a node that depend on the protocol between the servers. */
 interface NodeProtocol {
     /** Returns the event loop's side of the node. */
     NodeLoop<?> loop();
 
-    /** Sets the connections of the clients of all services, and the host of mirrors. Call it before {@link #install}. */
-    void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors);
+    /** Returns the name of the protocol. */
+    ServerProtocol kind();
+
+    /** Returns the settings, with the members that the protocol began with. */
+    NodeSettings settings();
+
+    /** Sets the host of mirrors, if the protocol has them. Call it before {@link #install}. */
+    default void connect(MirrorInputs.Host mirrors) {}
 
     /** Returns the connections to other servers; null if this server is the whole ensemble. */
     @Nullable
@@ -23,8 +31,12 @@ interface NodeProtocol {
     /** Tells that the next {@link #open} finds files that a switch has just written for a disk that it names. */
     default void expectNewFiles() {}
 
-    /** Opens the files and reads the data. Not for the event loop. */
-    ReplicaFiles open(NodeSettings settings, JournalSettings journal);
+    /**
+     * Opens the files and reads the data. Not for the event loop.
+     *
+     * @param lines the server lines of the configuration
+     */
+    ReplicaFiles open(MemberSettings lines, JournalSettings journal);
 
     /** Creates the node from the data that {@link #open} has read. For the event loop only. */
     void install(ReplicaFiles files, JournalThread journal, SnapshotThread snapshots);

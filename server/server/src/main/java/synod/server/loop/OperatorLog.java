@@ -48,7 +48,8 @@ final class OperatorLog {
     }
 
     private RateLimitedLog limitOf(Note note, LogLine.Limit limit) {
-        return limits.computeIfAbsent(note.getClass(), kind -> new RateLimitedLog(TimeUnit.SECONDS.toNanos(limit.seconds())));
+        return limits.computeIfAbsent(
+                note.getClass(), kind -> new RateLimitedLog(TimeUnit.SECONDS.toNanos(limit.seconds())));
     }
 
     private static @Nullable Level levelOf(LogLine line) {

@@ -13,13 +13,15 @@ import synod.kernel.NodeId;
 import synod.multipaxos.VoterList;
 import synod.replica.ReplicaStart;
 import synod.replica.log.ServerStart;
+import synod.replica.members.MemberSettings;
 import synod.replica.migration.WayBack;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.service.zookeeper.session.SessionSecrets;
+import synod.wire.quorum.ServerProtocol;
 
 /** Node that uses Multi-Paxos. */
 final class PaxosProtocol implements NodeProtocol {
-    private final NodeId self;
+    private final NodeSettings settings;
     private final ReplicaLoop loop;
     private final @Nullable PeerLinks peers;
 
@@ -38,7 +40,7 @@ final class PaxosProtocol implements NodeProtocol {
             NodeLoop.Context process,
             Background names,
             @Nullable ProtocolSwitch since) {
-        this.self = settings.replica().self();
+        this.settings = settings;
         this.loop = new ReplicaLoop(process);
         PeerSettings links = settings.peers();
         if (links == null) {
@@ -61,8 +63,8 @@ final class PaxosProtocol implements NodeProtocol {
         ZabNodeSettings zab = settings.zab();
         if (zab != null && since != null) {
             elections = new ElectionLinks(sockets, zab.links(), loop, names);
-            loop.connect(elections);
-            wayBack = zab.replica().wayBack(since, loop);
+            loop.orders().connect(elections);
+            wayBack = zab.replica().wayBack(since, loop.orders());
         }
     }
 
@@ -72,8 +74,17 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
-    public void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors) {
-        loop.connect(clients);
+    public ServerProtocol kind() {
+        return ServerProtocol.PAXOS;
+    }
+
+    @Override
+    public NodeSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public void connect(MirrorInputs.Host mirrors) {
         loop.connect(mirrors);
     }
 
@@ -88,8 +99,10 @@ final class PaxosProtocol implements NodeProtocol {
     }
 
     @Override
-    public ReplicaFiles open(NodeSettings settings, JournalSettings journal) {
-        ReplicaStart loader = new ReplicaStart(settings.replica());
+    public ReplicaFiles open(MemberSettings lines, JournalSettings journal) {
+        ReplicaStart loader = new ReplicaStart(
+                settings.replica().withMembers(lines),
+                settings.environment().services().apply(settings.replica().zookeeper()));
         if (wayBack != null) {
             loader.allow(wayBack);
         }
@@ -110,8 +123,10 @@ final class PaxosProtocol implements NodeProtocol {
         }
         start = null;
         loop.install(
-                (now, wallMillis, coin) ->
-                        loader.start(files.opened(), loop, new ServerStart(self, now, wallMillis, coin, newKey())),
+                (now, wallMillis, coin) -> loader.start(
+                        files.opened(),
+                        loop.orders(),
+                        new ServerStart(settings.replica().self(), now, wallMillis, coin, newKey())),
                 files.journal().lastPosition(),
                 journal,
                 snapshots);

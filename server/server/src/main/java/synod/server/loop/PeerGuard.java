@@ -17,8 +17,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
-import synod.members.ServerList;
-import synod.replica.Node;
 import synod.server.security.PeerCertificates;
 import synod.server.security.PeerLogins;
 import synod.server.security.PeerTls;
@@ -58,18 +56,6 @@ final class PeerGuard {
     PeerGuard(PeerSecurity security, Supplier<List<String>> members) {
         this.security = security;
         this.members = members;
-    }
-
-    /** Returns a guard that takes the members from a node. */
-    static PeerGuard of(PeerSecurity security, NodeLoop<?> loop) {
-        return new PeerGuard(security, () -> {
-            Node node = loop.current();
-            return node == null
-                    ? List.of()
-                    : ServerList.of(node.membership()).servers().stream()
-                            .map(line -> line.peerAddress().host())
-                            .toList();
-        });
     }
 
     /** Protects an accepted connection. */

@@ -40,8 +40,8 @@ final class QuorumLinks {
     private static final int MAX_CONNECTIONS = 512;
 
     private final Sockets sockets;
-    private final ZabLinkSettings settings;
-    private final ZabEvents events;
+    private final QuorumLinkSettings settings;
+    private final QuorumEvents events;
     private final Background names;
     private final PeerGuard guard;
     private final Map<Long, Connection> connections = new TreeMap<>();
@@ -51,7 +51,7 @@ final class QuorumLinks {
     /** Number of the last accepted connection. The numbers of other connections begin with random bits. */
     private long lastAccepted;
 
-    QuorumLinks(Sockets sockets, ZabLinkSettings settings, ZabEvents events, Background names, PeerGuard guard) {
+    QuorumLinks(Sockets sockets, QuorumLinkSettings settings, QuorumEvents events, Background names, PeerGuard guard) {
         this.guard = guard;
         this.sockets = sockets;
         this.settings = settings;
@@ -251,7 +251,7 @@ final class QuorumLinks {
         }
     }
 
-    /** Asks for {@link ZabEvents#onQuorumSent} when everything that was written so far has left. */
+    /** Asks for {@link QuorumEvents#onQuorumSent} when everything that was written so far has left. */
     void confirmSent(long number) {
         Connection connection = connections.get(number);
         if (connection != null) {

@@ -4,55 +4,39 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
-import synod.replica.Ports;
 import synod.replica.Replica;
-import synod.replica.log.ClientPort;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.mirror.tasks.MirrorPort;
 
 /** Event loop of a node that uses Multi-Paxos. It adds the messages between the servers. */
-final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
-    private final PeerProgress progress = nodeEvents.stats().peers();
+final class ReplicaLoop extends NodeLoop<Replica> implements PeerEvents {
+    private final PeerProgress progress;
     private @Nullable PeerLinks peers;
-    private @Nullable ServiceClients services;
-    private MirrorInputs.@Nullable Host mirrorHost;
     private long runs;
 
     ReplicaLoop(Context process) {
         super(process);
+        this.progress = process.events().stats().peers();
     }
 
     /** Sets the connections to other servers. Call it before all other methods. */
     void connect(PeerLinks toPeers) {
         peers = toPeers;
-        progress.countRefusalsWith(toPeers.buffers()::refusals);
-    }
-
-    /** Sets the connections of the clients of all services. Call it before the first replica is installed. */
-    void connect(ServiceClients allClients) {
-        services = allClients;
+        orders().connect(toPeers);
     }
 
     /** Sets the host of mirrors. Call it before the first replica is installed. */
-    void connect(MirrorInputs.@Nullable Host host) {
-        mirrorHost = host;
+    void connect(MirrorInputs.Host host) {
+        orders().connectMirrors(() -> openMirrors(host));
     }
 
-    @Override
-    public @Nullable MirrorPort mirrors() {
+    private MirrorPort openMirrors(MirrorInputs.Host host) {
         long run = ++runs;
-        return mirrorHost == null
-                ? null
-                : mirrorHost.open(input -> onLoop("mirror", run, node -> {
-                    if (run == runs) {
-                        input.accept(node);
-                    }
-                }));
-    }
-
-    @Override
-    public ClientPort clientsOf(int service) {
-        return services == null ? this : services.port(service, this::note);
+        return host.open(input -> onLoop("mirror", run, node -> {
+            if (run == runs) {
+                input.accept(node);
+            }
+        }));
     }
 
     @Override
@@ -90,9 +74,9 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
         if (node == null) {
             return;
         }
-        record("received", kind(message), from.value());
+        orders().record("received", NodeOrders.kind(message), from.value(), 0);
         if (message instanceof PeerMessage.Progress report) {
-            progress.onReport(now, from, report, node.appliedSlot());
+            progress.onReport(now(), from, report, node.appliedSlot());
         }
         try {
             node.onPeerMessage(from, message);
@@ -112,11 +96,6 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
         super.stop();
     }
 
-    /** Returns only the class of a message, because the ring would keep its data in memory. */
-    private static Class<?> kind(PeerMessage message) {
-        return message instanceof PeerMessage.Paxos paxos ? paxos.message().getClass() : message.getClass();
-    }
-
     @Override
     public void onChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
         onLoop("chunk read", slot, node -> node.onSnapshotChunkRead(forPeer, slot, offset, total, bytes));
@@ -125,22 +104,5 @@ final class ReplicaLoop extends NodeLoop<Replica> implements Ports, PeerEvents {
     @Override
     public void onChunkStored(long slot, long nextOffset, boolean isComplete) {
         onLoop("chunk stored", slot, node -> node.onSnapshotChunkStored(slot, nextOffset, isComplete));
-    }
-
-    @Override
-    public void send(NodeId to, PeerMessage message) {
-        record("send", kind(message), to.value());
-        if (peers != null) {
-            progress.onSent(to, message);
-            peers.send(to, message);
-        }
-    }
-
-    @Override
-    public void relink(NodeId peer) {
-        record("relink", peer, 0);
-        if (peers != null) {
-            peers.close(peer);
-        }
     }
 }

@@ -1,39 +1,27 @@
 package synod.server.loop;
 
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
-import synod.kernel.Note;
 import synod.members.ServerLine;
 import synod.members.ServerList;
-import synod.replica.zab.ZabPorts;
 import synod.replica.zab.ZabReplica;
 import synod.zab.ZabNote;
 
 /** Event loop of a node that uses ZAB. It adds the connections between the servers. */
-final class ZabLoop extends NodeLoop<ZabReplica> implements ZabPorts, ZabEvents {
+final class ZabLoop extends NodeLoop<ZabReplica> implements QuorumEvents {
+    private static final Logger log = LoggerFactory.getLogger("synod");
 
-    private final ServerLine own;
-    private @Nullable QuorumLinks quorum;
-
+    /** @param own the line of this server, with the ports on which it listens */
     ZabLoop(Context process, ServerLine own) {
         super(process);
-        this.own = own;
-    }
-
-    @Override
-    public void note(Note note) {
-        super.note(note);
-        if (note instanceof ZabNote.MembersActivated activated
-                && own.hasOtherPortsIn(ServerList.of(activated.members().membership()))) {
-            ZabLog.onOtherPorts();
-        }
-    }
-
-    /** Sets the connections to other servers. Call it before all other methods. */
-    void connect(QuorumLinks toQuorum) {
-
-        quorum = toQuorum;
+        orders().listen(note -> {
+            if (note instanceof ZabNote.MembersActivated activated
+                    && own.hasOtherPortsIn(ServerList.of(activated.members().membership()))) {
+                log.error("the new members have other ports for this server: restart it, so that it listens on them");
+            }
+        });
     }
 
     @Override
@@ -54,47 +42,8 @@ final class ZabLoop extends NodeLoop<ZabReplica> implements ZabPorts, ZabEvents 
     }
 
     @Override
-    public void confirmSent(long connection) {
-        if (quorum != null) {
-            quorum.confirmSent(connection);
-        }
-    }
-
-    @Override
-    public void setReceiving(long connection, boolean on) {
-        record(on ? "resume" : "pause", null, connection);
-        if (quorum != null) {
-            quorum.setReceiving(connection, on);
-        }
-    }
-
-    @Override
     public void onQuorumClosed(long connection) {
         take("disconnected", connection, node -> node.onDisconnected(connection));
-    }
-
-    @Override
-    public void connect(NodeId leader, long connection) {
-        record("connect", leader, connection);
-        if (quorum != null) {
-            quorum.connect(leader, connection);
-        }
-    }
-
-    @Override
-    public void write(long connection, Bytes bytes) {
-        record("write", null, bytes.length());
-        if (quorum != null) {
-            quorum.write(connection, bytes);
-        }
-    }
-
-    @Override
-    public void disconnect(long connection) {
-        record("disconnect", null, connection);
-        if (quorum != null) {
-            quorum.disconnect(connection);
-        }
     }
 
     @Override

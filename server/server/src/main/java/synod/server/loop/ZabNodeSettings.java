@@ -8,4 +8,4 @@ import synod.replica.zab.ZabReplicaSettings;
  * @param replica the settings of the server
  * @param links the settings of its connections to other servers
  */
-public record ZabNodeSettings(ZabReplicaSettings replica, ZabLinkSettings links) {}
+public record ZabNodeSettings(ZabReplicaSettings replica, QuorumLinkSettings links) {}

@@ -8,12 +8,15 @@ import synod.journal.JournalSettings;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.log.ServerStart;
+import synod.replica.members.MemberSettings;
 import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zab.ZabStart;
 
 /** Node that uses ZAB, the protocol of Apache ZooKeeper. */
 final class ZabProtocol implements NodeProtocol, ServerLinks {
+    private final NodeSettings settings;
     private final ZabLoop loop;
     private final ZabReplicaSettings replica;
     private final @Nullable ProtocolSwitch since;
@@ -25,22 +28,20 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
 
     ZabProtocol(
             Sockets sockets,
-            ZabNodeSettings settings,
+            NodeSettings settings,
+            ZabNodeSettings zab,
             NodeLoop.Context process,
             Background names,
             @Nullable ProtocolSwitch since) {
-        this.loop = new ZabLoop(process, settings.links().own());
-        this.replica = settings.replica();
+        this.loop = new ZabLoop(process, zab.links().own());
+        this.settings = settings;
+        this.replica = zab.replica();
         this.since = since;
-        this.elections = new ElectionLinks(sockets, settings.links(), loop, names);
+        this.elections = new ElectionLinks(sockets, zab.links(), loop, names);
         this.quorum = new QuorumLinks(
-                sockets,
-                settings.links(),
-                loop,
-                names,
-                PeerGuard.of(settings.links().security(), loop));
-        loop.connect(quorum);
-        loop.connect(elections);
+                sockets, zab.links(), loop, names, new PeerGuard(zab.links().security(), loop::memberHosts));
+        loop.orders().connect(quorum);
+        loop.orders().connect(elections);
     }
 
     @Override
@@ -48,9 +49,15 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
         return loop;
     }
 
-    /** An ensemble that uses ZAB has no other services. */
     @Override
-    public void connect(ServiceClients clients, MirrorInputs.@Nullable Host mirrors) {}
+    public ServerProtocol kind() {
+        return ServerProtocol.ZAB;
+    }
+
+    @Override
+    public NodeSettings settings() {
+        return settings;
+    }
 
     @Override
     public ServerLinks links() {
@@ -58,9 +65,9 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
     }
 
     @Override
-    public ReplicaFiles open(NodeSettings node, JournalSettings journal) {
+    public ReplicaFiles open(MemberSettings lines, JournalSettings journal) {
         ZabStart loader = new ZabStart(replica, since);
-        ReplicaFiles files = ReplicaFiles.open(node, journal, loader);
+        ReplicaFiles files = ReplicaFiles.open(settings, journal, loader);
         start = loader;
         return files;
     }
@@ -73,8 +80,8 @@ final class ZabProtocol implements NodeProtocol, ServerLinks {
         }
         start = null;
         loop.install(
-                (now, wallMillis, coin) ->
-                        loader.start(files.opened(), loop, new ServerStart(replica.self(), now, wallMillis, coin)),
+                (now, wallMillis, coin) -> loader.start(
+                        files.opened(), loop.orders(), new ServerStart(replica.self(), now, wallMillis, coin)),
                 files.journal().lastPosition(),
                 journal,
                 snapshots);

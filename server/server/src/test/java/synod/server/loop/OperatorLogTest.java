@@ -22,7 +22,7 @@ import synod.multipaxos.ConsensusNote.StepDownReason;
 import synod.paxos.Ballot;
 import synod.replica.ReplicaNote;
 import synod.replica.Status;
-import synod.replica.admission.AdmissionNote;
+import synod.service.flow.AdmissionNote;
 import synod.service.zookeeper.ClientNote;
 
 final class OperatorLogTest {
@@ -92,7 +92,8 @@ final class OperatorLogTest {
             log.onNote(new Refused("a"), second * SECOND_NANOS);
         }
         log.onNote(new Refused("b"), 60 * SECOND_NANOS);
-        assertThat(lines()).containsExactly("WARN refused a", "WARN refused a (2 similar lines omitted)", "WARN refused b");
+        assertThat(lines())
+                .containsExactly("WARN refused a", "WARN refused a (2 similar lines omitted)", "WARN refused b");
     }
 
     @Test

@@ -23,7 +23,7 @@ class QuorumLinksTest {
     private static final int MORE_THAN_A_SOCKET = 32 * LIMIT;
 
     private record OneLeader(ServerLine line, LongConsumer accepted, CompletableFuture<Long> sent)
-            implements ZabEvents {
+            implements QuorumEvents {
         @Override
         public void onQuorumSent(long connection) {
             sent.complete(connection);
@@ -55,7 +55,7 @@ class QuorumLinksTest {
             OneLeader events = new OneLeader(line, connection -> {}, new CompletableFuture<>());
             QuorumLinks links = new QuorumLinks(
                     sockets,
-                    new ZabLinkSettings(line, false, LIMIT, 30_000, PLAIN),
+                    new QuorumLinkSettings(line, false, LIMIT, 30_000, PLAIN),
                     events,
                     names,
                     new PeerGuard(PLAIN, List::of));
@@ -84,7 +84,7 @@ class QuorumLinksTest {
         try (Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
                 Background names = new Background()) {
             QuorumLinks[] links = new QuorumLinks[1];
-            ZabEvents answersFirst = new OneLeader(
+            QuorumEvents answersFirst = new OneLeader(
                     line,
                     connection -> {
                         if (first.complete(connection)) {
@@ -94,7 +94,7 @@ class QuorumLinksTest {
                     new CompletableFuture<>());
             links[0] = new QuorumLinks(
                     sockets,
-                    new ZabLinkSettings(line, false, LIMIT, 50, PLAIN),
+                    new QuorumLinkSettings(line, false, LIMIT, 50, PLAIN),
                     answersFirst,
                     names,
                     new PeerGuard(PLAIN, List::of));

@@ -9,8 +9,8 @@ import synod.kernel.Note;
  * @param isWarning true if the operator may have to act
  */
 public record MirrorNote(boolean isWarning, String text) implements Note {
-@Override
-public LogLine logLine() {
-return LogLine.of(isWarning ? LogLine.Level.WARN : LogLine.Level.INFO, "{}", text);
-}
+    @Override
+    public LogLine logLine() {
+        return LogLine.of(isWarning ? LogLine.Level.WARN : LogLine.Level.INFO, "{}", text);
+    }
 }

@@ -12,7 +12,7 @@ import synod.members.ServerLine;
  * @param unansweredMillis a connection that gets no answer for this time is closed; a learner then connects again
  * @param security TLS and SASL
  */
-public record ZabLinkSettings(
+public record QuorumLinkSettings(
         ServerLine own, boolean listensOnAll, long maxQueuedBytes, int unansweredMillis, PeerSecurity security) {
 
     /** Returns the address on which this server listens, for one of its configured addresses. */

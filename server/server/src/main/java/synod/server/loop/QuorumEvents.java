@@ -6,7 +6,7 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 
 /** Receives what arrives from the servers of a ZooKeeper ensemble. For the event loop only. */
-interface ZabEvents {
+interface QuorumEvents {
     /** Returns the addresses of a member; null for another server. */
     @Nullable
     ServerLine lineOf(NodeId server);

@@ -20,7 +20,7 @@ import synod.replica.ReplicaSettings;
 import synod.replica.log.CloseReason;
 
 @Timeout(120)
-final class NodeHostTest {
+final class NodeLifecycleTest {
     @TempDir
     Path folder;
 
@@ -63,15 +63,15 @@ final class NodeHostTest {
                 HostEnvironment.real(),
                 null);
         try (Sockets sockets = Sockets.open(Sockets.Kind.AUTO)) {
-            NodeHost host = new NodeHost(sockets, settings, endings);
+            NodeLifecycle host = new NodeLifecycle(sockets, settings, endings);
             host.start(new Objecting());
-            while (!host.isServing()) {
+            while (!host.view().isServing()) {
                 Thread.onSpinWait();
             }
             byte[] connect = ByteBuffer.allocate(45).putInt(12, 10_000).array();
             sockets.loop().execute(() -> {
-                host.clientEvents().onClientConnected(7, Bytes.wrap(new byte[] {127, 0, 0, 1}), List.of());
-                host.clientEvents().onClientFrame(7, Bytes.wrap(connect));
+                host.view().clientEvents().onClientConnected(7, Bytes.wrap(new byte[] {127, 0, 0, 1}), List.of());
+                host.view().clientEvents().onClientFrame(7, Bytes.wrap(connect));
             });
             Endings.Ending ending = endings.await();
             assertThat(ending.code()).isEqualTo(ExitCode.INVARIANT);

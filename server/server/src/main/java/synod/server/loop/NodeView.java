@@ -1,0 +1,283 @@
+package synod.server.loop;
+
+import io.netty.channel.SingleThreadEventLoop;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.members.ServerList;
+import synod.replica.Node;
+import synod.replica.Replica;
+import synod.replica.ServerReports;
+import synod.replica.Status;
+import synod.replica.log.ClientSide;
+import synod.replica.members.MemberChanges;
+import synod.replica.migration.Switcher;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.service.zookeeper.WriteLimit;
+import synod.service.zookeeper.tree.Znode;
+import synod.tree.Paths;
+
+/**
+ * The way of routes and features to the present node, whichever protocol it uses. It answers with empty values while the data is
+ * loaded. For the event loop only, unless a method says otherwise.
+ */
+public final class NodeView {
+    private final SingleThreadEventLoop executor;
+    private final Supplier<NodeState> states;
+    private final NodeEvents events;
+    private final ClientEvents clientEvents;
+    private final Backups backups;
+    private final WriteLimits limits = new WriteLimits();
+    private final JournalTimes journalTimes = new JournalTimes();
+    private final JournalGrowth journalGrowth = new JournalGrowth();
+
+    /** The members that {@link #servers} lists. */
+    private @Nullable Membership listed;
+
+    private ServerList servers = ServerList.EMPTY;
+
+    NodeView(SingleThreadEventLoop executor, Supplier<NodeState> states, NodeEvents events, ClientEvents clientEvents) {
+        this.executor = executor;
+        this.states = states;
+        this.events = events;
+        this.clientEvents = clientEvents;
+        this.backups = new Backups(
+                executor, (kind, number, input) -> loop().take(kind, number, input), this::replica, this::snapshots);
+    }
+
+    private NodeState state() {
+        return states.get();
+    }
+
+    private NodeLoop<?> loop() {
+        return state().loop();
+    }
+
+    private @Nullable SnapshotThread snapshots() {
+        NodeState.Disks disks = state().disks();
+        return disks == null ? null : disks.snapshots();
+    }
+
+    /** Returns the present protocol, to show it. Decisions use capabilities. Any thread may call it. */
+    public ServerProtocol protocol() {
+        return state().protocol().kind();
+    }
+
+    /** Returns the number of this server. Any thread may call it. */
+    public NodeId self() {
+        return state().protocol().settings().replica().self();
+    }
+
+    /** Returns the receiver of events on client connections. */
+    public ClientEvents clientEvents() {
+        return clientEvents;
+    }
+
+    /** Returns the status of the replica; null while the replica is restored. */
+    public @Nullable Status status() {
+        return loop().status();
+    }
+
+    /** Returns the replica for reading; null while it is restored. */
+    public @Nullable Node replica() {
+        return loop().current();
+    }
+
+    /** Returns true if this server serves clients. Any thread may call it. */
+    public boolean isServing() {
+        return events.isServing();
+    }
+
+    /**
+     * Passes an input to the client side of a service. Any thread may call it.
+     *
+     * @param refused runs instead of the input while there is no replica
+     */
+    public void toService(int service, Consumer<ClientSide> input, Runnable refused) {
+        executor.execute(() -> {
+            if (loop().current() instanceof Replica replica) {
+                loop().take("service", service, node -> input.accept(replica.clientSide(service)));
+            } else {
+                refused.run();
+            }
+        });
+    }
+
+    /** Passes a request about a migration to the node, if there is one. */
+    public void migrate(Consumer<Switcher> request) {
+        loop().take("migrate", 0, node -> request.accept(node.switcher()));
+    }
+
+    /** Asks the leader to raise the feature level, see {@link Node#finishUpgrade}. */
+    public void finishUpgrade() {
+        loop().finishUpgrade();
+    }
+
+    /** Limits the writes of this server's clients for one reason; the strongest limit of all reasons applies. Any thread may call it. */
+    public void limitWrites(LimitReason reason, WriteLimit limit) {
+        executor.execute(() -> {
+            limits.set(reason, limit);
+            applyLimits();
+        });
+    }
+
+    /** Passes the present limit of writes to the node. A new node needs it too. */
+    void applyLimits() {
+        WriteLimit limit = limits.strongest();
+        loop().take("limit writes", 0, node -> node.limitWrites(limit));
+    }
+
+    /**
+     * Reports the state of the disks to the other servers, which may change the leader. To be called every second.
+     *
+     * @param isShort true if a disk is almost full
+     * @param backupMillis the time of the last backup that this server made; 0 for none
+     * @return the time of the last backup that any server made, in milliseconds since 1970; 0 for none
+     */
+    public long report(boolean isShort, long backupMillis) {
+        long now = System.nanoTime();
+        JournalThread writer = journal();
+        long running = writer == null ? 0 : writer.runningFsyncNanos(now);
+        long fsyncMicros = Math.max(running, journalTimes.takeAverageNanos()) / 1_000;
+        long[] last = {backupMillis};
+        loop().take("report", fsyncMicros, node -> {
+            ServerReports reports = node.reports();
+            if (reports != null) {
+                reports.onOwn(loop().now(), isShort, fsyncMicros, backupMillis);
+                last[0] = reports.lastBackupMillis();
+            }
+        });
+        return last[0];
+    }
+
+    /** Returns the newest members that this server knows. */
+    public Membership membership() {
+        Node node = loop().current();
+        return node == null ? state().protocol().settings().replica().membership() : node.membership();
+    }
+
+    /** Returns the members with their addresses; none for a server that has always been alone. */
+    public ServerList servers() {
+        Membership members = membership();
+        if (!members.equals(listed)) {
+            listed = members;
+            servers = ServerList.of(members);
+        }
+        return servers;
+    }
+
+    /**
+     * Changes the members, if the protocol can do it.
+     *
+     * @param change receives the changes and the present time, in monotonic nanoseconds
+     */
+    public void changeMembers(ObjLongConsumer<MemberChanges> change) {
+        loop().take("change members", 0, node -> {
+            MemberChanges members = node.members();
+            if (members != null) {
+                change.accept(members, loop().now());
+            }
+        });
+    }
+
+    /** Returns the content of {@code /zookeeper/config}. */
+    public String membershipText() {
+        Node replica = loop().current();
+        Znode config = new Znode();
+        boolean isFound = replica != null && replica.tree().find(Paths.CONFIG, config);
+        Bytes data = isFound ? config.data() : null;
+        return data == null ? "" : new String(data.toArray(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the voters without a connection to this server. */
+    public List<NodeId> disconnectedVoters() {
+        Membership members = membership();
+        return state().protocol().missing().stream()
+                .filter(peer -> members.indexOf(peer) >= 0)
+                .toList();
+    }
+
+    /** Returns true if there is a connection to another server. */
+    public boolean isLinked(NodeId peer) {
+        return state().protocol().linked().contains(peer);
+    }
+
+    /**
+     * Returns the number of connected peers.
+     *
+     * @param votersOnly true to count only voters
+     */
+    public int linkedPeers(boolean votersOnly) {
+        Membership members = membership();
+        return (int) state().protocol().linked().stream()
+                .filter(peer -> !votersOnly || members.indexOf(peer) >= 0)
+                .count();
+    }
+
+    /** Visits every connected server. */
+    public void forEachLinkedPeer(Consumer<NodeId> visitor) {
+        state().protocol().linked().forEach(visitor);
+    }
+
+    /** Returns the progress of the connected servers; with ZAB as of the previous call. */
+    public List<PeerProgress.Lag> askProgress() {
+        return state().protocol().askProgress(stats().peers());
+    }
+
+    /** Returns the known events of sessions. */
+    public SessionHistory sessionHistory() {
+        return events.sessionHistory();
+    }
+
+    /** Returns the counters since the start. */
+    public NodeStats stats() {
+        return events.stats();
+    }
+
+    /** Returns the journal thread, for its statistics; null while the replica is restored. */
+    public @Nullable JournalThread journal() {
+        NodeState.Disks disks = state().disks();
+        return disks == null ? null : disks.journal();
+    }
+
+    /** Returns the number and duration of fsyncs since the start. Any thread may read them. */
+    public JournalTimes journalTimes() {
+        return journalTimes;
+    }
+
+    /** Returns the growth of the journal. */
+    public JournalGrowth journalGrowth() {
+        return journalGrowth;
+    }
+
+    /** Asks for a snapshot, to free disk space. */
+    public void requestSnapshot() {
+        loop().take("snapshot for space", 0, Node::onSnapshotWanted);
+    }
+
+    /** Returns the last snapshot that was saved since the start. */
+    public SavedSnapshot lastSnapshot() {
+        return events.saved();
+    }
+
+    /** Returns the source of snapshots for backups. */
+    public Backups backups() {
+        return backups;
+    }
+
+    /** Adds the figures about the memory of the log, if the protocol has them. */
+    public void putLogMemory(Map<String, Number> figures) {
+        if (replica() instanceof Replica paxos) {
+            figures.put("synod_memory_log_bytes", paxos.log().memoryBytes());
+            figures.put("synod_memory_log_limit_bytes", paxos.log().maxMemoryBytes());
+            figures.put("synod_memory_log_waits_total", paxos.log().memoryWaits());
+        }
+    }
+}
