@@ -22,12 +22,12 @@ import synod.replica.Node;
 import synod.replica.ReplicaStats;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
-import synod.runtime.NodeView;
 import synod.server.gateway.ExpiryDump;
 import synod.server.gateway.FourLetterData;
 import synod.server.gateway.OpenPorts;
 import synod.server.loop.Background;
 import synod.server.loop.JournalThread;
+import synod.server.loop.NodeView;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.DigestHistory;
 import synod.service.zookeeper.tree.QuotaFigures;
@@ -220,14 +220,14 @@ final class ServerFourLetterData implements FourLetterData {
         }
         JournalThread journal = node.journal();
         if (journal != null) {
-            long fsyncs = journal.fsyncs();
-            double total = journal.totalFsyncNanos() / 1e6;
+            long fsyncs = journal.stats().fsyncs();
+            double total = journal.stats().totalFsyncNanos() / 1e6;
             figures.put("cnt_fsynctime", fsyncs);
             figures.put("sum_fsynctime", Math.round(total));
             double mean = fsyncs == 0 ? 0 : total / fsyncs;
             figures.put("avg_fsynctime", BigDecimal.valueOf(mean).setScale(4, RoundingMode.HALF_UP));
-            figures.put("min_fsynctime", journal.minFsyncNanos() / 1_000_000);
-            figures.put("max_fsynctime", journal.maxFsyncNanos() / 1_000_000);
+            figures.put("min_fsynctime", journal.stats().minFsyncNanos() / 1_000_000);
+            figures.put("max_fsynctime", journal.stats().maxFsyncNanos() / 1_000_000);
         }
         Status status = node.status();
         if (status != null) {

@@ -1,34 +1,15 @@
 package synod.server.gateway;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelException;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.IoRegistration;
-import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.unix.Socket;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.Future;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
-import synod.kernel.HostPort;
 import synod.replica.log.CloseReason;
 import synod.replica.log.ReplyBacklog;
 import synod.server.loop.ClientEvents;
@@ -39,7 +20,6 @@ import synod.server.loop.MalformedFrameException;
 import synod.server.loop.PortQuota;
 import synod.server.loop.RateLimitedLog;
 import synod.server.loop.Sockets;
-import synod.server.security.TlsOrPlain;
 import synod.service.zookeeper.SaslStep;
 import synod.tree.Identity;
 
@@ -49,19 +29,9 @@ import synod.tree.Identity;
  * <p>The gateway stops reading a connection while too many bytes wait to be sent to it, and while {@link RequestMemory} has no
  * room for it. The replica limits the unsent bytes, which it sees through {@link #backlog}.
  */
-// Ignore these futures: a failed write or close also closes the channel.
-@SuppressWarnings("FutureReturnValueIgnored")
 public final class ClientGateway implements Clients {
     private static final Logger log = LoggerFactory.getLogger("clients");
     private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
-
-    /**
-     * With this number of connections to flush, the gateway flushes at once, so that clients can read while others are
-     * served.
-     */
-    private static final int MAX_UNFLUSHED = 128;
-
-    private static final int MAX_UNFLUSHED_BYTES = 4 << 20;
 
     private final Sockets sockets;
     private final GatewaySettings settings;
@@ -74,21 +44,15 @@ public final class ClientGateway implements Clients {
     private final Throttle throttle;
     private final ConnectionTable connections = new ConnectionTable();
     private final ArrivalPool arrivals = new ArrivalPool();
-    private final EpollSockets epollSockets;
-    private final WriteBufferWaterMark marks;
     private final ConnectionLimits limits;
     private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
-    private List<ClientConnection> unflushed = new ArrayList<>();
-    private List<ClientConnection> flushing = new ArrayList<>();
-    private long unflushedBytes;
+    private final ClientListeners listeners;
+    private final PendingFlushes flushes = new PendingFlushes();
     private final UnsentBytes unsent = new UnsentBytes(connections);
     private final RequestMemory requests;
     private int outstanding;
-    private final @Nullable SecurePort secure;
     private final @Nullable PendingLogins logins;
     private @Nullable FrameCutter spareCutter;
-    private final List<Channel> listeners = new ArrayList<>();
-    private @Nullable ScheduledFuture<?> sweep;
 
     /** Creates a gateway without TLS and SASL. */
     public ClientGateway(Sockets sockets, GatewaySettings settings, ClientEvents events, FourLetterData data) {
@@ -110,12 +74,10 @@ public final class ClientGateway implements Clients {
             ClientEvents events,
             FourLetterData data) {
         this.sockets = sockets;
-        this.secure = secure;
         this.settings = settings;
         this.events = events;
         this.limits = new ConnectionLimits(settings, counters, this::warn);
-        this.epollSockets = new EpollSockets(sockets.loop(), settings.highWaterBytes());
-        this.marks = new WriteBufferWaterMark(settings.highWaterBytes() / 2, settings.highWaterBytes());
+        this.listeners = new ClientListeners(this, sockets, settings, secure, limits);
         this.throttle = new Throttle(settings.throttle(), events, System.nanoTime(), System.nanoTime());
         this.requests = new RequestMemory(settings, connections, sockets.loop(), this::closeForMemory);
         this.words = new FourLetterWords(this, data);
@@ -139,126 +101,12 @@ public final class ClientGateway implements Clients {
      * @throws IOException if an address is in use or does not belong to this machine
      */
     public OpenPorts start() throws IOException {
-        SecurePort tls = secure;
-        int plainPort = OpenPorts.NONE;
-        int securePort = OpenPorts.NONE;
-        HostPort plain = settings.address();
-        if (plain != null) {
-            plainPort = listen(plain, acceptor(tls));
-        }
-        if (tls != null && tls.address() != null) {
-            securePort = listen(tls.address(), new Acceptor(tls, false));
-        }
-        long interval = settings.handshakeTimeoutMillis();
-        sweep = sockets.loop().scheduleAtFixedRate(this::sweep, interval, interval, TimeUnit.MILLISECONDS);
-        return new OpenPorts(plainPort, securePort);
-    }
-
-    /** Returns the handler for new connections at the port without TLS. */
-    private ChannelHandler acceptor(@Nullable SecurePort tls) {
-        if (tls != null && tls.isUnified()) {
-            // The first byte tells if a client uses TLS. By then the socket needs a Netty channel.
-            return new Acceptor(tls, true);
-        }
-        return sockets.isEpoll() ? new SocketAcceptor() : new Acceptor(null, true);
-    }
-
-    private int listen(HostPort address, ChannelHandler acceptor) throws IOException {
-        // SocketAcceptor takes each socket out of its channel, so the listener's second handler is never used.
-        ChannelHandler taker = acceptor instanceof SocketAcceptor ? acceptor : null;
-        var bound = sockets.listen(address, settings.backlog(), taker, acceptor).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException(
-                    "cannot listen for clients at " + address + ": " + Sockets.reason(bound), bound.cause());
-        }
-        listeners.add(bound.channel());
-        return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+        return listeners.start();
     }
 
     /** Stops accepting connections; the open ones stay. Not for the event loop. */
     public void stopAccepting() {
-        listeners.forEach(Sockets::closeAndWait);
-        listeners.clear();
-        ScheduledFuture<?> timer = sweep;
-        if (timer != null) {
-            timer.cancel(false);
-        }
-    }
-
-    /**
-     * Handler that takes the sockets of new connections out of their Netty channels, to save memory. The channels are
-     * never registered.
-     */
-    private final class SocketAcceptor extends ChannelInboundHandlerAdapter {
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
-            EpollSocketChannel accepted = (EpollSocketChannel) message;
-            Socket socket = (Socket) accepted.fd();
-            InetSocketAddress remote = accepted.remoteAddress();
-            // The client may have disconnected already.
-            ClientAddress clientAddress = remote == null ? null : limits.admit(remote.getAddress());
-            if (remote == null || clientAddress == null) {
-                socket.close();
-                return;
-            }
-            ClientConnection connection =
-                    add(clientAddress, remote.getPort(), made -> new EpollSocket(epollSockets, made, socket));
-            try {
-                accepted.config().setTcpNoDelay(true).setKeepAlive(settings.isKeepAlive());
-            } catch (ChannelException e) {
-                // The client may have disconnected already.
-                log.debug("no options for {}", connection, e);
-            }
-            register((EpollSocket) connection.socket());
-        }
-
-        private void register(EpollSocket socket) {
-            sockets.loop().register(socket).addListener((Future<IoRegistration> registered) -> {
-                if (registered.isSuccess()) {
-                    socket.start(registered.getNow());
-                } else {
-                    log.warn("closed a client connection: cannot register it", registered.cause());
-                    socket.close();
-                }
-            });
-        }
-    }
-
-    private final class Acceptor extends ChannelInitializer<SocketChannel> {
-        private final @Nullable SecurePort tls;
-        private final boolean takesPlain;
-
-        /**
-         * @param tls the settings for TLS; null for none
-         * @param takesPlain true to accept connections without TLS too
-         */
-        Acceptor(@Nullable SecurePort tls, boolean takesPlain) {
-            this.tls = tls;
-            this.takesPlain = takesPlain;
-        }
-
-        @Override
-        protected void initChannel(SocketChannel channel) {
-            InetSocketAddress remote = channel.remoteAddress();
-            // The client may have disconnected already.
-            ClientAddress clientAddress = remote == null ? null : limits.admit(remote.getAddress());
-            if (remote == null || clientAddress == null) {
-                channel.close();
-                return;
-            }
-            channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, marks);
-            channel.config().setKeepAlive(settings.isKeepAlive());
-            ClientConnection connection = add(clientAddress, remote.getPort(), made -> new NettySocket(made, channel));
-            if (tls != null) {
-                Supplier<SslHandler> handler = () -> {
-                    limits.onTls(channel, remote.getAddress());
-                    return tls.tls().accept(channel.alloc(), remote);
-                };
-                channel.pipeline().addLast(takesPlain ? new TlsOrPlain(handler) : handler.get());
-                channel.pipeline().addLast(new Handshake(ClientGateway.this, connection, tls));
-            }
-            channel.pipeline().addLast((NettySocket) connection.socket());
-        }
+        listeners.stop();
     }
 
     /**
@@ -278,7 +126,7 @@ public final class ClientGateway implements Clients {
         }
     }
 
-    private ClientConnection add(ClientAddress clientAddress, int port, ClientConnection.SocketFactory<?> socket) {
+    ClientConnection add(ClientAddress clientAddress, int port, ClientConnection.SocketFactory<?> socket) {
         ClientConnection connection = new ClientConnection(this, socket, connections.nextNumber(), clientAddress, port);
         connections.put(connection.number(), connection);
         return connection;
@@ -292,7 +140,7 @@ public final class ClientGateway implements Clients {
     }
 
     /** Closes connections that have had no session for too long. */
-    private void sweep() {
+    void sweep() {
         long oldest = wallMillis() - settings.handshakeTimeoutMillis();
         connections.forEach(connection -> {
             if (connection.isSessionless() && connection.stats().establishedMillis() <= oldest) {
@@ -307,10 +155,7 @@ public final class ClientGateway implements Clients {
         ClientConnection open = connections.find(connection);
         if (open != null) {
             open.reply(buffer, offset, length);
-            unflushedBytes += length;
-            if (unflushed.size() >= MAX_UNFLUSHED || unflushedBytes >= MAX_UNFLUSHED_BYTES) {
-                flushConnections();
-            }
+            flushes.onReply(length);
         }
     }
 
@@ -370,21 +215,9 @@ public final class ClientGateway implements Clients {
 
     @Override
     public void flush() {
-        flushConnections();
+        flushes.flush();
         throttle.release(events.now());
         requests.resume();
-    }
-
-    private void flushConnections() {
-        // A flush can close a connection and thereby add others to the list. They are flushed in the next turn.
-        List<ClientConnection> now = unflushed;
-        unflushed = flushing;
-        flushing = now;
-        unflushedBytes = 0;
-        for (ClientConnection connection : now) {
-            connection.flush();
-        }
-        now.clear();
     }
 
     FourLetterWords words() {
@@ -430,7 +263,7 @@ public final class ClientGateway implements Clients {
     }
 
     void flushLater(ClientConnection connection) {
-        unflushed.add(connection);
+        flushes.add(connection);
     }
 
     RequestMemory requests() {

@@ -7,7 +7,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jctools.queues.SpscArrayQueue;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.journal.DiskFailureException;
@@ -41,13 +40,7 @@ public final class JournalThread implements AutoCloseable {
     /** If an fsync usually takes this long, the event loop does not write the journal itself. */
     private static final long SLOW_NANOS = 1_000_000L;
 
-    /**
-     * Weight of the moving average: after one fsync of 16 ms among fast ones, the disk counts as slow for one write.
-     */
-    private static final int USUAL_WEIGHT = 16;
-
     private static final long ROOM_POLL_NANOS = 100_000_000L;
-    private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
 
     /** Request to trim the journal. It keeps its place among the records. */
     private record Trim(long belowPosition) {}
@@ -58,8 +51,8 @@ public final class JournalThread implements AutoCloseable {
     private final Journal journal;
     private final LongConsumer durable;
     private final FatalExit fatalExit;
-    private final long warnNanos;
     private final LongSupplier nanoTime;
+    private final FsyncStats stats;
     private final Thread thread;
     private final SpscArrayQueue<Object> queue = new SpscArrayQueue<>(QUEUE);
     private final ArrayDeque<Object> overflow = new ArrayDeque<>();
@@ -69,26 +62,16 @@ public final class JournalThread implements AutoCloseable {
 
     private volatile boolean isParked;
     private volatile boolean isClosing;
-    private volatile long fsyncs;
-    private volatile long totalFsyncNanos;
-    private volatile long minFsyncNanos;
-    private volatile long maxFsyncNanos;
-    /** The usual duration of an fsync: a moving average in nanoseconds. */
-    private volatile long usualFsyncNanos;
 
     /** The start of the current fsync; 0 if none is running. */
     private volatile long fsyncBegan;
 
-    private @Nullable StallHistory stalls;
-    private @Nullable JournalTimes times;
     private JournalGrowth growth = new JournalGrowth();
 
     /** The last snapshot whose start the writer has passed, and the bytes that it has written since. */
     private long snapshot;
 
     private long bytesSinceSnapshot;
-    private long lastWarningNanos;
-    private long slowSinceWarning;
 
     /**
      * @param journal used only by this thread from now on
@@ -103,17 +86,15 @@ public final class JournalThread implements AutoCloseable {
         this.journal = journal;
         this.nanoTime = nanoTime;
         this.durable = durable;
-        this.warnNanos = warnNanos;
+        this.stats = new FsyncStats(warnNanos, nanoTime);
         this.fatalExit = fatalExit;
-        this.lastWarningNanos = nanoTime.getAsLong() - WARNING_INTERVAL_NANOS;
         this.thread = new Thread(this::run, "synod-journal");
         thread.setDaemon(true);
     }
 
     /** Sets the history that records slow fsyncs, and the metrics of all fsyncs. Call it before {@link #start}. */
     void reportTo(StallHistory notes, JournalTimes metrics) {
-        stalls = notes;
-        times = metrics;
+        stats.reportTo(notes, metrics);
     }
 
     /**
@@ -189,7 +170,7 @@ public final class JournalThread implements AutoCloseable {
         if (waiting == 0
                 || waiting > SMALL_GROUP
                 || !overflow.isEmpty()
-                || usualFsyncNanos >= SLOW_NANOS
+                || stats.usualFsyncNanos() >= SLOW_NANOS
                 || !isTaken.compareAndSet(false, true)) {
             return false;
         }
@@ -215,24 +196,9 @@ public final class JournalThread implements AutoCloseable {
         return thread.getState() == Thread.State.WAITING;
     }
 
-    /** Returns the number of fsyncs. */
-    public long fsyncs() {
-        return fsyncs;
-    }
-
-    /** Returns the total duration of all fsyncs. */
-    public long totalFsyncNanos() {
-        return totalFsyncNanos;
-    }
-
-    /** Returns the duration of the fastest fsync; 0 before the first. */
-    public long minFsyncNanos() {
-        return minFsyncNanos;
-    }
-
-    /** Returns the duration of the slowest fsync. */
-    public long maxFsyncNanos() {
-        return maxFsyncNanos;
+    /** Returns the number and the durations of the fsyncs. */
+    public FsyncStats stats() {
+        return stats;
     }
 
     /** Writes the remaining records, calls fsync, and waits until the thread has ended. Not for the event loop. */
@@ -379,49 +345,12 @@ public final class JournalThread implements AutoCloseable {
             fsyncBegan = before;
             journal.force(position -> {
                 fsyncBegan = 0;
-                measure(nanoTime.getAsLong() - before, group.records, group.bytes);
+                stats.measure(nanoTime.getAsLong() - before, group.records, group.bytes);
                 listener.accept(position);
             });
             group.records = 0;
             group.bytes = 0;
             group.written = true;
-        }
-    }
-
-    // Only one thread writes at a time. The fields are volatile for readers on other threads.
-    @SuppressWarnings("NonAtomicVolatileUpdate")
-    private void measure(long nanos, int records, long bytes) {
-        minFsyncNanos = fsyncs == 0 ? nanos : Math.min(minFsyncNanos, nanos);
-        fsyncs++;
-        totalFsyncNanos += nanos;
-        if (nanos > maxFsyncNanos) {
-            maxFsyncNanos = nanos;
-        }
-        if (stalls != null) {
-            stalls.onFsync(nanoTime.getAsLong(), nanos);
-        }
-        if (times != null) {
-            times.add(nanos, records);
-        }
-        usualFsyncNanos += (nanos - usualFsyncNanos) / USUAL_WEIGHT;
-        if (nanos < warnNanos) {
-            return;
-        }
-        slowSinceWarning++;
-        long now = nanoTime.getAsLong();
-        if (now - lastWarningNanos >= WARNING_INTERVAL_NANOS) {
-            log.warn(
-                    "slow disk: an fsync of {} records ({} bytes) took {} ms. Slow fsyncs since the last warning: {};"
-                            + " average: {} ms over {} fsyncs; maximum: {} ms",
-                    records,
-                    bytes,
-                    nanos / 1_000_000,
-                    slowSinceWarning,
-                    String.format(java.util.Locale.ROOT, "%.2f", totalFsyncNanos / 1e6 / fsyncs),
-                    fsyncs,
-                    maxFsyncNanos / 1_000_000);
-            lastWarningNanos = now;
-            slowSinceWarning = 0;
         }
     }
 }

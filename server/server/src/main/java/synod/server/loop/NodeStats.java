@@ -5,9 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import synod.kernel.Note;
-import synod.multipaxos.ConsensusNote;
-import synod.paxos.Ballot;
-import synod.replica.ReplicaNote;
 import synod.replica.log.CloseReason;
 import synod.replica.log.LogNote;
 import synod.replica.snapshot.SnapshotNote;
@@ -22,8 +19,6 @@ import synod.service.zookeeper.ClientNote;
 /**
  * Counters of a node since its start, with the names of ZooKeeper's metrics. For the event loop only, except {@link
  * #write}.
- *
- * <p>Like ZooKeeper's standalone server, a server alone counts no elections and no time without a leader.
  */
 public final class NodeStats {
     private static final long NOT_NOW = Long.MIN_VALUE;
@@ -38,7 +33,7 @@ public final class NodeStats {
     /** The label of a session that this server ended, because the client was silent. */
     private static final String SILENT = "silent";
 
-    private final boolean isAlone;
+    private final LeaderStats leaders;
     private final Counts sessionEnds = new Counts("synod_session_ends_total", "cause", List.of(CLOSED, SILENT));
     private final Counts connectionEnds = new Counts(
             "synod_connections_closed_total",
@@ -49,9 +44,6 @@ public final class NodeStats {
             "synod_memory_refusals_total",
             "limit",
             Stream.of(ClientLimit.values()).map(Enum::name).toList());
-    private final Latencies elections = new Latencies();
-    private final Latencies outages = new Latencies();
-    private final Latencies leaderOutages = new Latencies();
     private final Latencies snapshots = new Latencies();
     private final Latencies loads = new Latencies();
     private final Counts zabLimits = new Counts(
@@ -60,13 +52,7 @@ public final class NodeStats {
             Stream.of(ZabReplicaNote.Limit.values()).map(Enum::name).toList());
     private final ClientCounts clients = new ClientCounts();
     private final PeerProgress peers = new PeerProgress();
-    private Ballot lastElection = Ballot.ZERO;
-    private boolean leads;
-    private long leaderlessSince = NOT_NOW;
-    private long notServingSince = NOT_NOW;
     private long snapshotSince = NOT_NOW;
-    private long leaderLosses;
-    private long disloyalVoters;
     private long expiredSessions;
     private long digestMismatches;
     private long ensembleNamesRight;
@@ -74,25 +60,13 @@ public final class NodeStats {
     private long ensembleNamesMissing;
 
     NodeStats(boolean isAlone) {
-        this.isAlone = isAlone;
+        this.leaders = new LeaderStats(isAlone);
     }
 
     void onNote(Note note, long now) {
-        if (note instanceof ConsensusNote fact) {
-            if (!isAlone) {
-                countElection(fact, now);
-            }
-        } else if (note instanceof ReplicaNote.Restored) {
-            if (!isAlone) {
-                loseLeader(now);
-                notServingSince = now;
-            }
-        } else if (note instanceof ZabReplicaNote.LimitReached reached) {
+        leaders.onNote(note, now);
+        if (note instanceof ZabReplicaNote.LimitReached reached) {
             zabLimits.add(reached.limit().name());
-        } else if (note instanceof ReplicaNote.NotServing) {
-            notServingSince = now;
-        } else if (note instanceof ReplicaNote.Serving) {
-            serve(now);
         } else if (note instanceof SnapshotNote.SnapshotBegun) {
             snapshotSince = now;
         } else if (note instanceof SnapshotNote.SnapshotSaved && snapshotSince != NOT_NOW) {
@@ -132,76 +106,6 @@ public final class NodeStats {
         sessionEnds.add(CLOSED);
     }
 
-    private void countElection(ConsensusNote note, long now) {
-        switch (note.kind()) {
-            case ELECTED -> {
-                leads = true;
-                findLeader(((ConsensusNote.Elected) note).ballot(), now);
-            }
-            case STEPPED_DOWN -> {
-                leads = false;
-                ConsensusNote.StepDownReason reason = ((ConsensusNote.SteppedDown) note).reason();
-                // A voter of this leader has promised a higher ballot to another server.
-                disloyalVoters += reason == ConsensusNote.StepDownReason.PREEMPTED ? 1 : 0;
-                loseLeader(now);
-            }
-            case LEADER_CHANGED -> {
-                ConsensusNote.LeaderChanged changed = (ConsensusNote.LeaderChanged) note;
-                if (changed.leader() == null) {
-                    loseLeader(now);
-                } else {
-                    findLeader(changed.ballot(), now);
-                }
-            }
-            // No metric counts these.
-            case CAMPAIGNING,
-                    SEED_REJECTED,
-                    QUORUM_LOST,
-                    QUORUM_REGAINED,
-                    IGNORED,
-                    READ_READY,
-                    READ_REFUSED,
-                    NEEDS_SNAPSHOT,
-                    PROPOSAL_DROPPED,
-                    TRANSFER_FAILED,
-                    VALUE_LOST,
-                    SLOT_REPAIRED,
-                    ENSEMBLE_FORMED,
-                    RECOVERING,
-                    RECOVERED,
-                    PROMISES_LOST,
-                    MEMBERSHIP_CHANGED,
-                    MEMBERSHIP_COMPLETE,
-                    MEMBERSHIP_CHANGE_REFUSED -> {}
-        }
-    }
-
-    private void loseLeader(long now) {
-        if (leaderlessSince == NOT_NOW) {
-            leaderlessSince = now;
-            leaderLosses++;
-        }
-    }
-
-    /** Counts an election. Two notes can report the same one: this node wins it, and this node learns of its leader. */
-    private void findLeader(Ballot ballot, long now) {
-        if (!ballot.equals(lastElection) || leaderlessSince != NOT_NOW) {
-            elections.add(leaderlessSince == NOT_NOW ? 0 : now - leaderlessSince);
-        }
-        lastElection = ballot;
-        leaderlessSince = NOT_NOW;
-    }
-
-    private void serve(long now) {
-        if (notServingSince != NOT_NOW) {
-            outages.add(now - notServingSince);
-            if (leads) {
-                leaderOutages.add(now - notServingSince);
-            }
-            notServingSince = NOT_NOW;
-        }
-    }
-
     private void countEnsembleName(ClientNote.EnsembleNamed.Outcome outcome) {
         switch (outcome) {
             case RIGHT -> ensembleNamesRight++;
@@ -216,12 +120,10 @@ public final class NodeStats {
      * @param now monotonic nanoseconds
      */
     public void write(MetricsText text, long now) {
-        write(text, "election_time", elections, now);
-        write(text, "unavailable_time", outages, now);
-        write(text, "leader_unavailable_time", leaderOutages, now);
+        leaders.forEachDuration((name, durations) -> write(text, name, durations, now));
         write(text, "snapshottime", snapshots, now);
         text.begin(MetricNames.of("synod_leader_changes_total"));
-        text.sample("", elections.summary().count());
+        text.sample("", leaders.changes());
         write(text, "dbinittime", loads, now);
         clients.write(text, now);
         sessionEnds.write(text);
@@ -238,14 +140,12 @@ public final class NodeStats {
     /** Returns all metrics by name. Durations are in milliseconds. */
     public Map<String, Number> metrics() {
         Map<String, Number> metrics = new LinkedHashMap<>();
-        elections.putInto(metrics, "election_time");
-        outages.putInto(metrics, "unavailable_time");
-        leaderOutages.putInto(metrics, "leader_unavailable_time");
+        leaders.forEachDuration((name, durations) -> durations.putInto(metrics, name));
         snapshots.putInto(metrics, "snapshottime");
         loads.putInto(metrics, "dbinittime");
         clients.putInto(metrics);
-        metrics.put("looking_count", leaderLosses);
-        metrics.put("quit_leading_due_to_disloyal_voter", disloyalVoters);
+        metrics.put("looking_count", leaders.losses());
+        metrics.put("quit_leading_due_to_disloyal_voter", leaders.disloyalVoters());
         metrics.put("stale_sessions_expired", expiredSessions);
         metrics.put("digest_mismatches_count", digestMismatches);
         metrics.put("ensemble_auth_success", ensembleNamesRight);

@@ -19,18 +19,15 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.multipaxos.VoterList;
-import synod.replica.wire.peer.PeerCodec;
 import synod.replica.wire.peer.PeerHello;
 import synod.replica.wire.peer.PeerMessage;
 
@@ -55,7 +52,6 @@ public final class PeerLinks implements ServerLinks {
     private static final int MAX_UNIDENTIFIED = 64;
     private static final int MAX_GUESTS = 64;
     private static final int LOWER_DIALS_MILLIS = 1_000;
-    private static final int KEPT_OUTPUT_BYTES = 1 << 20;
 
     /** A connected process keeps its server number until it is silent for this time. */
     private static final long SILENT_NANOS = 3_000_000_000L;
@@ -95,10 +91,7 @@ public final class PeerLinks implements ServerLinks {
     private final SortedMap<NodeId, Link> links = new TreeMap<>();
     private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
     private final long incarnation = ThreadLocalRandom.current().nextLong() | 1;
-    private final CRC32C checksum = new CRC32C();
-    private ByteWriter output = new ByteWriter(16 * 1024);
-    private @Nullable PeerMessage encoded;
-    private int encodedChecksum;
+    private final MessageEncoder encoder = new MessageEncoder();
     private List<PeerConnection> unflushed = new ArrayList<>();
     private List<PeerConnection> flushing = new ArrayList<>();
     private int unidentified;
@@ -228,16 +221,7 @@ public final class PeerLinks implements ServerLinks {
         if (connection == null) {
             return;
         }
-        // Encode a message once if it goes to several peers in a row.
-        if (message != encoded) {
-            output.reset();
-            PeerCodec.encode(message, output);
-            checksum.reset();
-            checksum.update(output.array(), 0, output.length());
-            encodedChecksum = (int) checksum.getValue();
-            encoded = message;
-        }
-        connection.send(output.array(), output.length(), encodedChecksum);
+        encoder.send(message, connection);
     }
 
     private void onBuffersFull(PeerConnection connection, String reaction) {
@@ -258,10 +242,7 @@ public final class PeerLinks implements ServerLinks {
             connection.flush();
         }
         now.clear();
-        encoded = null;
-        if (output.array().length > KEPT_OUTPUT_BYTES) {
-            output = new ByteWriter(KEPT_OUTPUT_BYTES);
-        }
+        encoder.release();
     }
 
     /** Calls {@code visitor} with every connected peer and the feature levels it supports, in order of their numbers. */

@@ -102,7 +102,7 @@ final class JournalThreadTest {
             }
             gate.countDown();
             awaitDurable(100);
-            assertThat(thread.fsyncs()).isLessThanOrEqualTo(2 + 100 / 2);
+            assertThat(thread.stats().fsyncs()).isLessThanOrEqualTo(2 + 100 / 2);
         }
         assertThat(slotsOnDisk()).hasSize(100);
     }
@@ -182,7 +182,7 @@ final class JournalThreadTest {
                 assertThat(durable.poll()).isEqualTo(i);
             }
             assertThat(writeOnLoop(thread)).as("nothing waits").isFalse();
-            assertThat(thread.fsyncs()).isEqualTo(100);
+            assertThat(thread.stats().fsyncs()).isEqualTo(100);
         }
         assertThat(slotsOnDisk()).hasSize(100).isSorted();
     }
