@@ -1,14 +1,7 @@
 package synod.distribution;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -60,28 +53,5 @@ final class InstallFiguresIT extends PodTestCase {
             }
             System.out.println("first write, ms: " + way + " " + millis);
         }
-    }
-
-    /** Measures the first start, and a second one with the archive of classes that the first has made. */
-    @Test
-    void idleMemory() throws Exception {
-        String measure = " >/tmp/log 2>&1 & sleep 62; grep VmRSS /proc/$!/status; kill $!; wait $!\n";
-        Map<Path, Process> runs = new TreeMap<>();
-        for (Way way : Way.values()) {
-            for (int run = 0; run < RUNS; run++) {
-                Pod pod = install(way, run);
-                Path output = folder.resolve(way + "-" + run + ".txt");
-                runs.put(output, pod.spawn((way.start + measure).repeat(way == Way.IMAGE ? 1 : 2), output));
-                awaitServing(pod);
-            }
-        }
-        for (Map.Entry<Path, Process> run : runs.entrySet()) {
-            assertThat(run.getValue().waitFor()).as(lines(run.getKey())).isZero();
-            System.out.println("idle memory: " + run.getKey().getFileName() + " " + lines(run.getKey()));
-        }
-    }
-
-    private static String lines(Path file) throws IOException {
-        return Files.readString(file).replaceAll("\\s+", " ");
     }
 }

@@ -37,8 +37,6 @@ public final class Main {
     private static final int SERVING_POLL_MILLIS = 20;
     private static final int MEMBERS_POLL_MILLIS = 100;
     private static final int NAME_POLL_MILLIS = 1_000;
-    private static final int FIRST_TASKS_MILLIS = 3_000;
-    private static final long SMALL_HEAP_BYTES = 40 << 20;
 
     private Main() {}
 
@@ -89,7 +87,6 @@ public final class Main {
             });
             systemd.follow(server::status);
             logServing(log, configuration, server);
-            collectGarbageOfTheStart();
             StopSignal.waitForever();
             return ExitCode.CLEAN.code();
         } catch (ConfigurationException
@@ -107,16 +104,6 @@ public final class Main {
             log.error("cannot start the server: unexpected error. Report it with this log", e);
             Logs.flush();
             return ExitCode.UNEXPECTED.code();
-        }
-    }
-
-    /** Lets Java return memory, so that an idle server is small. With more data the pause would be too long, and the gain small. */
-    private static void collectGarbageOfTheStart() {
-        // The first runs of the periodic tasks load classes, and so belong to the start.
-        pause(FIRST_TASKS_MILLIS);
-        Runtime java = Runtime.getRuntime();
-        if (java.totalMemory() - java.freeMemory() < SMALL_HEAP_BYTES) {
-            System.gc();
         }
     }
 
