@@ -82,7 +82,7 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
         this.settings = settings;
         this.environment = environment;
         this.dialers = () -> new SourceDialer(transport, settings.logins(), tls, spare);
-        this.changes = LogFolder.of(FileDisk.open(folder.resolve("changes")).withDirectWrites(), "changes");
+        this.changes = LogFolder.of(FileDisk.open(folder.resolve("changes")), "changes");
         this.relay = LogFolder.of(FileDisk.open(folder.resolve("relay")), "relay");
     }
 

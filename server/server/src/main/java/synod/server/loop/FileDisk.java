@@ -35,7 +35,6 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final Path folder;
     private final FileChannel lockFile;
     private final FileLock lock;
-    private @Nullable DirectWrites direct;
     private volatile @Nullable FileStore store;
 
     private FileDisk(Path folder, FileChannel lockFile, FileLock lock) {
@@ -77,12 +76,6 @@ public final class FileDisk implements Disk, AutoCloseable {
         throw inUse;
     }
 
-    /** Lets long writes bypass the page cache, where that is possible. Call it before the first use. Returns this disk. */
-    public FileDisk withDirectWrites() {
-        direct = new DirectWrites();
-        return this;
-    }
-
     /** Thrown if another process uses the folder, usually a running server. */
     public static final class FolderInUseException extends DiskFailureException {
         private static final long serialVersionUID = 1L;
@@ -116,8 +109,7 @@ public final class FileDisk implements Disk, AutoCloseable {
             return new OpenFile(
                     path,
                     FileChannel.open(
-                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                    direct);
+                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
             throw failure("open", path, e);
         }
@@ -130,7 +122,7 @@ public final class FileDisk implements Disk, AutoCloseable {
      */
     public static DiskFile readOnly(Path path) {
         try {
-            return new OpenFile(path, FileChannel.open(path, StandardOpenOption.READ), null);
+            return new OpenFile(path, FileChannel.open(path, StandardOpenOption.READ));
         } catch (IOException e) {
             throw failure("open", path, e);
         }
@@ -224,8 +216,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /** File of the folder. */
-    private record OpenFile(
-            Path path, FileChannel channel, @Nullable DirectWrites direct) implements DiskFile {
+    private record OpenFile(Path path, FileChannel channel) implements DiskFile {
         @Override
         public int read(long position, ByteBuffer into) {
             int total = 0;
@@ -245,9 +236,6 @@ public final class FileDisk implements Disk, AutoCloseable {
 
         @Override
         public void write(long position, List<ByteBuffer> parts) {
-            if (direct != null && direct.write(path, position, parts, this)) {
-                return;
-            }
             try {
                 // Only this method uses the position of the channel. One system call takes many parts.
                 channel.position(position);

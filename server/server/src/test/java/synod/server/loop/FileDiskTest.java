@@ -47,14 +47,13 @@ class FileDiskTest {
         }
     }
 
-    /** The writes begin and end within blocks and at their borders, and one is longer than the buffer for direct writes. */
     @Test
-    void directWritesLeaveTheSameBytesAsCachedOnes() throws IOException {
-        int enough = DirectWrites.MIN_BYTES;
-        int[] lengths = {enough, enough + 1, 17, enough + 4_088, 5 << 20, enough - 1, enough + 100};
+    void writesAllPartsOfLongAndShortWrites() throws IOException {
+        int large = 128 << 10;
+        int[] lengths = {large, large + 1, 17, large + 4_088, 5 << 20, large - 1, large + 100};
         byte[] all = new byte[Arrays.stream(lengths).sum()];
         new SplittableRandom(1).nextBytes(all);
-        try (FileDisk disk = FileDisk.open(folder).withDirectWrites();
+        try (FileDisk disk = FileDisk.open(folder);
                 DiskFile file = disk.open("a")) {
             int at = 0;
             for (int length : lengths) {
@@ -71,8 +70,8 @@ class FileDiskTest {
                         .isEqualTo(-1);
                 at += length;
             }
-            file.write(3, List.of(ByteBuffer.wrap(all, 11, 2 * enough)));
-            System.arraycopy(all, 11, all, 3, 2 * enough);
+            file.write(3, List.of(ByteBuffer.wrap(all, 11, 2 * large)));
+            System.arraycopy(all, 11, all, 3, 2 * large);
         }
         assertThat(Arrays.mismatch(Files.readAllBytes(folder.resolve("a")), all))
                 .isEqualTo(-1);
