@@ -10,14 +10,13 @@ import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
-import synod.multipaxos.VoterList;
 import synod.replica.ReplicaStart;
 import synod.replica.log.ServerStart;
 import synod.replica.members.MemberSettings;
 import synod.replica.migration.WayBack;
 import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.wire.quorum.ServerProtocol;
 import synod.service.zookeeper.session.SessionSecrets;
-import synod.wire.quorum.ServerProtocol;
 
 /** Node that uses Multi-Paxos. */
 final class PaxosProtocol implements NodeProtocol {
@@ -50,7 +49,7 @@ final class PaxosProtocol implements NodeProtocol {
         this.peers = new PeerLinks(
                 sockets,
                 links,
-                VoterList.of(settings.replica().membership()),
+                settings.replica().membership(),
                 loop::ensembleId,
                 loop::featureLevel,
                 loop,

@@ -26,8 +26,9 @@ import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
+import synod.kernel.Member;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.multipaxos.VoterList;
 import synod.replica.wire.peer.PeerHello;
 import synod.replica.wire.peer.PeerMessage;
 
@@ -79,7 +80,7 @@ public final class PeerLinks implements ServerLinks {
 
     private final Sockets sockets;
     private final PeerSettings settings;
-    private final VoterList voters;
+    private final List<NodeId> voters;
     private final int quorums;
     private final LongSupplier ensembleId;
     private final IntSupplier featureLevel;
@@ -99,7 +100,7 @@ public final class PeerLinks implements ServerLinks {
     private @Nullable Channel listener;
 
     /**
-     * @param voters the voters from this server's configuration; until an ensemble is formed, a peer with others is refused
+     * @param configured the members of the configuration; until an ensemble is formed, a peer with other voters is refused
      * @param ensembleId supplies the id of this server's ensemble, or 0 if it is unknown
      * @param featureLevel supplies the feature level of this server's state, or 0 if it has none yet
      * @param background runs work that may block, such as name lookups
@@ -107,7 +108,7 @@ public final class PeerLinks implements ServerLinks {
     PeerLinks(
             Sockets sockets,
             PeerSettings settings,
-            VoterList voters,
+            Membership configured,
             LongSupplier ensembleId,
             IntSupplier featureLevel,
             PeerEvents events,
@@ -118,8 +119,8 @@ public final class PeerLinks implements ServerLinks {
         this.settings = settings;
         this.buffers = new PeerBuffers(settings.maxQueuedBytes(), this::onBuffersFull);
         this.guard = new PeerGuard(settings.security(), this::memberHosts);
-        this.voters = voters;
-        this.quorums = PeerHello.checksum(voters.quorums());
+        this.voters = configured.voters().stream().map(Member::id).toList();
+        this.quorums = PeerHello.checksum(configured.quorums());
         this.ensembleId = ensembleId;
         this.featureLevel = featureLevel;
         this.events = events;
@@ -412,9 +413,9 @@ public final class PeerLinks implements ServerLinks {
             return "is server " + said.from().value()
                     + ", which has no server line here: use the same server lines on all servers";
         }
-        if (!said.voters().equals(voters.voters())) {
-            return "has the voters " + numbers(said.voters()) + ", and this server has the voters "
-                    + numbers(voters.voters()) + ": use the same server lines on both";
+        if (!said.voters().equals(voters)) {
+            return "has the voters " + numbers(said.voters()) + ", and this server has the voters " + numbers(voters)
+                    + ": use the same server lines on both";
         }
         return said.quorums() == quorums ? null : "has other group or weight lines: use the same lines on both servers";
     }
@@ -435,7 +436,7 @@ public final class PeerLinks implements ServerLinks {
                 ensembleId.getAsLong(),
                 settings.self(),
                 to,
-                voters.voters(),
+                voters,
                 quorums,
                 incarnation,
                 linkedIncarnation(to),

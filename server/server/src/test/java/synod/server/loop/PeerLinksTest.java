@@ -50,7 +50,8 @@ final class PeerLinksTest {
     private static final NodeId ONE = NodeId.of(1);
     private static final NodeId TWO = NodeId.of(2);
     private static final NodeId THREE = NodeId.of(3);
-    private static final VoterList VOTERS = VoterList.of(Membership.ofVoters(1, 2, 3));
+    private static final Membership MEMBERS = Membership.ofVoters(1, 2, 3);
+    private static final VoterList VOTERS = VoterList.of(MEMBERS);
     private static final PeerHello.Start NONE = PeerHello.Start.NONE;
     private static final long ENSEMBLE = 0xabcL;
     private static final int MAX_FRAME_BYTES = 1 << 20;
@@ -82,7 +83,7 @@ final class PeerLinksTest {
                             MAX_FRAME_BYTES,
                             maxQueued,
                             PeerSecurity.none()),
-                    VOTERS,
+                    MEMBERS,
                     () -> ensemble,
                     () -> LEVEL,
                     this,
