@@ -452,7 +452,7 @@
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
               <!-- The fuzzer slows down the classes that it observes, also in later tests. -->
-              <jazzer.instrument>synod.wire.**,synod.replica.wire.**,synod.kernel.**,synod.server.loop.FrameCutter**</jazzer.instrument>
+              <jazzer.instrument>synod.wire.**,synod.replica.wire.**,synod.kernel.**,synod.server.net.FrameCutter**</jazzer.instrument>
               <synod.worlds>${synod.worlds}</synod.worlds>
               <synod.seeds>${synod.seeds}</synod.seeds>
             </systemPropertyVariables>

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import synod.server.loop.ExitCode;
+import synod.server.process.ExitCode;
 
 /** The Debian package on a system that mmdebstrap has made. No systemd runs there. Items 94 to 96. */
 final class DebianPackageIT extends PodTestCase {

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
-import synod.server.loop.PortQuota;
-import synod.server.loop.PortQuota.Limit;
+import synod.server.net.PortQuota;
+import synod.server.net.PortQuota.Limit;
 
 /**
  * The connections of the lock port, and the limits for their number and their memory. As a handler of the listener, it sees each

@@ -14,7 +14,7 @@ import synod.replica.log.CloseReason;
 import synod.server.gateway.SecurePort;
 import synod.server.gateway.ServiceGateway;
 import synod.server.loop.NodeView;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.service.locks.master.LockService;
 
 /** gRPC server for the clients of the lock service. */

@@ -5,7 +5,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
-import synod.server.loop.RateLimitedLog;
+import synod.server.process.RateLimitedLog;
 
 /**
  * Passes the messages of gRPC to the server's log, at most one per source and interval. Otherwise each bad request would write a

@@ -33,10 +33,10 @@ import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.OpenSessionRequest;
 import synod.locks.v1.ReadRequest;
 import synod.locks.v1.Session;
-import synod.server.loop.ConnectionBudget;
-import synod.server.loop.ConnectionBudget.Port;
-import synod.server.loop.PortQuota;
-import synod.server.loop.PortQuota.Limit;
+import synod.server.net.ConnectionBudget;
+import synod.server.net.ConnectionBudget.Port;
+import synod.server.net.PortQuota;
+import synod.server.net.PortQuota.Limit;
 
 /** Greedy clients of the lock port meet its limits, and a modest client keeps its service. */
 @Timeout(60)

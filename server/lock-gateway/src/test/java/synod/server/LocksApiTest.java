@@ -23,8 +23,8 @@ import synod.client.lock.OpenMode;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
-import synod.server.loop.FatalExit;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.FatalExit;
+import synod.server.process.HostEnvironment;
 
 /** Tests of {@code /api/v1/locks}. They are in this module because they need the lock port. */
 @Timeout(120)

@@ -23,7 +23,7 @@ import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.service.zookeeper.DigestHistory;
 import synod.service.zookeeper.tree.Watches;
 

@@ -15,10 +15,10 @@ import synod.feature.backup.BackupWriter;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.files.TransferException;
-import synod.server.loop.Background;
 import synod.server.loop.Backups;
 import synod.server.loop.NodeView;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
+import synod.server.process.Background;
 
 /**
  * Takes backups on a schedule. The leader does it, and tells the others, so that the next leader continues the schedule.

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.server.api.JsonObject;
-import synod.server.loop.Background;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
+import synod.server.process.Background;
 
 /** Space of the disks that hold the data. A background thread measures it, because a sick disk may not answer. */
 final class DiskSpace {

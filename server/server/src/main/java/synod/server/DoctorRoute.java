@@ -23,9 +23,9 @@ import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminSettings;
-import synod.server.loop.Background;
-import synod.server.loop.ConnectionBudget;
 import synod.server.loop.NodeView;
+import synod.server.net.ConnectionBudget;
+import synod.server.process.Background;
 
 /**
  * Answers {@code GET /doctor} with the findings of this server. Callers share one run of the checks, so that they cannot

@@ -25,12 +25,12 @@ import synod.server.http.AdminSettings;
 import synod.server.http.AdminTls;
 import synod.server.http.TokenFile;
 import synod.server.http.WebConsole;
-import synod.server.loop.Background;
-import synod.server.loop.ConnectionBudget;
-import synod.server.loop.ConnectionBudget.Port;
 import synod.server.loop.NodeView;
-import synod.server.loop.Sockets;
 import synod.server.metrics.PauseMeter;
+import synod.server.net.ConnectionBudget;
+import synod.server.net.ConnectionBudget.Port;
+import synod.server.net.Sockets;
+import synod.server.process.Background;
 
 /**
  * HTTP ports of a server: the port for commands and pages, and ZooKeeper's separate port for metrics. They share one

@@ -6,12 +6,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.feature.locks.DnsResponder;
 import synod.server.gateway.ServiceGateway;
-import synod.server.loop.Background;
-import synod.server.loop.ConnectionBudget;
-import synod.server.loop.ConnectionBudget.Port;
 import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeView;
-import synod.server.loop.Sockets;
+import synod.server.net.ConnectionBudget;
+import synod.server.net.ConnectionBudget.Port;
+import synod.server.net.Sockets;
+import synod.server.process.Background;
 import synod.server.security.SaslLogins;
 import synod.service.locks.master.LockService;
 

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
-import synod.server.loop.PortQuota;
+import synod.server.net.PortQuota;
 
 /**
  * Runs the commands that copy a whole table of the server, such as all watches. They take turns, so the heap holds one copy at a time.

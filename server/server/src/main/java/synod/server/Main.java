@@ -14,10 +14,10 @@ import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.OtherVotersException;
-import synod.server.loop.ExitCode;
-import synod.server.loop.HostEnvironment;
-import synod.server.loop.Sockets;
-import synod.server.loop.StopSignal;
+import synod.server.net.Sockets;
+import synod.server.process.ExitCode;
+import synod.server.process.HostEnvironment;
+import synod.server.process.StopSignal;
 import synod.server.security.SaslConfigurationException;
 
 /**

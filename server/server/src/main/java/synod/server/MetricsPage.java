@@ -13,16 +13,16 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
 import synod.replica.Status;
-import synod.server.gateway.RequestTimes;
+import synod.server.gateway.stats.RequestTimes;
 import synod.server.http.AdminPage;
-import synod.server.loop.ConnectionBudget;
 import synod.server.loop.NodeView;
-import synod.server.loop.PeerProgress;
 import synod.server.metrics.JvmMetrics;
 import synod.server.metrics.Metric;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
 import synod.server.metrics.PauseMeter;
+import synod.server.net.ConnectionBudget;
+import synod.server.peers.PeerProgress;
 import synod.service.flow.LimitNames;
 
 /**

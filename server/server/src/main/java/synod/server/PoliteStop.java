@@ -11,8 +11,8 @@ import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeView;
-import synod.server.loop.PeerProgress;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
+import synod.server.peers.PeerProgress;
 
 /**
  * Steps of a voter between the signal to stop and its end. It serves until the other voters can continue without it,

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.server.loop.ExitCode;
-import synod.server.loop.FatalExit;
+import synod.server.process.ExitCode;
+import synod.server.process.FatalExit;
 
 /** Implementation of {@link FatalExit} that ends the process after its last log line is written. */
 final class ProcessEnd implements FatalExit {

@@ -9,8 +9,8 @@ import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
 import synod.replica.EnsembleSeed;
 import synod.replica.log.UnusableStateException;
+import synod.server.disk.FileDisk;
 import synod.server.files.TransferException;
-import synod.server.loop.FileDisk;
 import synod.snapshot.DamagedSnapshotException;
 
 /** Command that prepares the data folder of a new server with a snapshot. */

@@ -11,7 +11,7 @@ import synod.replica.members.MemberSettings;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.gateway.GatewaySettings;
 import synod.server.http.AdminSettings;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.server.security.PeerSaslSettings;
 import synod.server.security.SaslSettings;
 import synod.service.zookeeper.ClientLimits;

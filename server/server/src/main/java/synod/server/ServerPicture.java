@@ -13,10 +13,10 @@ import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
-import synod.server.gateway.RequestTimes;
-import synod.server.loop.ConnectionBudget;
+import synod.server.gateway.stats.RequestTimes;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
+import synod.server.net.ConnectionBudget;
 import synod.service.flow.AdmissionStats;
 
 /** Builds the answer of {@code /api/v1/now} once a second, for all pages together. For the event loop only. */

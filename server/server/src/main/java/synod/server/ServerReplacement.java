@@ -23,10 +23,10 @@ import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.zab.ZabData;
 import synod.replica.zab.ZabStart;
+import synod.server.disk.FileDisk;
 import synod.server.files.TransferException;
-import synod.server.loop.FileDisk;
-import synod.server.loop.PeerSecurity;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
+import synod.server.peers.PeerSecurity;
 
 /**
  * Passes the data of one member from Apache ZooKeeper to Synod, and back. The member keeps its snapshot, its whole log and

@@ -12,7 +12,7 @@ import synod.replica.Node;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.gateway.GatewayReport;
 import synod.server.loop.NodeView;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.service.flow.Admission;
 import synod.service.flow.LimitNames;
 import synod.service.flow.LoadSignal;

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.NodeId;
 import synod.replica.Status;
-import synod.server.loop.Background;
+import synod.server.process.Background;
 
 /**
  * Reports the state of the server to systemd, for a unit with {@code Type=notify}. Without the variable {@code NOTIFY_SOCKET}

@@ -5,11 +5,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.server.gateway.SecurePort;
 import synod.server.http.AdminTls;
-import synod.server.loop.Background;
-import synod.server.loop.PeerSecurity;
-import synod.server.loop.Sockets;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
+import synod.server.net.Sockets;
+import synod.server.peers.PeerSecurity;
+import synod.server.process.Background;
 import synod.server.security.PeerTls;
 import synod.server.security.Tls;
 

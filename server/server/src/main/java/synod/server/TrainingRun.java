@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.HostEnvironment;
 
 /**
  * Program that runs servers in a temporary folder and sends them requests, so that the launcher can save the loaded

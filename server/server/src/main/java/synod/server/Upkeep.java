@@ -8,12 +8,12 @@ import org.slf4j.LoggerFactory;
 import synod.replica.Node;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
-import synod.server.loop.Background;
 import synod.server.loop.LimitReason;
 import synod.server.loop.NodeView;
-import synod.server.loop.Sockets;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
+import synod.server.net.Sockets;
+import synod.server.process.Background;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.WriteLimit;
 

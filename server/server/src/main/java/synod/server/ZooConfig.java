@@ -32,7 +32,7 @@ import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.PropertiesText.Entry;
 import synod.server.gateway.GatewaySettings;
 import synod.server.http.AdminSettings;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.server.security.PeerSaslSettings;
 import synod.server.security.SaslSettings;
 import synod.service.zookeeper.ClientLimits;

@@ -22,8 +22,8 @@ import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
-import synod.server.loop.Endings;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.Endings;
+import synod.server.process.HostEnvironment;
 
 /** Tests of the rights at the HTTP port, against a running server. */
 @Timeout(120)

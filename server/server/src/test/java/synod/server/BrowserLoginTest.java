@@ -21,8 +21,8 @@ import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.LoginLinks;
 import synod.server.http.TokenFile;
-import synod.server.loop.Endings;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.Endings;
+import synod.server.process.HostEnvironment;
 
 /** Tests of the login for browsers and of the files of the console, against a running server. */
 @Timeout(120)

@@ -15,8 +15,8 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminPage;
-import synod.server.loop.HostEnvironment;
-import synod.server.loop.PeerProgress;
+import synod.server.peers.PeerProgress;
+import synod.server.process.HostEnvironment;
 
 /** Tests of the health checks and of the polite stop, against running servers. */
 final class HealthTest extends ServersTestCase {

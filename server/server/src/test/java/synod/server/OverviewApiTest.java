@@ -19,7 +19,7 @@ import synod.client.tls.StoreType;
 import synod.journal.Disk;
 import synod.server.gateway.Wire;
 import synod.server.http.TokenFile;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.HostEnvironment;
 import synod.server.security.SelfMade;
 
 /** Tests of the routes with the state of a server, its sessions and its events. */

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.server.loop.Endings;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.Endings;
+import synod.server.process.HostEnvironment;
 
 /**
  * Starts a server with each of several {@code zoo.cfg} files in the style of public images, charts, operators and guides. A

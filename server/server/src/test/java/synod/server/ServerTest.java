@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
 import synod.server.gateway.Wire;
-import synod.server.loop.Endings;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.Endings;
+import synod.server.process.HostEnvironment;
 
 /** Tests of whole servers in this process, with clients that use plain sockets. */
 @Timeout(180)

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.server.gateway.Wire;
-import synod.server.loop.Endings;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.Endings;
+import synod.server.process.HostEnvironment;
 
 /** Base of tests with servers in this process. */
 @Timeout(300)

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.HostEnvironment;
 
 /** Item 94: the reports to systemd, received by a socket of the test. */
 final class SystemdReportsTest extends ServersTestCase {

@@ -17,7 +17,7 @@ import synod.it.cluster.Ports;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
-import synod.server.loop.ExitCode;
+import synod.server.process.ExitCode;
 
 /** Disks of single servers fail, are slow or become full, while clients write. */
 @Tag("full")

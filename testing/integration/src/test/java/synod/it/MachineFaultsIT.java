@@ -18,7 +18,7 @@ import synod.it.cluster.ClusterLogs;
 import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
-import synod.server.loop.ExitCode;
+import synod.server.process.ExitCode;
 
 /** Clocks, memory, logs and data folders of servers fail, and operators restart servers, while clients write. */
 @Tag("full")

@@ -32,7 +32,7 @@ import synod.it.cluster.Product;
 import synod.it.cluster.ServerProcess;
 import synod.it.cluster.Shape;
 import synod.server.DetachCommand;
-import synod.server.loop.ExitCode;
+import synod.server.process.ExitCode;
 
 /** Changes the members of real servers under load, with {@code bin/synod member} and with edited configuration files. */
 @Tag("full")

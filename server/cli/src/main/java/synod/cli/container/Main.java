@@ -5,7 +5,7 @@ import java.util.List;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
-import synod.server.loop.ExitCode;
+import synod.server.process.ExitCode;
 
 /**
  * Entry point of {@code synod container STEP}, which only the scripts of the image call. The steps that prepare a server print

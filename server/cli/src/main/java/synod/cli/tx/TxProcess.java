@@ -26,7 +26,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
-import synod.server.loop.FileDisk;
+import synod.server.disk.FileDisk;
 import synod.transactions.Participant;
 import synod.transactions.Participant.Identity;
 import synod.transactions.ParticipantPort;

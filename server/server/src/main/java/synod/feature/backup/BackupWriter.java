@@ -15,9 +15,9 @@ import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
 import synod.kernel.Bytes;
+import synod.server.disk.FileDisk;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
-import synod.server.loop.FileDisk;
 import synod.snapshot.DamagedSnapshotException;
 import synod.snapshot.SnapshotFile;
 

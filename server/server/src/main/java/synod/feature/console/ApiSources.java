@@ -9,7 +9,7 @@ import synod.server.gateway.ClientGateway;
 import synod.server.gateway.FourLetterData;
 import synod.server.http.TokenFile;
 import synod.server.loop.NodeView;
-import synod.server.loop.SpareMemory;
+import synod.server.process.SpareMemory;
 import synod.service.zookeeper.ClientRules;
 
 /**

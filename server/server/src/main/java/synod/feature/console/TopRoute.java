@@ -11,8 +11,8 @@ import synod.server.api.SideThread;
 import synod.server.api.SlicedWork;
 import synod.server.api.TextSearch;
 import synod.server.gateway.ClientGateway;
-import synod.server.gateway.SampleRing;
 import synod.server.gateway.TrafficSampler;
+import synod.server.gateway.stats.SampleRing;
 import synod.server.http.AdminArguments;
 
 /** Answers {@code /api/v1/top}. Another thread sums the samples, and the event loop then checks the permissions. */

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.server.api.JsonObject;
-import synod.server.gateway.SampleRing;
-import synod.server.gateway.TrafficSample;
+import synod.server.gateway.stats.SampleRing;
+import synod.server.gateway.stats.TrafficSample;
 import synod.tree.Paths;
 
 /** The samples of a period, summed by client, path, watch or session. */

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
-import synod.server.loop.PortQuota;
-import synod.server.loop.Sockets;
+import synod.server.net.PortQuota;
+import synod.server.net.Sockets;
 
 /** Answers the DNS queries for one cell, over UDP and TCP. {@link CellZone} lists the records. */
 @SuppressWarnings("FutureReturnValueIgnored") // A client repeats a query whose response is lost.

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import synod.journal.Disk;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
-import synod.server.loop.FileDisk;
+import synod.server.disk.FileDisk;
 
 /**
  * Folder whose files stay as they are: all changes go to memory and are lost in the end. A journal that was not closed

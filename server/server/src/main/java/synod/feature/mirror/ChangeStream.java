@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import synod.server.loop.MirrorInputs;
-import synod.server.loop.SpareMemory;
+import synod.server.process.SpareMemory;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.ChangeEntry;
 import synod.service.mirror.state.Lineage;

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.server.security.Tls;
 
 /** Passes a reading request with its login to the HTTP port of another member, and the answer back. */

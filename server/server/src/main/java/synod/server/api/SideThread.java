@@ -4,7 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.server.loop.Background;
+import synod.server.process.Background;
 
 /** Thread for the parts of a route that are too slow for the event loop. Only the event loop gives it work. */
 public final class SideThread implements AutoCloseable {

@@ -8,8 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
-import synod.server.loop.FrameCutter;
-import synod.server.loop.MalformedFrameException;
+import synod.server.gateway.stats.ConnectedSession;
+import synod.server.gateway.stats.ConnectionStats;
+import synod.server.gateway.stats.RequestClass;
+import synod.server.net.FrameCutter;
+import synod.server.net.MalformedFrameException;
 import synod.tree.Identity;
 import synod.wire.zookeeper.Xid;
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.server.security.TlsOrPlain;
 
 /** Listens at the client ports, with TLS or without, and passes each admitted socket to the gateway. */

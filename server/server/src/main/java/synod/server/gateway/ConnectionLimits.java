@@ -5,8 +5,9 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.server.loop.ConnectionBudget;
-import synod.server.loop.PortQuota;
+import synod.server.gateway.stats.GatewayStats;
+import synod.server.net.ConnectionBudget;
+import synod.server.net.PortQuota;
 
 /** Decides if the client port takes a further connection. For the event loop only. */
 // Ignore these futures: a connection that fails to close is closed already.

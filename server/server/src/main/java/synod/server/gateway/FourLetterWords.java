@@ -8,7 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import synod.kernel.Bytes;
-import synod.server.loop.Latencies;
+import synod.server.gateway.stats.ConnectionStats;
+import synod.server.gateway.stats.ExpiryDump;
+import synod.server.metrics.Latencies;
 import synod.service.zookeeper.tree.Watches;
 
 /** Replies to ZooKeeper's four-letter commands. Existing tools parse them, so the format must not change. */

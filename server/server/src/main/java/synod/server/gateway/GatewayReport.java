@@ -10,7 +10,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.server.loop.Latencies;
+import synod.server.gateway.stats.ConnectedSession;
+import synod.server.gateway.stats.GatewayStats;
+import synod.server.metrics.Latencies;
 import synod.service.zookeeper.tree.Watches;
 
 /** Data of the gateway with the names of ZooKeeper's admin server. For the event loop only. */

@@ -4,7 +4,8 @@ import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
-import synod.server.loop.Latencies;
+import synod.server.gateway.stats.GatewayStats;
+import synod.server.metrics.Latencies;
 
 /**
  * Metrics of the four-letter command {@code mntr}. All values are numbers, except the three texts that ZooKeeper has

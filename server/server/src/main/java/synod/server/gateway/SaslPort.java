@@ -1,6 +1,6 @@
 package synod.server.gateway;
 
-import synod.server.loop.Background;
+import synod.server.process.Background;
 import synod.server.security.SaslLogins;
 
 /**

@@ -7,8 +7,8 @@ import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
 import synod.server.loop.Clients;
 import synod.server.loop.NodeView;
-import synod.server.loop.PortQuota;
-import synod.server.loop.Sockets;
+import synod.server.net.PortQuota;
+import synod.server.net.Sockets;
 import synod.server.security.SaslLogins;
 import synod.service.zookeeper.ClientRules;
 

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import synod.kernel.Bytes;
+import synod.server.gateway.stats.SampleRing;
+import synod.server.gateway.stats.TrafficSample;
 import synod.wire.zookeeper.OpCode;
 
 /**

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
-import synod.server.loop.PortQuota;
-import synod.server.loop.Sockets;
+import synod.server.net.PortQuota;
+import synod.server.net.Sockets;
 import synod.server.security.TlsOrPlain;
 
 /**

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
-import synod.server.loop.PortQuota;
-import synod.server.loop.PortQuota.Limit;
-import synod.server.loop.RateLimitedLog;
+import synod.server.net.PortQuota;
+import synod.server.net.PortQuota.Limit;
+import synod.server.process.RateLimitedLog;
 import synod.server.security.Tls;
 import synod.service.mirror.tasks.MirrorMessage;
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
-import synod.server.loop.PortQuota.Limit;
+import synod.server.net.PortQuota.Limit;
 
 /**
  * Handler of one HTTP connection, which has one request and one answer. It ignores the body of the request,

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.Node;
+import synod.server.disk.SnapshotThread;
 
 /**
  * Source of snapshots for backups. It asks the replica for a new snapshot and reads the file in parts, at the speed of

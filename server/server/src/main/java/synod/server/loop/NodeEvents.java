@@ -6,6 +6,10 @@ import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.ReplicaNote;
 import synod.replica.snapshot.SnapshotNote;
+import synod.server.loop.notes.NodeStats;
+import synod.server.loop.notes.OperatorLog;
+import synod.server.loop.notes.SessionHistory;
+import synod.server.process.StallHistory;
 import synod.service.zookeeper.ClientNote;
 
 /**

@@ -17,7 +17,16 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.disk.JournalThread;
+import synod.server.disk.SnapshotThread;
 import synod.server.loop.NodeState.Phase;
+import synod.server.loop.notes.OperatorLog;
+import synod.server.net.Sockets;
+import synod.server.process.Background;
+import synod.server.process.EventFiles;
+import synod.server.process.ExitCode;
+import synod.server.process.FatalExit;
+import synod.server.process.StallHistory;
 
 /**
  * Opens, reloads, switches and stops the node of this server. It reads the data from disk and installs the node on the event

@@ -19,6 +19,13 @@ import synod.replica.Status;
 import synod.replica.log.CloseReason;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.wire.quorum.ElectionMessage;
+import synod.server.disk.JournalThread;
+import synod.server.disk.SnapshotEvents;
+import synod.server.disk.SnapshotThread;
+import synod.server.peers.ElectionEvents;
+import synod.server.peers.ServerLinks;
+import synod.server.process.FatalExit;
+import synod.server.process.StallHistory;
 import synod.service.zookeeper.SaslStep;
 import synod.tree.Identity;
 

@@ -15,6 +15,13 @@ import synod.replica.migration.ProtocolEnd;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.zab.ZabPorts;
+import synod.server.disk.JournalThread;
+import synod.server.disk.SnapshotThread;
+import synod.server.peers.ElectionLinks;
+import synod.server.peers.PeerLinks;
+import synod.server.peers.PeerProgress;
+import synod.server.peers.QuorumLinks;
+import synod.server.process.EventRing;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.snapshot.SnapshotInfo;
 

@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.replica.ReplicaSettings;
+import synod.server.peers.PeerSettings;
+import synod.server.process.HostEnvironment;
 
 /**
  * Settings of one node.

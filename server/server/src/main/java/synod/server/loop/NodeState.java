@@ -1,6 +1,8 @@
 package synod.server.loop;
 
 import org.jspecify.annotations.Nullable;
+import synod.server.disk.JournalThread;
+import synod.server.disk.SnapshotThread;
 
 /**
  * The state of a {@link NodeLifecycle}. It is replaced as a whole, so that every thread sees parts that belong together.

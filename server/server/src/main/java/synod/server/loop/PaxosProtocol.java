@@ -16,6 +16,15 @@ import synod.replica.members.MemberSettings;
 import synod.replica.migration.WayBack;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.disk.JournalThread;
+import synod.server.disk.SnapshotThread;
+import synod.server.net.Sockets;
+import synod.server.peers.ElectionLinks;
+import synod.server.peers.PeerLinks;
+import synod.server.peers.PeerSettings;
+import synod.server.peers.ServerLinks;
+import synod.server.peers.StartHistory;
+import synod.server.process.Background;
 import synod.service.zookeeper.session.SessionSecrets;
 
 /** Node that uses Multi-Paxos. */

@@ -17,6 +17,7 @@ import synod.replica.migration.ProtocolFiles;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.transfer.NextProtocol;
 import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.server.disk.FileDisk;
 
 /** Open files of one node. Reading them can take long, so it must not happen on the event loop. */
 final class ReplicaFiles implements AutoCloseable {

@@ -7,6 +7,7 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
 import synod.replica.zab.ZabReplica;
+import synod.server.peers.QuorumEvents;
 import synod.zab.ZabNote;
 
 /** Event loop of a node that uses ZAB. It adds the connections between the servers. */

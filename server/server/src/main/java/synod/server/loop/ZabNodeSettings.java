@@ -1,6 +1,7 @@
 package synod.server.loop;
 
 import synod.replica.zab.ZabReplicaSettings;
+import synod.server.peers.QuorumLinkSettings;
 
 /**
  * Settings of a node that uses ZAB.

@@ -13,6 +13,15 @@ import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zab.ZabStart;
+import synod.server.disk.JournalThread;
+import synod.server.disk.SnapshotThread;
+import synod.server.net.Sockets;
+import synod.server.peers.ElectionLinks;
+import synod.server.peers.PeerGuard;
+import synod.server.peers.PeerProgress;
+import synod.server.peers.QuorumLinks;
+import synod.server.peers.ServerLinks;
+import synod.server.process.Background;
 
 /** Node that uses ZAB, the protocol of Apache ZooKeeper. */
 final class ZabProtocol implements NodeProtocol, ServerLinks {

@@ -19,7 +19,7 @@ import synod.replica.zab.ZabData;
 import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.replica.zab.ZabStart;
-import synod.server.loop.FileDisk;
+import synod.server.disk.FileDisk;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.HostPort;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 
 @Timeout(60)
 final class ClientGatewayTest {

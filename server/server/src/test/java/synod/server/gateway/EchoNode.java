@@ -11,7 +11,7 @@ import synod.kernel.Bytes;
 import synod.replica.log.CloseReason;
 import synod.server.loop.ClientEvents;
 import synod.server.loop.Clients;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.service.zookeeper.SaslStep;
 import synod.service.zookeeper.tree.Watches;
 import synod.tree.Identity;

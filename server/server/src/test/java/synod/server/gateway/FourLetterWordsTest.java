@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 import synod.tree.WatchKind;
 
 @Timeout(60)

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.kernel.HostPort;
-import synod.server.loop.Sockets;
+import synod.server.net.Sockets;
 
 /** Tests of the limits for clients that together send too many requests. */
 @Timeout(60)

@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Timeout;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
-import synod.server.loop.ConnectionBudget;
-import synod.server.loop.ConnectionBudget.Port;
-import synod.server.loop.PortQuota;
-import synod.server.loop.PortQuota.Limit;
-import synod.server.loop.Sockets;
+import synod.server.net.ConnectionBudget;
+import synod.server.net.ConnectionBudget.Port;
+import synod.server.net.PortQuota;
+import synod.server.net.PortQuota.Limit;
+import synod.server.net.Sockets;
 
 /** Tests of the HTTP server, with clients that use plain sockets. */
 @Timeout(60)

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import synod.server.net.Sockets;
 
 class LoopTimerTest {
     private final BlockingQueue<Long> runs = new LinkedBlockingQueue<>();

@@ -18,6 +18,10 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.CloseReason;
+import synod.server.net.Sockets;
+import synod.server.process.Endings;
+import synod.server.process.ExitCode;
+import synod.server.process.HostEnvironment;
 
 @Timeout(120)
 final class NodeLifecycleTest {

@@ -8,7 +8,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.server.Main;
-import synod.server.loop.HostEnvironment;
+import synod.server.process.HostEnvironment;
 
 /**
  * The production server on a {@link FaultyDisk} and with a wall clock that can be wrong. It reads faults from its standard

@@ -18,7 +18,7 @@ import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.kernel.Bytes;
-import synod.server.loop.SpareMemory;
+import synod.server.process.SpareMemory;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.ChangeEntry;
 import synod.service.mirror.state.Lineage;

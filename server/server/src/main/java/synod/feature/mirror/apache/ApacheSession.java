@@ -18,7 +18,7 @@ import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
 import synod.client.Transport;
-import synod.server.loop.SpareMemory;
+import synod.server.process.SpareMemory;
 
 /**
  * One session with one server of Apache ZooKeeper. It ends with its connection, because events can be lost with it. One thread calls

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.server.loop.SpareMemory;
+import synod.server.process.SpareMemory;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.Position;
 import synod.service.mirror.tasks.MirrorLink;

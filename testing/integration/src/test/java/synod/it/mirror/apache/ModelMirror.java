@@ -23,7 +23,7 @@ import synod.it.cluster.Cluster;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.MemoryBudget;
-import synod.server.loop.SpareMemory;
+import synod.server.process.SpareMemory;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.ChangeEntry;
 import synod.service.mirror.state.Lineage;

@@ -1,0 +1,315 @@
+package synod.server.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import synod.journal.Disk;
+import synod.journal.DiskFailureException;
+import synod.journal.DiskFile;
+import synod.journal.DiskFullException;
+import synod.server.files.DurableFile;
+
+/**
+ * Folder of the real file system that only this process uses: while it is open, the file {@code LOCK} in it is locked.
+ *
+ * <p>Never interrupt a thread that works on these files. Java closes a file when its thread is interrupted, and the
+ * journal would treat that as a disk failure.
+ */
+public final class FileDisk implements Disk, AutoCloseable {
+    private static final String LOCK = "LOCK";
+    private static final int ZEROS_BYTES = 256 * 1024;
+
+    private final Path folder;
+    private final FileChannel lockFile;
+    private final FileLock lock;
+    private volatile @Nullable FileStore store;
+
+    private FileDisk(Path folder, FileChannel lockFile, FileLock lock) {
+        this.folder = folder;
+        this.lockFile = lockFile;
+        this.lock = lock;
+    }
+
+    /**
+     * Locks a folder for this process. Creates the folder if it does not exist.
+     *
+     * @throws FolderInUseException if another process or another part of this process uses it
+     * @throws DiskFailureException if it cannot be created or written
+     */
+    public static FileDisk open(Path folder) {
+        FileChannel lockFile = null;
+        try {
+            if (!Files.isDirectory(folder)) {
+                Files.createDirectories(folder);
+                Path parent = folder.toAbsolutePath().getParent();
+                if (parent != null) {
+                    DurableFile.sync(parent);
+                }
+            }
+            lockFile = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            FileLock lock = lockFile.tryLock();
+            if (lock != null) {
+                return new FileDisk(folder, lockFile, lock);
+            }
+        } catch (OverlappingFileLockException heldHere) {
+            closeQuietly(lockFile, heldHere);
+            throw inUse(folder, heldHere);
+        } catch (IOException e) {
+            closeQuietly(lockFile, e);
+            throw failure("open the folder", folder, e);
+        }
+        FolderInUseException inUse = inUse(folder, null);
+        closeQuietly(lockFile, inUse);
+        throw inUse;
+    }
+
+    /** Thrown if another process uses the folder, usually a running server. */
+    public static final class FolderInUseException extends DiskFailureException {
+        private static final long serialVersionUID = 1L;
+
+        private FolderInUseException(String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    @Override
+    public List<String> list() {
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+            for (Path entry : entries) {
+                String name = String.valueOf(entry.getFileName());
+                if (!name.equals(LOCK) && Files.isRegularFile(entry)) {
+                    names.add(name);
+                }
+            }
+        } catch (IOException | java.nio.file.DirectoryIteratorException e) {
+            throw failure("list", folder, e);
+        }
+        Collections.sort(names);
+        return names;
+    }
+
+    @Override
+    public DiskFile open(String name) {
+        Path path = path(name);
+        try {
+            return new OpenFile(
+                    path,
+                    FileChannel.open(
+                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        } catch (IOException e) {
+            throw failure("open", path, e);
+        }
+    }
+
+    /**
+     * Opens any file for reading only.
+     *
+     * @throws DiskFailureException if the file cannot be opened
+     */
+    public static DiskFile readOnly(Path path) {
+        try {
+            return new OpenFile(path, FileChannel.open(path, StandardOpenOption.READ));
+        } catch (IOException e) {
+            throw failure("open", path, e);
+        }
+    }
+
+    @Override
+    public boolean exists(String name) {
+        return Files.exists(path(name));
+    }
+
+    @Override
+    public void rename(String from, String to) {
+        try {
+            Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            throw failure("rename to " + to, path(from), e);
+        }
+    }
+
+    @Override
+    public void delete(String name) {
+        try {
+            Files.deleteIfExists(path(name));
+        } catch (IOException e) {
+            throw failure("delete", path(name), e);
+        }
+    }
+
+    @Override
+    public void fsyncDirectory() {
+        try {
+            DurableFile.sync(folder);
+        } catch (IOException e) {
+            throw new DiskFailureException("fsync failed on the folder " + folder + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public long freeBytes() {
+        try {
+            // To find the store, Java reads the list of all mounts.
+            FileStore known = store == null ? Files.getFileStore(folder) : store;
+            store = known;
+            return known.getUsableSpace();
+        } catch (IOException e) {
+            throw failure("read the free space of", folder, e);
+        }
+    }
+
+    /** Unlocks the folder. */
+    @Override
+    public void close() {
+        try {
+            lock.release();
+            lockFile.close();
+        } catch (IOException e) {
+            throw failure("unlock", folder, e);
+        }
+    }
+
+    private Path path(String name) {
+        return folder.resolve(name);
+    }
+
+    private static FolderInUseException inUse(Path folder, @Nullable Throwable cause) {
+        return new FolderInUseException(
+                "the folder " + folder + " is in use by another server (its file " + LOCK
+                        + " is locked). Stop that server, or set another folder for this one",
+                cause);
+    }
+
+    private static void closeQuietly(@Nullable FileChannel channel, Throwable reason) {
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            reason.addSuppressed(e);
+        }
+    }
+
+    private static DiskFailureException failure(String what, Path path, Exception e) {
+        String message = "cannot " + what + " " + path + ": " + e.getMessage();
+        return isFull(e) ? new DiskFullException(message, e) : new DiskFailureException(message, e);
+    }
+
+    /** Recognizes a full disk by the text of the system's error, because Java has no exception class for it. */
+    private static boolean isFull(Exception e) {
+        String words = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
+        return words.contains("no space left") || words.contains("quota exceeded");
+    }
+
+    /** File of the folder. */
+    private record OpenFile(Path path, FileChannel channel) implements DiskFile {
+        @Override
+        public int read(long position, ByteBuffer into) {
+            int total = 0;
+            try {
+                while (into.hasRemaining()) {
+                    int count = channel.read(into, position + total);
+                    if (count < 0) {
+                        break;
+                    }
+                    total += count;
+                }
+            } catch (IOException e) {
+                throw failure("read", path, e);
+            }
+            return total;
+        }
+
+        @Override
+        public void write(long position, List<ByteBuffer> parts) {
+            try {
+                // Only this method uses the position of the channel. One system call takes many parts.
+                channel.position(position);
+                ByteBuffer[] all = parts.toArray(ByteBuffer[]::new);
+                long left = parts.stream().mapToLong(ByteBuffer::remaining).sum();
+                while (left > 0) {
+                    left -= channel.write(all);
+                }
+            } catch (IOException e) {
+                throw failure("write", path, e);
+            }
+        }
+
+        @Override
+        public void write(long position, ByteBuffer from) {
+            long at = position;
+            try {
+                while (from.hasRemaining()) {
+                    at += channel.write(from, at);
+                }
+            } catch (IOException e) {
+                throw failure("write", path, e);
+            }
+        }
+
+        @Override
+        public void preallocate(long size) {
+            // Write zeros instead of leaving a hole. A later write into a hole allocates blocks, and the fsync after it
+            // would also have to write the file's metadata.
+            long at = size();
+            ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.max(0, Math.min(ZEROS_BYTES, size - at)));
+            while (at < size) {
+                zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
+                int length = zeros.limit();
+                write(at, zeros);
+                at += length;
+            }
+        }
+
+        @Override
+        public void fsync() {
+            try {
+                channel.force(false);
+            } catch (IOException e) {
+                // Never throw DiskFullException here: after a failed fsync, the content of the disk is unknown.
+                throw new DiskFailureException("fsync failed on " + path + ": " + e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public long size() {
+            try {
+                return channel.size();
+            } catch (IOException e) {
+                throw failure("read the size of", path, e);
+            }
+        }
+
+        @Override
+        public void truncate(long size) {
+            try {
+                channel.truncate(size);
+            } catch (IOException e) {
+                throw failure("truncate", path, e);
+            }
+        }
+
+        @Override
+        public void close() {
+            try {
+                channel.close();
+            } catch (IOException e) {
+                throw failure("close", path, e);
+            }
+        }
+    }
+}

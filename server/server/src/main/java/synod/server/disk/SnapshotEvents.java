@@ -1,0 +1,27 @@
+package synod.server.disk;
+
+import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+
+/** Events of the snapshot thread. It calls these methods itself; an implementation passes them to the event loop. */
+public interface SnapshotEvents {
+    /** Reports that a block has been written. */
+    void onBlockWritten();
+
+    /**
+     * Reports that a snapshot is durable.
+     *
+     * @param slot the last slot in the snapshot
+     * @param trimBelow a restart does not need the journal below this position
+     */
+    void onSaved(long slot, long trimBelow);
+
+    /** Reports that a snapshot was deleted before it was complete, because the disk is full. */
+    void onAbandoned();
+
+    /** Reports a part of a snapshot; {@code total} is 0 if the snapshot no longer exists. */
+    void onChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes);
+
+    /** Reports the end of {@link SnapshotThread#storeChunk}: the next offset to fetch. */
+    void onChunkStored(long slot, long nextOffset, boolean isComplete);
+}

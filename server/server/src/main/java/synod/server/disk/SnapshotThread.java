@@ -1,0 +1,211 @@
+package synod.server.disk;
+
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.journal.DiskFailureException;
+import synod.journal.DiskFullException;
+import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+import synod.replica.snapshot.SnapshotTransfers;
+import synod.server.process.ExitCode;
+import synod.server.process.FatalExit;
+import synod.snapshot.SnapshotInfo;
+
+/**
+ * Thread that owns the snapshot files. It writes snapshots of this server, reads parts of them for peers and backups,
+ * and stores parts that are fetched from a peer.
+ *
+ * <p>The queue has no limit of its own. It stays short: the replica has only a few blocks in progress, and each peer
+ * and each backup asks for one part at a time.
+ *
+ * <p>Never interrupt this thread, because an interrupt during file I/O closes the file. If the disk is full, the thread
+ * deletes the unfinished snapshot and continues. Any other failed write ends the process.
+ */
+public final class SnapshotThread implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger("disk");
+
+    private final SnapshotTransfers transfers;
+    private final SnapshotEvents events;
+    private final FatalExit fatalExit;
+    private final Thread thread;
+    private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
+    private boolean isWriting;
+    private boolean isClosing;
+
+    /** @param transfers used only by this thread from now on */
+    public SnapshotThread(SnapshotTransfers transfers, SnapshotEvents events, FatalExit fatalExit) {
+        this.transfers = transfers;
+        this.events = events;
+        this.fatalExit = fatalExit;
+        this.thread = new Thread(this::run, "synod-snapshot");
+        thread.setDaemon(true);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    public void begin(SnapshotInfo info) {
+        queue.add(() -> {
+            for (String damaged : transfers.readRest()) {
+                log.error("ignored a damaged snapshot: {}", damaged);
+            }
+            transfers.begin(info);
+            isWriting = true;
+        });
+    }
+
+    public void write(Bytes block) {
+        queue.add(() -> {
+            if (isWriting) {
+                try {
+                    transfers.write(block);
+                } catch (DiskFullException e) {
+                    onFull(e);
+                }
+            }
+            events.onBlockWritten();
+        });
+    }
+
+    public void commit() {
+        queue.add(() -> {
+            if (isWriting) {
+                try {
+                    long slot = transfers.commit();
+                    isWriting = false;
+                    events.onSaved(slot, transfers.trimmableBelow());
+                    return;
+                } catch (DiskFullException e) {
+                    onFull(e);
+                }
+            }
+            events.onAbandoned();
+        });
+    }
+
+    public void abort() {
+        queue.add(this::abandon);
+    }
+
+    public void readChunk(NodeId forPeer, long slot, long offset, int max) {
+        readChunk(
+                "server " + forPeer.value(),
+                slot,
+                offset,
+                max,
+                chunk -> events.onChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes()));
+    }
+
+    /**
+     * Reads a part of a snapshot.
+     *
+     * @param reader the reader, for a log line
+     * @param then receives the part on this thread; the part is empty if the snapshot does not exist or cannot be read
+     */
+    public void readChunk(String reader, long slot, long offset, int max, Consumer<SnapshotTransfers.Chunk> then) {
+        queue.add(() -> {
+            SnapshotTransfers.Chunk chunk = new SnapshotTransfers.Chunk(slot, 0, Bytes.EMPTY);
+            try {
+                chunk = transfers.read(slot, offset, max);
+            } catch (DiskFailureException e) {
+                // Do not end the process: the reader can ask again, and this server does not need the file now.
+                log.warn("cannot read a snapshot for {}: {}", reader, e.getMessage());
+            }
+            then.accept(chunk);
+        });
+    }
+
+    /**
+     * Keeps the file of a snapshot until {@link #release}.
+     *
+     * @param then receives its length on this thread; 0 if the snapshot no longer exists
+     */
+    public void hold(long slot, LongConsumer then) {
+        queue.add(() -> then.accept(transfers.hold(slot)));
+    }
+
+    /** Ends one {@link #hold}. */
+    public void release(long slot) {
+        queue.add(() -> transfers.release(slot));
+    }
+
+    public void storeChunk(long slot, long offset, Bytes bytes) {
+        queue.add(() -> {
+            SnapshotTransfers.Stored stored = transfers.store(slot, offset, bytes);
+            events.onChunkStored(slot, stored.nextOffset(), stored.complete());
+        });
+    }
+
+    private void abandon() {
+        if (isWriting) {
+            isWriting = false;
+            transfers.abort();
+        }
+    }
+
+    private void onFull(DiskFullException e) {
+        log.error(
+                "cannot write snapshot, disk full: {}. Free disk space; the journal keeps growing until then",
+                e.getMessage());
+        abandon();
+    }
+
+    private void run() {
+        try {
+            while (!isClosing) {
+                Runnable next = take();
+                try {
+                    next.run();
+                } catch (DiskFullException e) {
+                    onFull(e);
+                }
+            }
+        } catch (DiskFailureException e) {
+            fatalExit.stop(
+                    ExitCode.DISK,
+                    "snapshot disk failed: " + e.getMessage()
+                            + ". Repair or replace the disk and start this server again",
+                    e);
+        } catch (Throwable e) {
+            fatalExit.stop(ExitCode.UNEXPECTED, "snapshot thread failed: " + e, e);
+        }
+    }
+
+    private Runnable take() {
+        while (true) {
+            try {
+                return queue.take();
+            } catch (InterruptedException e) {
+                // Continue: ending the thread would leave the files open.
+                log.debug("the snapshot thread was interrupted", e);
+            }
+        }
+    }
+
+    /**
+     * Finishes the earlier tasks, deletes an unfinished snapshot, and waits until the thread has ended. Not for the
+     * event loop.
+     */
+    @Override
+    public void close() {
+        queue.add(() -> {
+            abandon();
+            isClosing = true;
+        });
+        boolean isInterrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

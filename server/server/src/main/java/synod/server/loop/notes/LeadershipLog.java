@@ -1,0 +1,208 @@
+package synod.server.loop.notes;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.multipaxos.ConsensusNote;
+import synod.replica.ReplicaNote;
+import synod.replica.Status;
+
+/**
+ * Log of leader changes and outages. A change of leader that ends before clients are disconnected is normal and gets
+ * INFO lines. A longer loss is an outage: it gets a WARN line, reminders, and a line with its length at the end. For
+ * the event loop only.
+ */
+final class LeadershipLog {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+    private static final long REMINDER_NANOS = 60_000_000_000L;
+
+    private final NodeId self;
+    private final boolean isAlone;
+    private final Supplier<List<NodeId>> disconnectedVoters;
+    private @Nullable NodeId leader;
+
+    /** The time when the last leader was lost; only valid while {@link #isLeaderLost}. */
+    private long lostAt;
+
+    private boolean isLeaderLost;
+    private boolean isVoting = true;
+
+    /** The start of the outage; only valid while {@link #isOutage}. */
+    private long outageBegan;
+
+    private boolean isOutage;
+    private boolean isRemoved;
+    private boolean hasReminded;
+    private long nextReminder;
+
+    /**
+     * @param isAlone true if this server is the whole ensemble: it always leads, so changes of the leader are not logged
+     * @param disconnectedVoters the other voters to which this server has no connection
+     */
+    LeadershipLog(NodeId self, boolean isAlone, Supplier<List<NodeId>> disconnectedVoters) {
+        this.self = self;
+        this.isAlone = isAlone;
+        this.disconnectedVoters = disconnectedVoters;
+    }
+
+    /** Follows the notes about leaders, votes and outages, and ignores all others. */
+    void onNote(Note note, long now) {
+        if (note instanceof ConsensusNote.Elected elected) {
+            onElected(elected, now);
+        } else if (note instanceof ConsensusNote.SteppedDown steppedDown) {
+            onSteppedDown(steppedDown);
+        } else if (note instanceof ConsensusNote.LeaderChanged changed) {
+            onLeaderChanged(changed, now);
+        } else if (note instanceof ConsensusNote.Recovering || note instanceof ConsensusNote.Recovered) {
+            isVoting = note instanceof ConsensusNote.Recovered;
+        } else if (note instanceof ReplicaNote.Serving serving) {
+            onServing(serving, now);
+        } else if (note instanceof ReplicaNote.NotServing notServing) {
+            onNotServing(notServing, now);
+        } else if (note instanceof ReplicaNote.NotHeard notHeard) {
+            onNotHeard(notHeard, now);
+        } else if (note instanceof ReplicaNote.Removed) {
+            isRemoved = true;
+        }
+    }
+
+    private void onElected(ConsensusNote.Elected elected, long now) {
+        if (!isAlone) {
+            log.info("elected as leader under ballot {}{}", elected.ballot(), sinceLoss(now));
+        }
+        isLeaderLost = false;
+    }
+
+    private void onSteppedDown(ConsensusNote.SteppedDown steppedDown) {
+        if (!isAlone) {
+            log.info("lost leadership: {}", reason(steppedDown.reason()));
+        }
+    }
+
+    private void onLeaderChanged(ConsensusNote.LeaderChanged changed, long now) {
+        NodeId last = leader;
+        leader = changed.leader();
+        if (leader == null) {
+            isLeaderLost = true;
+            lostAt = now;
+            // A leader that steps down has logged the reason already.
+            if (last != null && !last.equals(self)) {
+                log.info("lost the leader, server {}: electing another", last.value());
+            }
+        } else if (!leader.equals(self)) {
+            log.info("following server {} under ballot {}{}", leader.value(), changed.ballot(), sinceLoss(now));
+            isLeaderLost = false;
+        }
+    }
+
+    private String sinceLoss(long now) {
+        return isLeaderLost ? ", " + seconds(now - lostAt) + " after the loss of the last leader" : "";
+    }
+
+    private static String reason(ConsensusNote.StepDownReason reason) {
+        return switch (reason) {
+            case PREEMPTED -> "another server was elected";
+            case QUORUM_LOST -> "no quorum of voters responds";
+            case TRANSFERRED -> "handed over to another server";
+            case DISK_STALLED -> "this server's disk does not respond";
+            case MEMBERSHIP_CHANGED -> "the members have changed";
+        };
+    }
+
+    private void onNotServing(ReplicaNote.NotServing notServing, long now) {
+        if (!isAlone) {
+            beginOutage(notServing.nanos(), now);
+            log.warn(
+                    "no leader for {}: clients cannot write, and are disconnected before their sessions end. {}",
+                    seconds(notServing.nanos()),
+                    nextStep());
+        }
+    }
+
+    private void onNotHeard(ReplicaNote.NotHeard notHeard, long now) {
+        if (!isOutage) {
+            beginOutage(notHeard.nanos(), now);
+            log.warn(
+                    "server {} leads but has received nothing from this server for {}: clients are disconnected before"
+                            + " their sessions end, and this server makes a new connection. Check the network between the two",
+                    notHeard.leader().value(),
+                    seconds(notHeard.nanos()));
+        }
+    }
+
+    private void beginOutage(long nanos, long now) {
+        isOutage = true;
+        outageBegan = now - nanos;
+        hasReminded = true;
+        nextReminder = now + REMINDER_NANOS;
+    }
+
+    private void onServing(ReplicaNote.Serving serving, long now) {
+        isRemoved = false;
+        if (isAlone) {
+            return;
+        }
+        int number = serving.leader().value();
+        String voting = isVoting ? "" : "; this server does not vote yet";
+        if (isOutage) {
+            log.info(
+                    "outage over after {}: serving clients again, server {} leads{}",
+                    seconds(now - outageBegan),
+                    number,
+                    voting);
+        } else {
+            log.info("serving clients, server {} leads{}", number, voting);
+        }
+        isOutage = false;
+        hasReminded = false;
+        nextReminder = now;
+    }
+
+    /** Logs why clients are not served, if they are not: soon after the start, then once a minute. */
+    void remind(Status status, long now) {
+        if (status.serving() || isRemoved || (hasReminded && now - nextReminder < 0)) {
+            return;
+        }
+        boolean isFirst = !hasReminded;
+        hasReminded = true;
+        nextReminder = now + REMINDER_NANOS;
+        NodeId known = status.leader();
+        if (status.ensembleId() == 0) {
+            log.info(
+                    "not serving clients yet: a new ensemble starts when all its voters are connected. {}", nextStep());
+        } else if (known != null) {
+            log.info(
+                    "not serving clients yet: catching up with server {}, applied slot {} of {}",
+                    known.value(),
+                    status.appliedSlot(),
+                    status.chosenSlot());
+        } else if (isOutage) {
+            log.warn("still no leader after {}. {}", seconds(now - outageBegan), nextStep());
+        } else if (isFirst) {
+            log.info("not serving clients yet: no leader. {}", nextStep());
+        } else {
+            log.warn("no leader since the start of this server: clients cannot write. {}", nextStep());
+        }
+    }
+
+    private String nextStep() {
+        List<NodeId> missing = disconnectedVoters.get();
+        if (missing.isEmpty()) {
+            return "All voters are connected: look for the cause in their logs";
+        }
+        String numbers = String.join(
+                ", ", missing.stream().map(id -> Integer.toString(id.value())).toList());
+        return missing.size() == 1
+                ? "Server " + numbers + " is not connected: start it, or check the network"
+                : "Servers " + numbers + " are not connected: start them, or check the network";
+    }
+
+    private static String seconds(long nanos) {
+        return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+    }
+}

@@ -1,0 +1,160 @@
+package synod.server.loop.notes;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import synod.kernel.Note;
+import synod.replica.log.CloseReason;
+import synod.replica.log.LogNote;
+import synod.replica.snapshot.SnapshotNote;
+import synod.replica.zab.ZabReplicaNote;
+import synod.server.metrics.Counts;
+import synod.server.metrics.Latencies;
+import synod.server.metrics.MetricNames;
+import synod.server.metrics.MetricsText;
+import synod.server.metrics.Summary;
+import synod.server.peers.PeerProgress;
+import synod.service.zookeeper.ClientLimit;
+import synod.service.zookeeper.ClientNote;
+
+/**
+ * Counters of a node since its start, with the names of ZooKeeper's metrics. For the event loop only, except {@link
+ * #write}.
+ */
+public final class NodeStats {
+    private static final long NOT_NOW = Long.MIN_VALUE;
+    private static final double MILLISECOND = 1e6;
+
+    /** The label of a connection that the client or the network closed. */
+    private static final String BY_CLIENT = "client";
+
+    /** The label of a session that its client closed. */
+    private static final String CLOSED = "closed";
+
+    /** The label of a session that this server ended, because the client was silent. */
+    private static final String SILENT = "silent";
+
+    private final LeaderStats leaders;
+    private final Counts sessionEnds = new Counts("synod_session_ends_total", "cause", List.of(CLOSED, SILENT));
+    private final Counts connectionEnds = new Counts(
+            "synod_connections_closed_total",
+            "cause",
+            Stream.concat(Stream.of(CloseReason.values()).map(Enum::name), Stream.of(BY_CLIENT))
+                    .toList());
+    private final Counts memoryRefusals = new Counts(
+            "synod_memory_refusals_total",
+            "limit",
+            Stream.of(ClientLimit.values()).map(Enum::name).toList());
+    private final Latencies snapshots = new Latencies();
+    private final Latencies loads = new Latencies();
+    private final Counts zabLimits = new Counts(
+            "synod_zab_limits_reached_total",
+            "limit",
+            Stream.of(ZabReplicaNote.Limit.values()).map(Enum::name).toList());
+    private final ClientCounts clients = new ClientCounts();
+    private final PeerProgress peers = new PeerProgress();
+    private long snapshotSince = NOT_NOW;
+    private long expiredSessions;
+    private long digestMismatches;
+    private long ensembleNamesRight;
+    private long ensembleNamesWrong;
+    private long ensembleNamesMissing;
+
+    public NodeStats(boolean isAlone) {
+        this.leaders = new LeaderStats(isAlone);
+    }
+
+    public void onNote(Note note, long now) {
+        leaders.onNote(note, now);
+        if (note instanceof ZabReplicaNote.LimitReached reached) {
+            zabLimits.add(reached.limit().name());
+        } else if (note instanceof SnapshotNote.SnapshotBegun) {
+            snapshotSince = now;
+        } else if (note instanceof SnapshotNote.SnapshotSaved && snapshotSince != NOT_NOW) {
+            snapshots.add(now - snapshotSince);
+            snapshotSince = NOT_NOW;
+        } else if (note instanceof ClientNote.SessionSilent) {
+            expiredSessions++;
+            sessionEnds.add(SILENT);
+        } else if (note instanceof ClientNote.ConnectionEnded ended) {
+            CloseReason reason = ended.reason();
+            connectionEnds.add(reason == null ? BY_CLIENT : reason.name());
+        } else if (note instanceof ClientNote.LimitReached reached) {
+            memoryRefusals.add(reached.limit().name());
+        } else if (note instanceof LogNote.Diverged || note instanceof LogNote.DigestsDiffer) {
+            digestMismatches++;
+        } else if (note instanceof ClientNote.EnsembleNamed named) {
+            countEnsembleName(named.outcome());
+        }
+    }
+
+    public ClientCounts clients() {
+        return clients;
+    }
+
+    /** Returns the progress of the other servers. It is valid only with Multi-Paxos. */
+    public PeerProgress peers() {
+        return peers;
+    }
+
+    /** Adds the time to read the snapshot and the journal. */
+    public void onLoaded(long nanos) {
+        loads.add(nanos);
+    }
+
+    /** Counts a session that its client has closed now. */
+    public void onSessionClosed() {
+        sessionEnds.add(CLOSED);
+    }
+
+    private void countEnsembleName(ClientNote.EnsembleNamed.Outcome outcome) {
+        switch (outcome) {
+            case RIGHT -> ensembleNamesRight++;
+            case WRONG -> ensembleNamesWrong++;
+            case MISSING -> ensembleNamesMissing++;
+        }
+    }
+
+    /**
+     * Writes the metrics that have labels or quantiles. Any thread may call it.
+     *
+     * @param now monotonic nanoseconds
+     */
+    public void write(MetricsText text, long now) {
+        leaders.forEachDuration((name, durations) -> write(text, name, durations, now));
+        write(text, "snapshottime", snapshots, now);
+        text.begin(MetricNames.of("synod_leader_changes_total"));
+        text.sample("", leaders.changes());
+        write(text, "dbinittime", loads, now);
+        clients.write(text, now);
+        sessionEnds.write(text);
+        connectionEnds.write(text);
+        zabLimits.write(text);
+        memoryRefusals.write(text);
+    }
+
+    private static void write(MetricsText text, String name, Latencies durations, long now) {
+        text.begin(MetricNames.of(name));
+        durations.summary().write(text, MILLISECOND, now, Summary.BASIC);
+    }
+
+    /** Returns all metrics by name. Durations are in milliseconds. */
+    public Map<String, Number> metrics() {
+        Map<String, Number> metrics = new LinkedHashMap<>();
+        leaders.forEachDuration((name, durations) -> durations.putInto(metrics, name));
+        snapshots.putInto(metrics, "snapshottime");
+        loads.putInto(metrics, "dbinittime");
+        clients.putInto(metrics);
+        metrics.put("looking_count", leaders.losses());
+        metrics.put("quit_leading_due_to_disloyal_voter", leaders.disloyalVoters());
+        metrics.put("stale_sessions_expired", expiredSessions);
+        metrics.put("digest_mismatches_count", digestMismatches);
+        metrics.put("ensemble_auth_success", ensembleNamesRight);
+        metrics.put("ensemble_auth_fail", ensembleNamesWrong);
+        metrics.put("ensemble_auth_skip", ensembleNamesMissing);
+        // Always 0: an unrecoverable error ends the process.
+        metrics.put("unrecoverable_error_count", 0);
+        return metrics;
+    }
+}

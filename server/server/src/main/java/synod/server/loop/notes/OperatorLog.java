@@ -1,0 +1,70 @@
+package synod.server.loop.notes;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import synod.kernel.LogLine;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.replica.Status;
+import synod.server.process.RateLimitedLog;
+
+/** Writes the line of each note to the log, within the limit that the line has. For the event loop only. */
+public final class OperatorLog {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+
+    private final LeadershipLog leadership;
+
+    /** One for each class of notes, so that the subjects of clients cannot displace other lines. */
+    private final Map<Class<?>, RateLimitedLog> limits = new HashMap<>();
+
+    /**
+     * @param isAlone true if this server is the whole ensemble
+     * @param disconnectedVoters the other voters to which this server has no connection
+     */
+    public OperatorLog(NodeId self, boolean isAlone, Supplier<List<NodeId>> disconnectedVoters) {
+        this.leadership = new LeadershipLog(self, isAlone, disconnectedVoters);
+    }
+
+    /** Logs a note, unless it is routine. */
+    public void onNote(Note note, long now) {
+        leadership.onNote(note, now);
+        LogLine line = note.logLine();
+        Level level = levelOf(line);
+        if (level == null || !log.isEnabledForLevel(level)) {
+            return;
+        }
+        LogLine.Limit limit = line.limit();
+        long omitted = limit == null ? 0 : limitOf(note, limit).allows(limit.subject(), now);
+        if (omitted >= 0) {
+            boolean isCounted = limit != null && limit.isCounted() && omitted > 0;
+            log.atLevel(level).log("{}{}", line.text(), isCounted ? " (" + omitted + " similar lines omitted)" : "");
+        }
+    }
+
+    private RateLimitedLog limitOf(Note note, LogLine.Limit limit) {
+        return limits.computeIfAbsent(
+                note.getClass(), kind -> new RateLimitedLog(TimeUnit.SECONDS.toNanos(limit.seconds())));
+    }
+
+    private static @Nullable Level levelOf(LogLine line) {
+        return switch (line.level()) {
+            case OFF -> null;
+            case DEBUG -> Level.DEBUG;
+            case INFO -> Level.INFO;
+            case WARN -> Level.WARN;
+            case ERROR -> Level.ERROR;
+        };
+    }
+
+    /** Logs why clients are not served, if they are not. Call it every few seconds. */
+    public void remind(Status status, long now) {
+        leadership.remind(status, now);
+    }
+}

@@ -1,0 +1,148 @@
+package synod.server.loop.notes;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.kernel.Note;
+import synod.replica.log.CloseReason;
+import synod.server.process.RateLimitedLog;
+import synod.server.process.StallHistory;
+import synod.service.zookeeper.ClientNote;
+
+/**
+ * History of sessions: why sessions ended, and why their connections were closed. It keeps the newest {@value #KEPT}
+ * entries of each kind. For the event loop only.
+ */
+public final class SessionHistory {
+    static final int KEPT = 1024;
+
+    private static final Logger log = LoggerFactory.getLogger("synod");
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long LOG_INTERVAL_NANOS = 10_000 * NANOS_PER_MILLI;
+
+    /**
+     * The period before an expiry in which a stall of this server may be the cause, if the exact time of silence is
+     * unknown.
+     */
+    private static final long LOOK_BACK_NANOS = 60_000 * NANOS_PER_MILLI;
+
+    /** Older events come from the journal. They happened when this server may not have been running. */
+    private static final long RECENT_MILLIS = 10_000;
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
+
+    private static final String CLOSED = "closed by the client";
+
+    private record Entry(long wallMillis, long session, String text) {}
+
+    /** The newest entries of one kind. */
+    private static final class Ring {
+        private final @Nullable Entry[] entries = new @Nullable Entry[KEPT];
+        private int next;
+
+        void add(Entry entry) {
+            entries[next] = entry;
+            next = (next + 1) % KEPT;
+        }
+
+        void collect(long session, List<Entry> to) {
+            for (int i = 0; i < KEPT; i++) {
+                Entry entry = entries[(next + i) % KEPT];
+                if (entry != null && entry.session == session) {
+                    to.add(entry);
+                }
+            }
+        }
+    }
+
+    private final StallHistory stalls;
+    private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
+    private final RateLimitedLog noticeLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
+    private final Ring ends = new Ring();
+    private final Ring connections = new Ring();
+
+    public SessionHistory(StallHistory stalls) {
+        this.stalls = stalls;
+    }
+
+    /**
+     * Records a note about a session, and ignores other notes.
+     *
+     * @param now monotonic nanoseconds
+     * @param wallMillis milliseconds since 1970
+     * @param runningFsyncNanos the time since the start of the current fsync; 0 if none is running
+     */
+    public void onNote(Note note, long now, long wallMillis, long runningFsyncNanos) {
+        if (note instanceof ClientNote.SessionSilent silent) {
+            String stall = stalls.within(now, silent.silentMillis() * NANOS_PER_MILLI, runningFsyncNanos);
+            String reason = "no message from the client for " + silent.silentMillis() + " ms (timeout "
+                    + silent.timeoutMillis() + " ms)" + (stall == null ? "" : "; in that time, " + stall);
+            logExpiry(Long.toHexString(silent.session()), reason, now);
+            ends.add(new Entry(wallMillis, silent.session(), "ended by this server: " + reason));
+        } else if (note instanceof ClientNote.SessionExpired expired) {
+            boolean isRecent = Math.abs(wallMillis - expired.atMillis()) < RECENT_MILLIS;
+            String stall = isRecent ? stalls.within(now, LOOK_BACK_NANOS, runningFsyncNanos) : null;
+            ends.add(new Entry(
+                    expired.atMillis(),
+                    expired.session(),
+                    "expired" + (stall == null ? "" : "; in the minute before, " + stall)));
+        } else if (note instanceof ClientNote.SessionClosed closed) {
+            ends.add(new Entry(closed.atMillis(), closed.session(), CLOSED));
+        } else if (note instanceof ClientNote.ConnectionEnded ended) {
+            connections.add(new Entry(wallMillis, ended.session(), text(ended.reason())));
+        }
+    }
+
+    private void logExpiry(String session, String reason, long now) {
+        if (lineLimit.allows(session, now) >= 0) {
+            log.info("session 0x{} expired: {}", session, reason);
+        } else if (noticeLimit.allows("", now) >= 0) {
+            log.info(
+                    "more sessions expire than the log lists. `synod session ID` knows the last {}, and the metric"
+                            + " stale_sessions_expired counts all",
+                    KEPT);
+        }
+    }
+
+    private static String text(@Nullable CloseReason reason) {
+        return reason == null
+                ? "the client or the network closed the connection to this server"
+                : "this server closed the connection: " + reason.text();
+    }
+
+    /** Returns the known events of a session, one per line, oldest first. */
+    public List<String> of(long session) {
+        List<Entry> found = new ArrayList<>();
+        connections.collect(session, found);
+        ends.collect(session, found);
+        found.sort(Comparator.comparingLong(Entry::wallMillis));
+        return found.stream()
+                .map(entry -> TIME.format(Instant.ofEpochMilli(entry.wallMillis)) + "  " + entry.text)
+                .toList();
+    }
+
+    /** Returns the known ends of sessions, newest first. */
+    public List<SessionEnd> ends() {
+        // The leader has two entries for an expiry. The first one has the figures.
+        Map<Long, SessionEnd> found = new LinkedHashMap<>();
+        for (int i = 1; i <= KEPT; i++) {
+            Entry entry = ends.entries[(ends.next + KEPT - i) % KEPT];
+            if (entry != null) {
+                found.put(
+                        entry.session,
+                        new SessionEnd(entry.session, entry.wallMillis, !entry.text.equals(CLOSED), entry.text));
+            }
+        }
+        return List.copyOf(found.values());
+    }
+}

@@ -1,0 +1,313 @@
+package synod.server.peers;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.AttributeKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.kernel.Bytes;
+import synod.kernel.HostPort;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.NodeId;
+import synod.members.ServerLine;
+import synod.replica.wire.quorum.ElectionHello;
+import synod.replica.wire.quorum.ElectionMessage;
+import synod.replica.wire.quorum.NotificationCodec;
+import synod.server.net.Sockets;
+import synod.server.process.Background;
+import synod.server.process.RateLimitedLog;
+
+/**
+ * Connections to the election ports of a ZooKeeper ensemble. Two servers have one connection, which the one with the higher
+ * number opens. The other one only connects to ask for that, and its connection is closed at once.
+ *
+ * <p>Only the newest vote for a server matters. It is sent again over each new connection, so a lost vote does no harm.
+ */
+// Ignore these futures: a failed write or close also closes the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class ElectionLinks {
+    private static final Logger log = LoggerFactory.getLogger("peers");
+    private static final int CONNECT_MILLIS = 5_000;
+    private static final int MAX_GUESTS = 64;
+    private static final long WARNING_NANOS = 10_000_000_000L;
+
+    /** The state belongs to the connection, because a server can lose its data between two connections. */
+    private static final AttributeKey<Peer> PEER = AttributeKey.valueOf("synod.election.peer");
+
+    /** The server at the other end of a connection, as of its last message. */
+    private enum Peer {
+        APACHE,
+        IN_SYNC,
+        NOT_IN_SYNC
+    }
+
+    private final Sockets sockets;
+    private final QuorumLinkSettings settings;
+    private final ElectionEvents events;
+    private final Background names;
+    private final NodeId self;
+    private final PeerGuard guard;
+    private final RateLimitedLog warnings = new RateLimitedLog(WARNING_NANOS);
+
+    /** The addresses of the last servers that have connected and are no members. They may want to join. */
+    private final Map<NodeId, HostPort> guests = new LinkedHashMap<>();
+
+    private final Map<NodeId, Channel> open = new TreeMap<>();
+    private final Map<NodeId, Bytes> lastVotes = new TreeMap<>();
+    private final List<NodeId> connecting = new ArrayList<>();
+    private @Nullable Channel listener;
+    private boolean isStopped;
+
+    public ElectionLinks(Sockets sockets, QuorumLinkSettings settings, ElectionEvents events, Background names) {
+        this.sockets = sockets;
+        this.settings = settings;
+        this.events = events;
+        this.names = names;
+        this.self = settings.own().id();
+        this.guard = new PeerGuard(settings.security(), events::memberHosts);
+    }
+
+    private @Nullable HostPort addressOf(NodeId server) {
+        ServerLine member = events.lineOf(server);
+        return member == null ? guests.get(server) : member.electionAddress();
+    }
+
+    /** Begins to listen. Not for the event loop. */
+    public void start() throws IOException {
+        HostPort address = settings.listen(settings.own().electionAddress());
+        ChannelFuture bound =
+                sockets.listen(address, -1, initializer(null, address)).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException("cannot listen for elections at " + address + ": " + Sockets.reason(bound));
+        }
+        listener = bound.channel();
+    }
+
+    private ChannelInitializer<SocketChannel> initializer(@Nullable NodeId dialled, HostPort address) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(SocketChannel channel) {
+                if (dialled == null) {
+                    guard.accept(channel, PeerGuard.Port.ELECTION);
+                } else {
+                    HostPort own = settings.own().electionAddress();
+                    guard.dial(channel, address, new ElectionHello(self.value(), own.toString()).encoded());
+                }
+                channel.pipeline().addLast(new ElectionConnection(ElectionLinks.this, channel, dialled));
+            }
+        };
+    }
+
+    /** Closes everything for good. Not for the event loop. */
+    public void stop() {
+        Channel listening = listener;
+        if (listening != null) {
+            Sockets.closeAndWait(listening);
+        }
+        sockets.loop()
+                .submit(() -> {
+                    isStopped = true;
+                    closeAll();
+                })
+                .awaitUninterruptibly();
+    }
+
+    public void closeAll() {
+        List.copyOf(open.values()).forEach(Channel::close);
+        open.clear();
+    }
+
+    /** Returns the servers with a connection. */
+    public List<NodeId> linked() {
+        return List.copyOf(open.keySet());
+    }
+
+    /**
+     * Asks another server if it is in sync with a leader, and returns its last answer. Apache ZooKeeper cannot be asked, and
+     * counts as in sync.
+     */
+    public boolean askInSync(NodeId server) {
+        Channel channel = open.get(server);
+        if (channel == null) {
+            connect(server);
+            return false;
+        }
+        Peer peer = channel.attr(PEER).get();
+        if (peer != Peer.APACHE) {
+            sendSyncState(channel, true);
+        }
+        return peer == Peer.APACHE || peer == Peer.IN_SYNC;
+    }
+
+    private void sendSyncState(Channel channel, boolean wantsAnswer) {
+        if (channel.isWritable()) {
+            write(channel, NotificationCodec.encode(new ElectionMessage.SyncState(events.isServing(), wantsAnswer)));
+        }
+    }
+
+    /** Sends a message now, or as soon as there is a connection. Only a vote replaces a waiting message. */
+    public void send(NodeId to, ElectionMessage message) {
+        Bytes frame = NotificationCodec.encode(message);
+        if (message instanceof ElectionMessage.Vote || !lastVotes.containsKey(to)) {
+            lastVotes.put(to, frame);
+        }
+        Channel channel = open.get(to);
+        if (channel == null) {
+            connect(to);
+        } else if (channel.isWritable()) {
+            write(channel, frame);
+        }
+    }
+
+    private static ChannelFuture write(Channel channel, Bytes bytes) {
+        return channel.writeAndFlush(Unpooled.wrappedBuffer(bytes.array(), bytes.offset(), bytes.length()));
+    }
+
+    private void connect(NodeId to) {
+        HostPort address = addressOf(to);
+        if (isStopped || address == null || connecting.contains(to)) {
+            return;
+        }
+        connecting.add(to);
+
+        // Looking up a name can block.
+        names.execute(() -> {
+            Bootstrap bootstrap = new Bootstrap()
+                    .group(sockets.loop())
+                    .channel(sockets.stream())
+                    .option(ChannelOption.TCP_NODELAY, true)
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                    .handler(initializer(to, address));
+            AllAddresses.connect(bootstrap, AllAddresses.of(address), failure -> {
+                if (failure != null) {
+                    onDialFailed(to);
+                }
+            });
+        });
+    }
+
+    /** A connection that this server has opened was closed before it was ready. */
+    void onDialFailed(NodeId peer) {
+        connecting.remove(peer);
+    }
+
+    /** A connection that this server has opened is ready: the hello is written, and the login is complete. */
+    void onDialled(Channel channel, NodeId peer) {
+        connecting.remove(peer);
+        if (peer.compareTo(self) > 0) {
+            // The peer opens the connection that stays.
+            write(channel, Bytes.EMPTY).addListener(ChannelFutureListener.CLOSE);
+            return;
+        }
+        keep(channel, peer);
+    }
+
+    void onFailure(Channel channel, Throwable cause) {
+        guard.onFailure(channel, cause);
+    }
+
+    /** A server has connected. Returns its number if the connection stays. */
+    @Nullable
+    NodeId onHello(Channel channel, ElectionHello hello) {
+        long number = hello.server();
+        NodeId peer = number < 0 || number > NodeId.MAX_VALUE ? null : NodeId.of((int) number);
+        if (peer == null || peer.equals(self) || !remember(peer, hello.address())) {
+            warn("refused a connection to the election port from a server with the number " + number
+                    + ": correct its myid and its server line");
+            channel.close();
+            return null;
+        }
+        if (peer.compareTo(self) < 0) {
+            Channel older = open.remove(peer);
+            if (older != null) {
+                older.close();
+            }
+            channel.close();
+            connect(peer);
+            return null;
+        }
+        keep(channel, peer);
+        return peer;
+    }
+
+    /** Returns false if a server is no member and its address cannot be read. */
+    private boolean remember(NodeId peer, String address) {
+        if (events.lineOf(peer) != null) {
+            return true;
+        }
+        List<String> parts = ServerLine.splitOutsideBrackets(address);
+        try {
+            guests.put(peer, new HostPort(parts.get(0), Integer.parseInt(parts.get(parts.size() - 1))));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+        if (guests.size() > MAX_GUESTS) {
+            NodeId oldest = guests.keySet().iterator().next();
+            guests.remove(oldest);
+            lastVotes.remove(oldest);
+            Channel channel = open.remove(oldest);
+            if (channel != null) {
+                channel.close();
+            }
+        }
+        return true;
+    }
+
+    private void warn(String line) {
+        if (warnings.allows("election", System.nanoTime()) >= 0) {
+            log.warn("{}", line);
+        }
+    }
+
+    private void keep(Channel channel, NodeId peer) {
+        if (isStopped) {
+            channel.close();
+            return;
+        }
+        Channel older = open.put(peer, channel);
+        if (older != null) {
+            older.close();
+        }
+        Bytes vote = lastVotes.get(peer);
+        if (vote != null) {
+            write(channel, vote);
+        }
+    }
+
+    void onClosed(Channel channel, NodeId peer) {
+        open.remove(peer, channel);
+    }
+
+    void onFrame(Channel channel, NodeId from, Bytes frame) {
+        try {
+            ElectionMessage message = NotificationCodec.decode(frame);
+            if (message instanceof ElectionMessage.SyncState sync) {
+                channel.attr(PEER).set(sync.isInSync() ? Peer.IN_SYNC : Peer.NOT_IN_SYNC);
+                if (sync.wantsAnswer()) {
+                    sendSyncState(channel, false);
+                }
+                return;
+            }
+            if (message instanceof ElectionMessage.Vote vote) {
+                // An earlier answer is out of date if the server votes again.
+                channel.attr(PEER).set(vote.tag() == null ? Peer.APACHE : Peer.NOT_IN_SYNC);
+            }
+            events.onElectionMessage(from, message);
+        } catch (MalformedBytesException e) {
+            warn("ignored a message from server " + from.value() + " to the election port: " + e.getMessage());
+        }
+    }
+}

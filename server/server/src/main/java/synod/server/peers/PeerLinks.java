@@ -1,0 +1,564 @@
+package synod.server.peers;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.SocketChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
+import synod.kernel.HostPort;
+import synod.kernel.LevelRange;
+import synod.kernel.Member;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.replica.wire.peer.PeerHello;
+import synod.replica.wire.peer.PeerMessage;
+import synod.server.net.Sockets;
+import synod.server.process.RateLimitedLog;
+
+/**
+ * Connections of this server to the other servers, one for each pair. The server with the higher number dials. The other one
+ * accepts, and dials only if there is no connection for some seconds. A new connection replaces the old one of the pair,
+ * which is then broken. But a second process with the number of a running one is refused.
+ *
+ * <p>A server that is no member can connect too: it waits to be added, or has to learn that it was removed.
+ *
+ * <p>A message to a peer without a connection is dropped. The protocol repeats important messages. If a peer does not
+ * read its messages, this server closes the connection, and the peer starts again with a new one.
+ *
+ * <p>Only the event loop may call these methods, except {@link #start} and {@link #stop}.
+ */
+// Ignore these futures: a failed write or close also closes the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class PeerLinks implements ServerLinks {
+    private static final Logger log = LoggerFactory.getLogger("peers");
+    private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
+    private static final int CONNECT_MILLIS = 1_000;
+    private static final int MAX_UNIDENTIFIED = 64;
+    private static final int MAX_GUESTS = 64;
+    private static final int LOWER_DIALS_MILLIS = 1_000;
+
+    /** A connected process keeps its server number until it is silent for this time. */
+    private static final long SILENT_NANOS = 3_000_000_000L;
+
+    /** State of the connection to one peer. */
+    private static final class Link {
+        /** Null for a server that is no member. */
+        @Nullable
+        HostPort address;
+
+        @Nullable
+        PeerConnection connection;
+
+        /** The feature levels that the peer supported when it connected last. */
+        LevelRange supported = FeatureLevel.SUPPORTED;
+
+        final RedialDelay delay = new RedialDelay();
+        long openSince;
+        long incarnation;
+
+        Link(@Nullable HostPort address) {
+            this.address = address;
+        }
+    }
+
+    private final Sockets sockets;
+    private final PeerSettings settings;
+    private final List<NodeId> voters;
+    private final int quorums;
+    private final LongSupplier ensembleId;
+    private final IntSupplier featureLevel;
+    private final PeerEvents events;
+    private final Executor background;
+    private final StartHistory starts;
+    private final PeerBuffers buffers;
+    private final PeerGuard guard;
+    private final SortedMap<NodeId, Link> links = new TreeMap<>();
+    private final RateLimitedLog lineLimit = new RateLimitedLog(LOG_INTERVAL_NANOS);
+    private final long incarnation = ThreadLocalRandom.current().nextLong() | 1;
+    private final MessageEncoder encoder = new MessageEncoder();
+    private List<PeerConnection> unflushed = new ArrayList<>();
+    private List<PeerConnection> flushing = new ArrayList<>();
+    private int unidentified;
+    private boolean isStopped;
+    private @Nullable Channel listener;
+
+    /**
+     * @param configured the members of the configuration; until an ensemble is formed, a peer with other voters is refused
+     * @param ensembleId supplies the id of this server's ensemble, or 0 if it is unknown
+     * @param featureLevel supplies the feature level of this server's state, or 0 if it has none yet
+     * @param background runs work that may block, such as name lookups
+     */
+    public PeerLinks(
+            Sockets sockets,
+            PeerSettings settings,
+            Membership configured,
+            LongSupplier ensembleId,
+            IntSupplier featureLevel,
+            PeerEvents events,
+            Executor background,
+            StartHistory starts) {
+        this.starts = starts;
+        this.sockets = sockets;
+        this.settings = settings;
+        this.buffers = new PeerBuffers(settings.maxQueuedBytes(), this::onBuffersFull);
+        this.guard = new PeerGuard(settings.security(), this::memberHosts);
+        this.voters = configured.voters().stream().map(Member::id).toList();
+        this.quorums = PeerHello.checksum(configured.quorums());
+        this.ensembleId = ensembleId;
+        this.featureLevel = featureLevel;
+        this.events = events;
+        this.background = background;
+        settings.peers().forEach((peer, address) -> links.put(peer, new Link(address)));
+    }
+
+    /**
+     * Starts to listen and to dial. Not for the event loop.
+     *
+     * @return the port on which this server listens
+     * @throws IOException if the address is in use or does not belong to this machine
+     */
+    public int start() throws IOException {
+        var bound = sockets.listen(settings.listen(), -1, new Acceptor()).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "cannot listen for peers at " + settings.listen() + ": " + Sockets.reason(bound), bound.cause());
+        }
+        listener = bound.channel();
+        sockets.loop().execute(() -> links.forEach(this::begin));
+        return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    }
+
+    /** Closes the listener and all connections. Not for the event loop. */
+    public void stop() {
+        Channel open = listener;
+        if (open != null) {
+            Sockets.closeAndWait(open);
+        }
+        sockets.loop()
+                .submit(() -> {
+                    isStopped = true;
+                    closeAll();
+                })
+                .awaitUninterruptibly();
+    }
+
+    /** Closes all connections. They are opened again unless {@link #stop} was called. */
+    @Override
+    public void closeAll() {
+        for (Link link : links.values()) {
+            PeerConnection connection = link.connection;
+            if (connection != null) {
+                connection.channel().close();
+            }
+        }
+    }
+
+    /** Closes the connection to a peer. It is opened again. */
+    public void close(NodeId peer) {
+        Link link = links.get(peer);
+        PeerConnection connection = link == null ? null : link.connection;
+        if (connection != null) {
+            connection.channel().close();
+        }
+    }
+
+    /**
+     * Sets the addresses of the other members. Connections to other servers stay, until these close them.
+     *
+     * @param members the addresses of all other servers, voters and observers
+     */
+    public void setMembers(SortedMap<NodeId, HostPort> members) {
+        links.forEach((peer, link) -> link.address = members.get(peer));
+        links.values().removeIf(link -> link.address == null && link.connection == null);
+        members.forEach((peer, address) -> {
+            if (!links.containsKey(peer)) {
+                Link link = new Link(address);
+                links.put(peer, link);
+                begin(peer, link);
+            }
+        });
+    }
+
+    /** Dials a peer, or gives it time to dial. */
+    private void begin(NodeId peer, Link link) {
+        if (isDialledByUs(peer)) {
+            dial(peer, link);
+        } else {
+            sockets.loop().schedule(() -> dial(peer, link), LOWER_DIALS_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private boolean isDialledByUs(NodeId peer) {
+        return settings.self().compareTo(peer) > 0;
+    }
+
+    /** Returns true if the lower server of a pair has dialled although there is a connection. */
+    boolean isSurplus(NodeId peer, PeerConnection connection) {
+        Link link = links.get(peer);
+        return link != null && link.connection != null && connection.isDialled() != isDialledByUs(peer);
+    }
+
+    /** Adds a message to the next flush. Drops it if there is no connection. */
+    public void send(NodeId to, PeerMessage message) {
+        Link link = links.get(to);
+        PeerConnection connection = link == null ? null : link.connection;
+        if (connection == null) {
+            return;
+        }
+        encoder.send(message, connection);
+    }
+
+    private void onBuffersFull(PeerConnection connection, String reaction) {
+        String limit = ". The buffers for all servers hold {} MB; a larger -Xmx raises this limit";
+        warn(reaction + connection.peer(), reaction + limit, connection, settings.maxQueuedBytes() / 1_000_000);
+    }
+
+    /** Sends the messages of this turn, with one system call for each peer. */
+    @Override
+    public void flush() {
+        if (unflushed.isEmpty()) {
+            return;
+        }
+        List<PeerConnection> now = unflushed;
+        unflushed = flushing;
+        flushing = now;
+        for (PeerConnection connection : now) {
+            connection.flush();
+        }
+        now.clear();
+        encoder.release();
+    }
+
+    /** Calls {@code visitor} with every connected peer and the feature levels it supports, in order of their numbers. */
+    public void forEachLinked(BiConsumer<NodeId, LevelRange> visitor) {
+        links.forEach((peer, link) -> {
+            if (link.connection != null) {
+                visitor.accept(peer, link.supported);
+            }
+        });
+    }
+
+    /** Returns the members without a connection, in order of their numbers. */
+    public List<NodeId> missing() {
+        List<NodeId> missing = new ArrayList<>();
+        links.forEach((peer, link) -> {
+            if (link.connection == null && link.address != null) {
+                missing.add(peer);
+            }
+        });
+        return missing;
+    }
+
+    private List<String> memberHosts() {
+        return links.values().stream()
+                .flatMap(link -> Stream.ofNullable(link.address))
+                .map(HostPort::host)
+                .toList();
+    }
+
+    private final class Acceptor extends ChannelInitializer<SocketChannel> {
+        @Override
+        protected void initChannel(SocketChannel channel) {
+            if (unidentified >= MAX_UNIDENTIFIED) {
+                warn(
+                        "unidentified",
+                        "refused a connection from {}: {} others have not identified themselves yet",
+                        channel,
+                        unidentified);
+                channel.close();
+                return;
+            }
+            unidentified++;
+            PeerSocket.configure(channel, sockets);
+            guard.accept(channel, PeerGuard.Port.PEER);
+            channel.pipeline().addLast(new PeerConnection(PeerLinks.this, channel, null));
+        }
+    }
+
+    private void dial(NodeId peer, Link link) {
+        HostPort named = link.address;
+        if (isStopped || link.connection != null || named == null) {
+            return;
+        }
+        // A name lookup can take seconds and must not block the event loop.
+        background.execute(() -> {
+            List<InetSocketAddress> addresses = AllAddresses.of(named);
+            sockets.loop().execute(() -> dial(peer, link, named, addresses));
+        });
+    }
+
+    private void dial(NodeId peer, Link link, HostPort named, List<InetSocketAddress> addresses) {
+        if (isStopped || link.connection != null) {
+            return;
+        }
+        if (addresses.isEmpty()) {
+            warn("name of " + peer, "cannot resolve the host name of server {}: {}. Trying again", peer.value(), named);
+            dialLater(peer, link);
+            return;
+        }
+        Bootstrap bootstrap = new Bootstrap()
+                .group(sockets.loop())
+                .channel(sockets.stream())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .handler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        PeerSocket.configure(channel, sockets);
+                        guard.dial(channel, named, Bytes.EMPTY);
+                        channel.pipeline().addLast(new PeerConnection(PeerLinks.this, channel, peer));
+                    }
+                });
+        AllAddresses.connect(bootstrap, addresses, failure -> {
+            if (failure != null) {
+                log.debug("cannot connect to server {} at {} yet", peer.value(), addresses, failure);
+                dialLater(peer, link);
+            }
+        });
+    }
+
+    private void dialLater(NodeId peer, Link link) {
+        if (!isStopped) {
+            long millis = link.delay.nextMillis(ThreadLocalRandom.current());
+            sockets.loop().schedule(() -> dial(peer, link), millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Returns true if a certificate or principal is of another host, such as a client's. A joining server has no line yet. */
+    boolean isStranger(PeerHello said, PeerConnection connection) {
+        String objection = connection.isDialled() ? null : guard.objectionToHost(connection.channel());
+        if (objection == null || events.isJoining(said.from())) {
+            return false;
+        }
+        warn("host " + objection, "exchanging no messages with the server at {}: {}", connection, objection);
+        return true;
+    }
+
+    /** Returns true if a server with this number takes part in the ensemble, or is being added. */
+    boolean isExpected(NodeId peer) {
+        Link link = links.get(peer);
+        return (link != null && link.address != null) || events.isJoining(peer);
+    }
+
+    /** Returns the reason to refuse a peer, as the end of a log line, or null. */
+    @Nullable
+    String objection(PeerHello said, PeerConnection connection) {
+        NodeId self = settings.self();
+        NodeId expected = connection.peer();
+        int level = featureLevel.getAsInt();
+        if (!said.supported().supports(level)) {
+            return "supports feature level " + said.supported() + ", and the ensemble has level " + level
+                    + ": install the release of this server there";
+        }
+        if (!FeatureLevel.SUPPORTED.supports(said.level())) {
+            return "has feature level " + said.level() + ", and this server supports " + FeatureLevel.SUPPORTED
+                    + ": install the release of that server here";
+        }
+        if (said.from().equals(self)) {
+            return "has the number of this server, " + self.value() + ": correct the myid of one of the two";
+        }
+        if (!said.to().equals(self)) {
+            return "expects server " + said.to().value() + ", but this is server " + self.value()
+                    + ": correct the server lines or the myid of one of the two";
+        }
+        if (expected != null && !expected.equals(said.from())) {
+            return "is server " + said.from().value() + ", but the line server." + expected.value()
+                    + " has its address: correct this line or a myid";
+        }
+        long linked = linkedIncarnation(said.from());
+        if (linked != 0 && linked != said.incarnation()) {
+            return "has the number " + said.from().value()
+                    + " of a server that is connected already: stop one of the two, or correct its myid";
+        }
+        if (said.linked() != 0 && said.linked() != incarnation) {
+            return "is connected to another server with the number " + self.value()
+                    + ": stop one of the two, or correct its myid";
+        }
+        long own = ensembleId.getAsLong();
+        if (own == 0 && said.ensembleId() == 0) {
+            return objectionToForm(said);
+        }
+        if (own != 0 && said.ensembleId() != 0 && own != said.ensembleId()) {
+            return "belongs to another ensemble (" + Long.toHexString(said.ensembleId()) + ", not "
+                    + Long.toHexString(own) + "): correct the dataDir of one of the two";
+        }
+        if (!connection.isMuted() && !starts.check(said.from(), said.known())) {
+            return "knows a start that is missing in the data folder of this server";
+        }
+        if (!links.containsKey(said.from()) && guests() >= MAX_GUESTS) {
+            return "is no member, and " + MAX_GUESTS + " other servers without membership are connected";
+        }
+        return null;
+    }
+
+    /** Two servers form an ensemble only with the same voters and quorums. */
+    private @Nullable String objectionToForm(PeerHello said) {
+        if (!links.containsKey(said.from())) {
+            return "is server " + said.from().value()
+                    + ", which has no server line here: use the same server lines on all servers";
+        }
+        if (!said.voters().equals(voters)) {
+            return "has the voters " + numbers(said.voters()) + ", and this server has the voters " + numbers(voters)
+                    + ": use the same server lines on both";
+        }
+        return said.quorums() == quorums ? null : "has other group or weight lines: use the same lines on both servers";
+    }
+
+    private long guests() {
+        return links.values().stream().filter(link -> link.address == null).count();
+    }
+
+    private static String numbers(List<NodeId> nodes) {
+        return nodes.stream().map(node -> Integer.toString(node.value())).collect(Collectors.joining(", "));
+    }
+
+    /** Returns the greeting of this server to a peer. */
+    PeerHello hello(NodeId to, boolean isMuted) {
+        return new PeerHello(
+                FeatureLevel.SUPPORTED,
+                featureLevel.getAsInt(),
+                ensembleId.getAsLong(),
+                settings.self(),
+                to,
+                voters,
+                quorums,
+                incarnation,
+                linkedIncarnation(to),
+                isMuted ? PeerHello.Start.NONE : starts.own(),
+                starts.of(to));
+    }
+
+    void onRefused(PeerConnection connection, PeerHello said, String objection) {
+        warn("refused " + said.from(), "refused a connection from the server at {}: it {}", connection, objection);
+    }
+
+    void onOpen(PeerConnection connection, PeerHello said) {
+        if (isStopped) {
+            connection.channel().close();
+        }
+        NodeId peer = said.from();
+        if (!connection.isDialled()) {
+            unidentified--;
+        }
+        Link link = links.computeIfAbsent(peer, guest -> new Link(null));
+        PeerConnection older = link.connection;
+        if (older != null) {
+            older.drop();
+            events.onLinkDown(peer);
+        }
+        link.connection = connection;
+        link.supported = said.supported();
+        link.incarnation = said.incarnation();
+        link.openSince = System.nanoTime();
+        log.debug("connected to server {} at {}", peer.value(), connection);
+        events.onLinkUp(peer, said.supported());
+    }
+
+    /** Returns the incarnation of the process from which this server gets messages under a number; 0 for none. */
+    private long linkedIncarnation(NodeId peer) {
+        Link link = links.get(peer);
+        if (link == null || link.connection == null) {
+            return 0;
+        }
+        return System.nanoTime() - link.connection.heardAtNanos() < SILENT_NANOS ? link.incarnation : 0;
+    }
+
+    void onClosed(PeerConnection connection) {
+        NodeId peer = connection.peer();
+        if (peer == null) {
+            unidentified--;
+            return;
+        }
+        Link link = links.get(peer);
+        if (link == null) {
+            return;
+        }
+        if (link.connection == connection) {
+            link.connection = null;
+            link.delay.onLinkClosed(System.nanoTime() - link.openSince, connection.hasReceivedMessages());
+            events.onLinkDown(peer);
+        }
+        if (link.connection != null) {
+            return;
+        }
+        if (link.address == null) {
+            links.remove(peer);
+        } else if (connection.isDialled()) {
+            dialLater(peer, link);
+        } else {
+            begin(peer, link);
+        }
+    }
+
+    void onTlsFailure(PeerConnection connection, String reason) {
+        NodeId peer = connection.peer();
+        warn(
+                "tls " + (peer == null ? reason : peer),
+                "TLS handshake with the server at {} failed: {}. Check the ssl.quorum keys of both servers",
+                connection,
+                reason);
+    }
+
+    /** Logs that a peer uses TLS and this server does not. */
+    void onUnexpectedTls(PeerConnection connection) {
+        warn(
+                "unexpected tls",
+                "closed a connection from {} to the peer port: it uses TLS, and server {} does not. Set sslQuorum to"
+                        + " the same value on all servers, or portUnification=true during the change",
+                connection,
+                settings.self().value());
+    }
+
+    void onMalformed(PeerConnection connection, String reason) {
+        warn("malformed", "closed a connection from {} to the peer port: {}", connection, reason);
+    }
+
+    void onFailure(PeerConnection connection, Throwable cause) {
+        log.warn("closed the connection to the server at {} after an unexpected error", connection, cause);
+    }
+
+    private void warn(String subject, String line, Object first, Object second) {
+        long omitted = lineLimit.allows(subject, System.nanoTime());
+        if (omitted >= 0) {
+            log.warn(line + (omitted > 0 ? " (" + omitted + " similar lines omitted)" : ""), first, second);
+        }
+    }
+
+    void flushLater(PeerConnection connection) {
+        unflushed.add(connection);
+    }
+
+    PeerSettings settings() {
+        return settings;
+    }
+
+    public PeerBuffers buffers() {
+        return buffers;
+    }
+
+    StartHistory starts() {
+        return starts;
+    }
+
+    PeerEvents events() {
+        return events;
+    }
+}

@@ -1,0 +1,186 @@
+package synod.server.peers;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.kernel.NodeId;
+import synod.replica.log.UnusableStateException;
+import synod.replica.wire.peer.PeerHello.Start;
+import synod.server.files.DurableFile;
+import synod.server.process.ExitCode;
+import synod.server.process.FatalExit;
+
+/**
+ * Detects an old copy of this server's data folder. The folder lists the starts of its server, and each peer stores the last one
+ * that it has seen. If a peer knows a start that the list lacks, the folder has also lost promises, and the server stops.
+ *
+ * <p>Each number is higher than the previous one by a random step. So an old copy cannot catch up by starting several times.
+ * {@code docs/decisions/0003-voters-recover-before-they-vote.md} lists the cases that this does not detect.
+ *
+ * <p>Each file is a sequence of 64-bit numbers, and the last one is a checksum. After the constructor, only the event loop may
+ * call the methods.
+ */
+public final class StartHistory {
+    static final int MAX_STARTS = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger("disk");
+    private static final int MAX_PEERS = 1_000;
+    private static final int PEER_NUMBERS = 3;
+
+    private final Path ownFile;
+    private final Path peersFile;
+
+    /** Exists after a detection. The peer that has revealed the copy may be down at the next start. */
+    private final Path oldCopyFile;
+
+    private final Executor background;
+    private final FatalExit fatalExit;
+
+    /** The number of the folder, followed by its starts, oldest first. Empty if no start was ever written. */
+    private final List<Long> own;
+
+    private final Map<NodeId, Start> peers = new LinkedHashMap<>();
+
+    /**
+     * Records a start, and waits for the disk.
+     *
+     * @param file the list of starts. It belongs next to the journal, because the journal contains the promises
+     * @throws UnusableStateException if the folder is known to be an old copy
+     */
+    public StartHistory(Path file, Executor background, FatalExit fatalExit) {
+        this.ownFile = file;
+        this.peersFile = file.resolveSibling(file.getFileName() + "-of-peers");
+        this.oldCopyFile = file.resolveSibling(file.getFileName() + "-of-old-copy");
+        this.background = background;
+        this.fatalExit = fatalExit;
+        if (Files.exists(oldCopyFile)) {
+            throw new UnusableStateException(refusal("another server"));
+        }
+        List<Long> before = read(ownFile);
+        List<Long> after = withStart(before);
+        // Peers must learn only of starts that are on the disk. With a full disk, this start counts as the previous
+        // one.
+        this.own = write(ownFile, after) ? after : before;
+        List<Long> known = read(peersFile);
+        for (int i = 0; i + PEER_NUMBERS <= known.size(); i += PEER_NUMBERS) {
+            peers.put(NodeId.of(known.get(i).intValue()), new Start(known.get(i + 1), known.get(i + 2)));
+        }
+    }
+
+    private static List<Long> withStart(List<Long> before) {
+        SecureRandom random = new SecureRandom();
+        List<Long> after = new ArrayList<>(before.isEmpty() ? List.of(random.nextLong() | 1, 0L) : before);
+        after.add(after.get(after.size() - 1) + 1 + random.nextInt(Integer.MAX_VALUE));
+        if (after.size() > 1 + MAX_STARTS) {
+            after.remove(1);
+        }
+        return after;
+    }
+
+    /** Returns the present start of this server. */
+    Start own() {
+        return own.isEmpty() ? Start.NONE : new Start(own.get(0), own.get(own.size() - 1));
+    }
+
+    /** Returns the last known start of a peer. */
+    Start of(NodeId peer) {
+        return peers.getOrDefault(peer, Start.NONE);
+    }
+
+    /** Stores the start of a peer that has accepted this server. */
+    void remember(NodeId peer, Start start) {
+        if (start.equals(of(peer))) {
+            return;
+        }
+        peers.remove(peer);
+        peers.put(peer, start);
+        if (peers.size() > MAX_PEERS) {
+            peers.remove(peers.keySet().iterator().next());
+        }
+        List<Long> numbers = new ArrayList<>();
+        peers.forEach((id, last) -> numbers.addAll(List.of((long) id.value(), last.folder(), last.number())));
+        background.execute(() -> write(peersFile, numbers));
+    }
+
+    /** Returns true if the folder agrees with the start that a peer knows. Otherwise it ends the process. */
+    boolean check(NodeId peer, Start known) {
+        // A new folder has another number, and recovers its promises before it votes.
+        if (own.isEmpty()
+                || known.folder() != own.get(0)
+                || known.number() < own.get(1)
+                || own.subList(1, own.size()).contains(known.number())) {
+            return true;
+        }
+        try {
+            if (!Files.exists(oldCopyFile)) {
+                Files.move(ownFile, oldCopyFile, StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.sync(ownFile.resolveSibling("."));
+            }
+        } catch (IOException e) {
+            log.warn("cannot write {}", oldCopyFile, e);
+        }
+        fatalExit.stop(ExitCode.DATA_FOLDER, refusal("server " + peer.value()), null);
+        return false;
+    }
+
+    private String refusal(String witness) {
+        return "the folder " + ownFile.getParent() + " is an old copy: " + witness
+                + " knows a later start of this server."
+                + " The copy lacks promises and writes, and must not vote. Start the server with the newer folder. If that is"
+                + " lost, move this one away: a server with an empty folder copies the data from the others";
+    }
+
+    /** Returns no numbers if the file is missing or damaged. Detection then begins again with this start. */
+    private static List<Long> read(Path file) {
+        try {
+            if (!Files.exists(file)) {
+                return List.of();
+            }
+            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+            int length = bytes.capacity() - Long.BYTES;
+            if (length <= 0 || length % Long.BYTES != 0 || bytes.getLong(length) != checksum(bytes, length)) {
+                log.warn("ignored {}, because it is damaged: the server writes it again", file);
+                return List.of();
+            }
+            List<Long> numbers = new ArrayList<>();
+            while (bytes.position() < length) {
+                numbers.add(bytes.getLong());
+            }
+            return numbers;
+        } catch (IOException e) {
+            log.warn("cannot read {}: the server writes it again", file, e);
+            return List.of();
+        }
+    }
+
+    private static long checksum(ByteBuffer bytes, int length) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes.slice(0, length));
+        return checksum.getValue();
+    }
+
+    /** Returns true if the numbers are durable. */
+    private boolean write(Path file, List<Long> numbers) {
+        ByteBuffer bytes = ByteBuffer.allocate((numbers.size() + 1) * Long.BYTES);
+        numbers.forEach(bytes::putLong);
+        bytes.putLong(checksum(bytes, bytes.position()));
+        try {
+            DurableFile.of(file).replace(bytes.array());
+            return true;
+        } catch (IOException e) {
+            log.warn("cannot write {}: {}. An old copy of a data folder may stay undetected", file, e.toString());
+            return false;
+        }
+    }
+}

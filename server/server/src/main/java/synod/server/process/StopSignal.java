@@ -1,0 +1,35 @@
+package synod.server.process;
+
+/** Reaction to SIGTERM and SIGINT. */
+public final class StopSignal {
+    private StopSignal() {}
+
+    /**
+     * Runs {@code stop} when the process receives a signal to end. The process then ends with code 0; Java itself would
+     * use another code.
+     */
+    public static void onStop(Runnable stop) {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> {
+                            stop.run();
+                            Runtime.getRuntime().halt(ExitCode.CLEAN.code());
+                        },
+                        "synod-stop"));
+    }
+
+    /** Blocks the calling thread until the process ends. */
+    public static void waitForever() {
+        Object never = new Object();
+        synchronized (never) {
+            while (true) {
+                try {
+                    never.wait();
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    return;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package synod.server.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import synod.kernel.NodeId;
+import synod.replica.log.UnusableStateException;
+import synod.replica.wire.peer.PeerHello.Start;
+
+final class StartHistoryTest {
+    private static final NodeId PEER = NodeId.of(2);
+
+    @TempDir
+    private Path folder;
+
+    private final List<String> stops = new ArrayList<>();
+
+    private Path file() {
+        return folder.resolve("starts");
+    }
+
+    private StartHistory start() {
+        return new StartHistory(file(), Runnable::run, (code, line, cause) -> stops.add(code + ": " + line));
+    }
+
+    @Test
+    void oldCopyIsFoundAfterSeveralStartsAndStaysRefused() throws IOException {
+        start();
+        byte[] copy = Files.readAllBytes(file());
+        Start later = start().own();
+        Files.write(file(), copy);
+        start();
+        start();
+
+        assertThat(start().check(PEER, later)).isFalse();
+
+        assertThat(stops).singleElement().asString().contains("DATA_FOLDER", "old copy: server 2", "empty folder");
+        assertThatThrownBy(this::start).isInstanceOf(UnusableStateException.class);
+    }
+
+    @Test
+    void peerMayKnowEarlierStartOrOtherFolder() throws IOException {
+        Start ofLostDisk = start().own();
+        Files.delete(file());
+        Start first = start().own();
+        StartHistory present = start();
+        for (Start known : List.of(Start.NONE, ofLostDisk, first, present.own())) {
+            assertThat(present.check(PEER, known)).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void peerMayKnowStartThatIsNoLongerListed() throws IOException {
+        Start first = start().own();
+        for (int i = 0; i < StartHistory.MAX_STARTS; i++) {
+            start();
+        }
+        assertThat(start().check(PEER, first)).isTrue();
+        assertThat(Files.size(file())).isEqualTo((StartHistory.MAX_STARTS + 2L) * Long.BYTES);
+    }
+
+    @Test
+    void startsOfPeersSurviveRestart() {
+        start().remember(PEER, new Start(5, 6));
+        assertThat(start().of(PEER)).isEqualTo(new Start(5, 6));
+    }
+
+    @Test
+    void damagedListDoesNotStopServer() throws IOException {
+        Start first = start().own();
+        byte[] bytes = Files.readAllBytes(file());
+        bytes[bytes.length - Long.BYTES - 1] ^= 1;
+        Files.write(file(), bytes);
+        assertThat(start().check(PEER, first)).isTrue();
+    }
+
+    @Test
+    void peersLearnNoStartThatCannotBeWritten() throws IOException {
+        Start first = start().own();
+        Files.createDirectory(folder.resolve("starts.new"));
+        assertThat(start().own()).isEqualTo(first);
+    }
+}
