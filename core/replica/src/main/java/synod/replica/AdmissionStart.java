@@ -6,8 +6,8 @@ import synod.replica.log.OutgoingBatches;
 import synod.service.flow.Admission;
 import synod.service.flow.FlowHost;
 import synod.service.flow.RequestGate;
-import synod.service.zookeeper.ZooKeeperClients;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.ZooKeeperState;
 
 /** Creates the admission of requests for one run of a server. */
 interface AdmissionStart {

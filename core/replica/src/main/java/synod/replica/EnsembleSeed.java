@@ -4,7 +4,7 @@ import synod.journal.Disk;
 import synod.journal.DiskFile;
 import synod.kernel.Bytes;
 import synod.replica.snapshot.SnapshotHeader;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.snapshot.SnapshotFile;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;

@@ -27,8 +27,8 @@ import synod.replica.log.OutgoingBatches;
 import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.wire.peer.RecordCodec;
-import synod.service.zookeeper.ChangeTracer;
 import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.commands.ChangeTracer;
 import synod.service.zookeeper.tree.Tree;
 import synod.snapshot.SnapshotFile;
 

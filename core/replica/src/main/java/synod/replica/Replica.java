@@ -34,8 +34,8 @@ import synod.replica.wire.quorum.ElectionMessage;
 import synod.service.flow.Admission;
 import synod.service.flow.RequestGate;
 import synod.service.mirror.tasks.MirrorTasks;
-import synod.service.zookeeper.ZooKeeperClients;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.ZooKeeperState;
 
 /**
  * One server without its threads, sockets and files. A batch of inputs begins with {@link #advance} and ends with {@link

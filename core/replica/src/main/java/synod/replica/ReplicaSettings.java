@@ -11,7 +11,7 @@ import synod.replica.log.UpgradeSettings;
 import synod.replica.members.MemberSettings;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.wire.quorum.ProtocolSwitch;
-import synod.service.flow.FlowSettings;
+import synod.service.flow.load.FlowSettings;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.zab.ZabMembers;
 

@@ -11,7 +11,7 @@ import synod.replica.paxos.PaxosLog;
 import synod.replica.paxos.PaxosLogLoader;
 import synod.replica.snapshot.StateLoader;
 import synod.service.zookeeper.ReadMode;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.snapshot.SnapshotInfo;
 

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 import synod.replica.log.ProposalSizes;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientView;
-import synod.service.zookeeper.DigestHistory;
-import synod.service.zookeeper.ZooKeeperClients;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.DigestHistory;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.SessionTimers;
-import synod.service.zookeeper.tree.Watches;
+import synod.service.zookeeper.watch.Watches;
 import synod.tree.Identity;
 
 /**

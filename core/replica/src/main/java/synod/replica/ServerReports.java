@@ -7,7 +7,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.log.OrderedLog;
 import synod.replica.wire.peer.PeerMessage;
-import synod.service.zookeeper.ZooKeeperClients;
+import synod.service.zookeeper.clients.ZooKeeperClients;
 
 /**
  * The reports of all servers about their disks. A leader whose disk is almost full, or much slower than those of the other

@@ -27,13 +27,13 @@ import synod.service.mirror.tasks.MirrorPort;
 import synod.service.mirror.tasks.MirrorTasks;
 import synod.service.outcomes.RegistryService;
 import synod.service.outcomes.state.OutcomeRegistry;
-import synod.service.zookeeper.ServiceCalls;
-import synod.service.zookeeper.StateMemory;
-import synod.service.zookeeper.ZooKeeperClients;
-import synod.service.zookeeper.ZooKeeperCommands;
-import synod.service.zookeeper.ZooKeeperService;
 import synod.service.zookeeper.ZooKeeperSettings;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.clients.ServiceCalls;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.clients.ZooKeeperService;
+import synod.service.zookeeper.commands.StateMemory;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Tree;
 
 /**

@@ -8,7 +8,7 @@ import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
 import synod.replica.log.ServingMode;
 import synod.service.zookeeper.SessionRules;
-import synod.service.zookeeper.ZooKeeperClients;
+import synod.service.zookeeper.clients.ZooKeeperClients;
 
 /**
  * Decides which clients this server serves. It serves all when there is a leader and the state is as new as the ensemble's

@@ -5,8 +5,8 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OrderedLog;
-import synod.service.zookeeper.ZooKeeperClients;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.ZooKeeperState;
 
 /**
  * The status of a server at one moment.

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import synod.kernel.Bytes;
 import synod.kernel.DataRoom;
 import synod.service.locks.state.LockFences;
-import synod.service.zookeeper.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
 
 /** Shows the state of named locks as znodes below {@code /synod/fences}. */
 final class ZnodeFences implements LockFences {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.Membership;
 import synod.service.flow.Admission;
-import synod.service.flow.FlowSettings;
+import synod.service.flow.load.FlowSettings;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.wire.zookeeper.OpCode;

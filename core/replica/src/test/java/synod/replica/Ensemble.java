@@ -21,7 +21,7 @@ import synod.replica.log.CloseReason;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.peer.PeerCodec;
 import synod.replica.wire.peer.PeerMessage;
-import synod.service.flow.FlowSettings;
+import synod.service.flow.load.FlowSettings;
 import synod.service.zookeeper.SaslStep;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.snapshot.SnapshotInfo;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
-import synod.service.flow.OverloadStep;
+import synod.service.flow.load.OverloadStep;
 import synod.wire.zookeeper.OpCode;
 
 /** The clients that the overload steps apply to. All clients here have the same address. */

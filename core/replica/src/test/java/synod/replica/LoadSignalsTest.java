@@ -6,8 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.replica.snapshot.SnapshotNote;
 import synod.service.flow.AdmissionNote;
-import synod.service.flow.LoadSignal;
-import synod.service.flow.OverloadStep;
+import synod.service.flow.load.LoadSignal;
+import synod.service.flow.load.OverloadStep;
 import synod.wire.zookeeper.OpCode;
 
 /** The signals that move the overload step, and the delay of snapshots. The names begin with the numbers of the rules. */

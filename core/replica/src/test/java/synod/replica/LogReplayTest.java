@@ -11,8 +11,8 @@ import synod.journal.Disk;
 import synod.journal.DiskFile;
 import synod.journal.JournalScan;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.ChangeTracer;
-import synod.service.zookeeper.ZnodeChange;
+import synod.service.zookeeper.commands.ChangeTracer;
+import synod.service.zookeeper.commands.ZnodeChange;
 import synod.tree.Paths;
 
 /** Tests of the memory limit of a replay. */

@@ -11,7 +11,7 @@ import synod.multipaxos.Message;
 import synod.replica.log.CloseReason;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.wire.peer.PeerMessage;
-import synod.service.zookeeper.DigestHistory;
+import synod.service.zookeeper.commands.DigestHistory;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.wire.zookeeper.OpCode;

@@ -18,7 +18,7 @@ import synod.replica.log.UpgradeSettings;
 import synod.replica.transfer.NewState;
 import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.ZooKeeperSettings;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Tree;
 import synod.snapshot.SnapshotStore;

@@ -13,7 +13,7 @@ import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
-import synod.service.flow.OverloadStep;
+import synod.service.flow.load.OverloadStep;
 import synod.tree.ErrorCode;
 import synod.wire.zookeeper.OpCode;
 

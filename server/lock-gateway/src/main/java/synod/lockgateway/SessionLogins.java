@@ -18,7 +18,7 @@ import synod.server.security.SaslLogins;
 import synod.service.locks.state.LockStatus;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.SaslStep;
-import synod.service.zookeeper.SessionlessCaller;
+import synod.service.zookeeper.clients.SessionlessCaller;
 import synod.tree.Identity;
 
 /**

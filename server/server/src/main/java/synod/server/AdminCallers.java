@@ -21,7 +21,7 @@ import synod.server.loop.NodeView;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.service.zookeeper.ClientRules;
-import synod.service.zookeeper.SessionlessCaller;
+import synod.service.zookeeper.clients.SessionlessCaller;
 import synod.service.zookeeper.tree.Tree;
 
 /**

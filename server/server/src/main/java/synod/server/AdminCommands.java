@@ -24,8 +24,8 @@ import synod.server.http.AdminCommand;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
 import synod.server.net.Sockets;
-import synod.service.zookeeper.DigestHistory;
-import synod.service.zookeeper.tree.Watches;
+import synod.service.zookeeper.commands.DigestHistory;
+import synod.service.zookeeper.watch.Watches;
 
 /** Commands that operators can send over HTTP, with ZooKeeper's names and fields. */
 final class AdminCommands {

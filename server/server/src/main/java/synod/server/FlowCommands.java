@@ -21,8 +21,8 @@ import synod.service.flow.Admission;
 import synod.service.flow.AdmissionStats;
 import synod.service.flow.LimitMeasure;
 import synod.service.flow.LimitNames;
-import synod.service.flow.LoadSignal;
-import synod.service.flow.OverloadStep;
+import synod.service.flow.load.LoadSignal;
+import synod.service.flow.load.OverloadStep;
 import synod.service.zookeeper.ClientRules;
 
 /** HTTP commands for flow control: its figures, and a range for the overload step. */

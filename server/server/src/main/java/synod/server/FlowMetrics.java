@@ -9,7 +9,7 @@ import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
 import synod.service.flow.AdmissionStats;
 import synod.service.flow.LimitNames;
-import synod.service.flow.LoadSignal;
+import synod.service.flow.load.LoadSignal;
 
 /** Writes the metrics of flow control. */
 final class FlowMetrics {

@@ -5,7 +5,7 @@ import java.lang.management.ManagementFactory;
 import synod.kernel.MemoryBudget;
 import synod.server.gateway.GatewaySettings;
 import synod.service.zookeeper.ClientLimits;
-import synod.service.zookeeper.StateMemory;
+import synod.service.zookeeper.commands.StateMemory;
 
 /** Derives the memory budget from the limits of the process and from the keys that begin with {@code synod.memory}. */
 final class MemoryKeys {

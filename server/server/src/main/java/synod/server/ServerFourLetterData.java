@@ -29,9 +29,9 @@ import synod.server.gateway.stats.ExpiryDump;
 import synod.server.loop.NodeView;
 import synod.server.process.Background;
 import synod.service.zookeeper.ClientMemory;
-import synod.service.zookeeper.DigestHistory;
+import synod.service.zookeeper.commands.DigestHistory;
 import synod.service.zookeeper.tree.QuotaFigures;
-import synod.service.zookeeper.tree.Watches;
+import synod.service.zookeeper.watch.Watches;
 
 /** Data of this server for the four-letter commands. */
 final class ServerFourLetterData implements FourLetterData {

@@ -15,7 +15,7 @@ import synod.server.loop.NodeView;
 import synod.server.net.Sockets;
 import synod.service.flow.Admission;
 import synod.service.flow.LimitNames;
-import synod.service.flow.LoadSignal;
+import synod.service.flow.load.LoadSignal;
 import synod.service.zookeeper.ClientRules;
 
 /** Task of the event loop that publishes the state of the server every second, for the threads that report it. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
 import synod.server.gateway.Wire;
 import synod.service.zookeeper.ClientRules;
-import synod.service.zookeeper.SessionlessCaller;
+import synod.service.zookeeper.clients.SessionlessCaller;
 import synod.tree.Paths;
 
 /** Tests of the rights that the ACL of the root gives at the admin port, and of the findings about it. */

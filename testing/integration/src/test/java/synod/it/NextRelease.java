@@ -33,7 +33,7 @@ final class NextRelease {
                 "new LevelRange(FIRST, SECOND + 1)"));
         arguments.add(edit(
                 sources,
-                "core/replica/src/main/java/synod/service/zookeeper/ZooKeeperCommands.java",
+                "core/replica/src/main/java/synod/service/zookeeper/commands/ZooKeeperCommands.java",
                 "tree.execute(request, caller, zxid, turn.timeMillis(), changes)",
                 """
                 turn.featureLevel() > 2

@@ -22,8 +22,8 @@ import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
-import synod.service.zookeeper.ZooKeeperCommands;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.ZabMembers;
 import synod.zab.Zxid;
 

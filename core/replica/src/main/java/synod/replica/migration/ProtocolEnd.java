@@ -2,7 +2,7 @@ package synod.replica.migration;
 
 import org.jspecify.annotations.Nullable;
 import synod.replica.wire.quorum.ProtocolSwitch;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 
 /**
  * Everything that a server takes from one protocol to the next.

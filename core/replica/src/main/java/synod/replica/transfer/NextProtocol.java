@@ -16,7 +16,7 @@ import synod.replica.paxos.JournalEntries;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.zab.ZabData;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.snapshot.SnapshotStore;
 import synod.zab.Zxid;
 

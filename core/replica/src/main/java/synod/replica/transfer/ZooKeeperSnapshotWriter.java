@@ -5,7 +5,7 @@ import java.util.zip.Adler32;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.tree.Paths;
 
 /**

@@ -2,8 +2,8 @@ package synod.replica.zab;
 
 import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.SnapshotStreamReader;
-import synod.service.zookeeper.ZooKeeperCommands;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.service.zookeeper.tree.TreeImport;

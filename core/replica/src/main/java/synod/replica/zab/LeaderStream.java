@@ -6,7 +6,7 @@ import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SnapshotStreamReader;
 import synod.replica.wire.quorum.UnreadBytes;
-import synod.service.zookeeper.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
 
 /** Bytes that a leader sends to this server: packets, and after a SNAP packet the whole state. */
 final class LeaderStream {

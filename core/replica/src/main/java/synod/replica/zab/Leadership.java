@@ -12,7 +12,7 @@ import synod.replica.wire.quorum.ForwardedRequest;
 import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SessionPackets;
 import synod.replica.wire.quorum.ZabTransactions;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.wire.zookeeper.TransactionCodec;

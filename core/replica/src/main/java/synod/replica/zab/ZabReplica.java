@@ -21,7 +21,7 @@ import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SessionPackets;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
 import synod.replica.wire.quorum.ZabTransactions;
-import synod.service.zookeeper.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.zab.Event;
 import synod.zab.Message;

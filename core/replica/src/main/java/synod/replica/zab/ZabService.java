@@ -11,11 +11,11 @@ import synod.replica.log.ServerStart;
 import synod.replica.log.ServingMode;
 import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SessionPackets;
-import synod.service.zookeeper.OrderedTransactions;
-import synod.service.zookeeper.ZooKeeperClients;
-import synod.service.zookeeper.ZooKeeperCommands;
-import synod.service.zookeeper.ZooKeeperService;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.clients.ZooKeeperService;
+import synod.service.zookeeper.commands.OrderedTransactions;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.Zab;
 import synod.zab.Zxid;
 

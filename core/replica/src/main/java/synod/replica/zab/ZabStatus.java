@@ -1,8 +1,8 @@
 package synod.replica.zab;
 
 import synod.replica.Status;
-import synod.service.zookeeper.ZooKeeperClients;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.Zab;
 
 /** Describes a server that uses ZAB for the operator. */

@@ -20,7 +20,7 @@ import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.wire.quorum.ServerTag;
 import synod.replica.wire.quorum.ZabTransactions;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.Transaction;
 import synod.zab.Zab;
 import synod.zab.Zxid;

@@ -9,9 +9,18 @@ import synod.replica.log.ClientSide;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.ServingMode;
 import synod.replica.wire.peer.PeerMessage;
-import synod.service.zookeeper.ClientControl;
+import synod.service.flow.load.EventPace;
+import synod.service.flow.load.FlowSettings;
+import synod.service.flow.load.LoadSignal;
+import synod.service.flow.load.OverloadStep;
+import synod.service.flow.load.RequestCost;
+import synod.service.flow.load.ServerLoad;
+import synod.service.flow.load.TurnWork;
+import synod.service.flow.load.WritePace;
+import synod.service.flow.load.WriteWindow;
 import synod.service.zookeeper.ClientView;
-import synod.service.zookeeper.ZooKeeperClients;
+import synod.service.zookeeper.clients.ClientControl;
+import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.tree.Identity;
 
 /**

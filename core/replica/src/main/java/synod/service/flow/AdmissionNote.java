@@ -2,6 +2,8 @@ package synod.service.flow;
 
 import synod.kernel.LogLine;
 import synod.kernel.Note;
+import synod.service.flow.load.LoadSignal;
+import synod.service.flow.load.OverloadStep;
 
 /** Facts about the admission of requests, for the operator. */
 public sealed interface AdmissionNote extends Note {

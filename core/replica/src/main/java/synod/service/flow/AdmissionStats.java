@@ -1,6 +1,8 @@
 package synod.service.flow;
 
 import java.util.List;
+import synod.service.flow.load.LoadSignal;
+import synod.service.flow.load.OverloadStep;
 
 /**
  * Figures about the admission of requests at one moment. Counters begin at the start of the server.

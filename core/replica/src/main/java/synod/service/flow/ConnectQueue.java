@@ -11,8 +11,10 @@ import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
-import synod.service.zookeeper.ClientControl;
+import synod.service.flow.load.FlowSettings;
+import synod.service.flow.load.OverloadStep;
 import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.clients.ClientControl;
 import synod.tree.Identity;
 
 /**

@@ -1,6 +1,6 @@
 package synod.service.flow;
 
-import synod.service.zookeeper.tree.RateLimit;
+import synod.service.zookeeper.access.RateLimit;
 
 /** The sessions or the watches that count against a limit. */
 final class CountBudget extends LimitBudget {

@@ -2,6 +2,7 @@ package synod.service.flow;
 
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
+import synod.service.flow.load.Lane;
 
 /**
  * The connections whose next request is of one lane. Each flow gets the same amount of work, multiplied by its weight. A flow

@@ -1,6 +1,7 @@
 package synod.service.flow;
 
 import java.util.ArrayDeque;
+import synod.service.flow.load.Lane;
 import synod.tree.Identity;
 
 /** All connections of one principal. They share the server with other flows as one party. */

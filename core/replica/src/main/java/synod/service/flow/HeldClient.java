@@ -2,6 +2,7 @@ package synod.service.flow;
 
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
+import synod.service.flow.load.Lane;
 import synod.service.zookeeper.ClientView;
 
 /** A connection with requests that wait, in their order. While there are limits or an overload step, every connection that was heard has one. */

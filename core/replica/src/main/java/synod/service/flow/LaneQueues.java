@@ -2,6 +2,7 @@ package synod.service.flow;
 
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
+import synod.service.flow.load.Lane;
 
 /** Chooses the next connection among all lanes. Vital requests go first; the other lanes share the work. */
 @SuppressWarnings("EnumOrdinal") // The indexes never leave this object.

@@ -1,6 +1,6 @@
 package synod.service.flow;
 
-import synod.service.zookeeper.tree.RateLimit;
+import synod.service.zookeeper.access.RateLimit;
 
 /** The use of one field of a limit on this server. All clients that the limit applies to share it. */
 abstract class LimitBudget {

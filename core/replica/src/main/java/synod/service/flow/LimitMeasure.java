@@ -1,6 +1,6 @@
 package synod.service.flow;
 
-import synod.service.zookeeper.tree.RateLimit;
+import synod.service.zookeeper.access.RateLimit;
 
 /** The things that a limit can count. */
 public enum LimitMeasure {

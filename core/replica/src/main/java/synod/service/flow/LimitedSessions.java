@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.replica.log.CallLimits;
-import synod.service.zookeeper.ClientControl;
 import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.clients.ClientControl;
 import synod.tree.Identity;
 
 /**

@@ -2,7 +2,7 @@ package synod.service.flow;
 
 import synod.kernel.Bytes;
 import synod.replica.log.ClientSide;
-import synod.service.zookeeper.ZooKeeperClients;
+import synod.service.zookeeper.clients.ZooKeeperClients;
 
 /** Passes on every request at once. */
 public final class OpenGate implements RequestGate {

@@ -5,6 +5,10 @@ import java.util.EnumSet;
 import java.util.List;
 import synod.replica.log.ClientPort;
 import synod.replica.log.OrderedLog;
+import synod.service.flow.load.LoadSignal;
+import synod.service.flow.load.OverloadStep;
+import synod.service.flow.load.OverloadSteps;
+import synod.service.flow.load.ServerLoad;
 
 /** Measures the load, and decides the overload step. */
 final class OverloadControl {

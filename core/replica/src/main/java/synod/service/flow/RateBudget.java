@@ -1,7 +1,7 @@
 package synod.service.flow;
 
 import java.util.ArrayDeque;
-import synod.service.zookeeper.tree.RateLimit;
+import synod.service.zookeeper.access.RateLimit;
 
 /**
  * Part of a rate that this server may use. It is a token bucket, kept as the time at which the bucket would be full again

@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.LongMap;
 import synod.replica.log.ClientPort;
-import synod.service.zookeeper.ClientControl;
+import synod.service.flow.load.FlowSettings;
+import synod.service.zookeeper.clients.ClientControl;
 
 /**
  * Keeps the sessions of clients whose requests wait, and lets those of vanished clients expire.

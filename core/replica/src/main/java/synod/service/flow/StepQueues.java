@@ -3,6 +3,10 @@ package synod.service.flow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import synod.service.flow.load.FlowSettings;
+import synod.service.flow.load.Lane;
+import synod.service.flow.load.OverloadStep;
+import synod.service.flow.load.TurnWork;
 
 /** Passes connections on to the queue of their lane, unless the overload step delays their first request. */
 final class StepQueues {

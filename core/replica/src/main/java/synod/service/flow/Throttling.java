@@ -1,6 +1,9 @@
 package synod.service.flow;
 
-import synod.service.zookeeper.ClientControl;
+import synod.service.flow.load.Lane;
+import synod.service.flow.load.RequestCost;
+import synod.service.flow.load.TurnWork;
+import synod.service.zookeeper.clients.ClientControl;
 
 /** Refuses requests with the error ThrottledOp, and tells their clients when to repeat them. */
 final class Throttling {

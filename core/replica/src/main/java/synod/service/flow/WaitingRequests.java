@@ -5,9 +5,15 @@ import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.replica.log.ClientPort;
 import synod.replica.log.CloseReason;
-import synod.service.zookeeper.ClientControl;
+import synod.service.flow.load.FlowSettings;
+import synod.service.flow.load.Lane;
+import synod.service.flow.load.OverloadStep;
+import synod.service.flow.load.RequestCost;
+import synod.service.flow.load.TurnWork;
+import synod.service.flow.load.WriteWindow;
 import synod.service.zookeeper.ClientView;
-import synod.service.zookeeper.tree.RateLimit;
+import synod.service.zookeeper.access.RateLimit;
+import synod.service.zookeeper.clients.ClientControl;
 import synod.wire.zookeeper.OpCode;
 
 /**

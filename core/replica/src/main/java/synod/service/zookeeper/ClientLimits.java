@@ -20,10 +20,10 @@ public record ClientLimits(
     public static final long UNLIMITED = 1L << 56;
 
     /** The maximum number of entries of a new ACL. A check compares each of them with each identity of the caller. */
-    static final int ACL_ENTRIES = 1_000;
+    public static final int ACL_ENTRIES = 1_000;
 
     /** The maximum product of the parts of a request and the identities of its caller. It limits the time of the checks. */
-    static final int ACL_CHECKS = 250_000;
+    public static final int ACL_CHECKS = 250_000;
 
     /** No limits, for a replica that is not part of a server. */
     public static final ClientLimits NONE =
@@ -62,7 +62,7 @@ public record ClientLimits(
     }
 
     /** Returns true if a multi or a multiRead may have this many parts. */
-    static boolean admitsParts(int parts, int identities) {
+    public static boolean admitsParts(int parts, int identities) {
         return (long) parts * identities <= ACL_CHECKS;
     }
 }

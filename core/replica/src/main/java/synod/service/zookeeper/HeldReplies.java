@@ -29,13 +29,13 @@ public final class HeldReplies implements ClientPort {
     private long bytes;
 
     /** @param limitBytes the bytes that may wait */
-    HeldReplies(ClientPort port, long limitBytes) {
+    public HeldReplies(ClientPort port, long limitBytes) {
         this.limitBytes = limitBytes;
         this.port = port;
     }
 
     /** The next output to a connection contains the answer to a write. */
-    void onWrite(long connection, long zxid) {
+    public void onWrite(long connection, long zxid) {
         if (zxid > released) {
             waiting.computeIfAbsent(connection, id -> new Waiting()).zxid = zxid;
         }
@@ -69,12 +69,12 @@ public final class HeldReplies implements ClientPort {
     }
 
     /** Returns true if the next output to a connection would wait. */
-    boolean holds(long connection) {
+    public boolean holds(long connection) {
         return !waiting.isEmpty() && waiting.containsKey(connection);
     }
 
     /** Returns true if the reply to a read may wait here. Half of the room is for the answers to writes, and for events. */
-    boolean hasRoomFor(long replyBytes) {
+    public boolean hasRoomFor(long replyBytes) {
         return bytes + replyBytes <= limitBytes / 2;
     }
 

@@ -12,7 +12,7 @@ public enum WriteLimit {
     ALL;
 
     /** Returns true if this write is refused. */
-    boolean refuses(Request request) {
+    public boolean refuses(Request request) {
         return this == ALL || (this == GROWTH && canGrow(request));
     }
 

@@ -1,12 +1,8 @@
 /**
- * The ZooKeeper service: its state machine, and the part that talks to the clients of one server.
+ * The ZooKeeper service. This package has its settings, its notes, and the types that its parts share with the server.
  *
- * <p>{@link synod.service.zookeeper.ZooKeeperCommands} applies the commands of the log to the znodes and sessions. {@link
- * synod.service.zookeeper.ZooKeeperClients} has the connections: handshake, logins, reads, watches, and the answers to writes.
- *
- * <p>One connection serves a session at a time. The log numbers each <em>attachment</em> of a session to a connection, and a
- * request with an older number has no effect. So a request that a client sent through an earlier server cannot take effect
- * after the ones that it sends through the next server.
+ * <p>The state is in {@code tree} and {@code session}, and {@code commands} changes it by the log. {@code clients} has the connections of
+ * one server, and the service that connects both. {@code access} checks permissions, and {@code watch} finds the receivers of events.
  */
 @NullMarked
 package synod.service.zookeeper;

@@ -12,7 +12,7 @@ import synod.kernel.NodeId;
 import synod.replica.wire.quorum.QuorumMessageCodec;
 import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
-import synod.service.zookeeper.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Tree;
 import synod.zab.Message;

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import synod.service.flow.load.Lane;
 import synod.service.zookeeper.ClientView;
 import synod.tree.Identity;
 

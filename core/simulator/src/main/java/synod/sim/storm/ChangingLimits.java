@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.Bytes;
 import synod.service.flow.AdmissionStats;
-import synod.service.flow.OverloadStep;
+import synod.service.flow.load.OverloadStep;
 import synod.tree.Identity;
 import synod.wire.zookeeper.ClientRequest;
 

@@ -11,7 +11,7 @@ import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
-import synod.service.flow.FlowSettings;
+import synod.service.flow.load.FlowSettings;
 import synod.sim.time.EventQueue;
 import synod.tree.Identity;
 

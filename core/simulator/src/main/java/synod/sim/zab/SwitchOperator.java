@@ -11,7 +11,7 @@ import synod.replica.migration.SwitchRule;
 import synod.replica.migration.Switcher;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.zab.ZabReplica;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.sim.disk.SimDisk;
 
 /**

@@ -25,7 +25,7 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.transfer.RecoveryPlan;
 import synod.replica.transfer.RecoveryPlan.UnsuitableDisksException;
 import synod.server.files.TransferException;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.tree.Paths;
 
 /** Implements {@code synod recover}, which saves the data of an ensemble that has lost most of its disks. */

@@ -21,7 +21,7 @@ import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
 import synod.kernel.Bytes;
 import synod.server.files.TransferException;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.tree.Paths;
 

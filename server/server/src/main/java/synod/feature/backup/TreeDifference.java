@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Znode;
 
 /**

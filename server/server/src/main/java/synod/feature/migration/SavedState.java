@@ -25,7 +25,7 @@ import synod.server.disk.FileDisk;
 import synod.server.files.DurableFile;
 import synod.server.files.FolderOwner;
 import synod.server.files.TransferException;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.snapshot.DamagedSnapshotException;
 import synod.snapshot.SnapshotStore;
 

@@ -20,7 +20,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.transfer.ZooKeeperSnapshotWriter;
 import synod.replica.wire.quorum.SnapshotStreamReader;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.Transaction;
 
 /** Reads and writes single files of ZooKeeper's servers. The readers check all checksums, and keep only one part in memory. */

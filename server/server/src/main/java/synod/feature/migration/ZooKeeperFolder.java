@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.MalformedBytesException;
 import synod.replica.transfer.ZooKeeperImport;
 import synod.server.files.TransferException;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.wire.zookeeper.TransactionCodec;
 import synod.zab.Zxid;
 

@@ -28,7 +28,7 @@ import synod.service.mirror.state.ShippingState;
 import synod.service.mirror.state.TreeChunk;
 import synod.service.mirror.tasks.MirrorLink;
 import synod.service.mirror.tasks.MirrorMessage;
-import synod.service.zookeeper.tree.AccessControl;
+import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
 import synod.tree.Identity;

@@ -28,7 +28,7 @@ import synod.server.http.TokenFile;
 import synod.server.loop.MirrorInputs;
 import synod.server.loop.NodeView;
 import synod.service.zookeeper.ClientRules;
-import synod.service.zookeeper.SessionlessCaller;
+import synod.service.zookeeper.clients.SessionlessCaller;
 import synod.tree.Identity;
 import synod.tree.Paths;
 

@@ -12,7 +12,7 @@ import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
 import synod.server.api.SlicedWork;
 import synod.server.api.VisibleWalk;
-import synod.service.zookeeper.tree.AccessControl;
+import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.Znode;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;

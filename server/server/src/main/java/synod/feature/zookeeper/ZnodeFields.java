@@ -12,7 +12,7 @@ import synod.kernel.Bytes;
 import synod.server.api.ApiCaller;
 import synod.server.api.ApiException;
 import synod.server.api.JsonObject;
-import synod.service.zookeeper.tree.AccessControl;
+import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
 import synod.tree.Lifetime;

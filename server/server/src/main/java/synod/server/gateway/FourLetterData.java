@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import synod.service.zookeeper.tree.Watches;
+import synod.service.zookeeper.watch.Watches;
 
 /**
  * Data for four-letter commands that the gateway does not know itself. The event loop calls these methods, except where

@@ -11,7 +11,7 @@ import synod.kernel.Bytes;
 import synod.server.gateway.stats.ConnectionStats;
 import synod.server.gateway.stats.ExpiryDump;
 import synod.server.metrics.Latencies;
-import synod.service.zookeeper.tree.Watches;
+import synod.service.zookeeper.watch.Watches;
 
 /** Replies to ZooKeeper's four-letter commands. Existing tools parse them, so the format must not change. */
 final class FourLetterWords {

@@ -13,7 +13,7 @@ import synod.kernel.Bytes;
 import synod.server.gateway.stats.ConnectedSession;
 import synod.server.gateway.stats.GatewayStats;
 import synod.server.metrics.Latencies;
-import synod.service.zookeeper.tree.Watches;
+import synod.service.zookeeper.watch.Watches;
 
 /** Data of the gateway with the names of ZooKeeper's admin server. For the event loop only. */
 public final class GatewayReport {

@@ -25,7 +25,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.transfer.ZooKeeperImport;
 import synod.server.files.TransferException;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.tree.Acl;
 import synod.tree.Paths;

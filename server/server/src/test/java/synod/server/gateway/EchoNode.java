@@ -13,7 +13,7 @@ import synod.server.loop.ClientEvents;
 import synod.server.loop.Clients;
 import synod.server.net.Sockets;
 import synod.service.zookeeper.SaslStep;
-import synod.service.zookeeper.tree.Watches;
+import synod.service.zookeeper.watch.Watches;
 import synod.tree.Identity;
 
 /**

@@ -30,12 +30,12 @@ public final class CallRedirection implements ClassHolderTransformer {
             "synod.replica.members.MemberChanges.open",
             "synod.replica.migration.LogSwitcher.leave",
             "synod.replica.migration.LogSwitcher.propose",
-            "synod.service.zookeeper.ClientWatches.setAgain",
-            "synod.service.zookeeper.Logins.prove",
-            "synod.service.zookeeper.Logins.step",
-            "synod.service.zookeeper.Reads.answerEphemerals",
-            "synod.service.zookeeper.Reads.multiRead",
-            "synod.service.zookeeper.Reconfigurations.take");
+            "synod.service.zookeeper.clients.ClientWatches.setAgain",
+            "synod.service.zookeeper.clients.Logins.prove",
+            "synod.service.zookeeper.clients.Logins.step",
+            "synod.service.zookeeper.clients.Reads.answerEphemerals",
+            "synod.service.zookeeper.clients.Reads.multiRead",
+            "synod.service.zookeeper.clients.Reconfigurations.take");
 
     @Override
     public void transformClass(ClassHolder type, ClassHolderTransformerContext context) {

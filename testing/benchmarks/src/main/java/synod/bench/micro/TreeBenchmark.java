@@ -12,7 +12,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.tree.Caller;
+import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.tree.BytesComparator;
+import synod.service.zookeeper.access.BytesComparator;
 import synod.tree.Paths;
 
 /**

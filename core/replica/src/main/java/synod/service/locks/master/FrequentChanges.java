@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.tree.BytesComparator;
+import synod.service.zookeeper.access.BytesComparator;
 
 /**
  * Finds nodes that clients use to publish messages (Burrows, The Chubby lock service 4.5). Each change costs a KeepAlive and a read

@@ -9,7 +9,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.service.locks.state.LockSession;
 import synod.service.locks.state.LockTable;
-import synod.service.zookeeper.tree.BytesComparator;
+import synod.service.zookeeper.access.BytesComparator;
 
 /**
  * The resources of one principal that grow with its clients and data (Burrows, The Chubby lock service 4.5).

@@ -12,7 +12,7 @@ import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockSession;
 import synod.service.locks.state.LockStatus;
 import synod.service.locks.state.LockTable;
-import synod.service.zookeeper.tree.BytesComparator;
+import synod.service.zookeeper.access.BytesComparator;
 
 /** The lease of one session at the master, with everything that the master remembers for its client. */
 final class SessionLease {

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.tree.BytesComparator;
+import synod.service.zookeeper.access.BytesComparator;
 
 /**
  * The memory that nodes need, in the whole cell, below each top-level name and for each owner. Quotas keep one application from filling the heap

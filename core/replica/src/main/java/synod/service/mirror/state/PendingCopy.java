@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.tree.TreeMemory;
 import synod.service.zookeeper.tree.ZnodeRow;
+import synod.service.zookeeper.tree.storage.TreeMemory;
 import synod.tree.Acl;
 import synod.tree.Paths;
 

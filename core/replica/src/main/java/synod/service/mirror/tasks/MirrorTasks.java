@@ -28,8 +28,8 @@ import synod.service.mirror.state.ShippingObserver;
 import synod.service.mirror.state.ShippingState;
 import synod.service.mirror.state.SourceFence;
 import synod.service.mirror.state.TreeChunk;
-import synod.service.zookeeper.ZooKeeperClients;
-import synod.service.zookeeper.ZooKeeperCommands;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.tree.Paths;
 
 /**

@@ -19,8 +19,8 @@ import synod.service.mirror.state.Position;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.state.ShippingState;
 import synod.service.outcomes.state.RegistryHandover;
-import synod.service.zookeeper.ZooKeeperCommands;
-import synod.service.zookeeper.ZooKeeperState;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.tree.Hash64;
 
 /** The state, the log, the ports and the time, which all tasks of one server share. */

@@ -2,7 +2,7 @@ package synod.service.zookeeper.session;
 
 import java.nio.ByteBuffer;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.tree.MalformedSnapshotException;
+import synod.service.zookeeper.tree.storage.MalformedSnapshotException;
 import synod.tree.Hash64;
 
 /**

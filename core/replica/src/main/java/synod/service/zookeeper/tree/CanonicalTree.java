@@ -4,6 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.tree.storage.Directory;
+import synod.service.zookeeper.tree.storage.Page;
+import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Paths;
 
 /**

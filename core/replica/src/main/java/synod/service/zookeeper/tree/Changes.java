@@ -72,7 +72,7 @@ public final class Changes {
         size = 0;
     }
 
-    void add(EventType type, Bytes path, long zxid, List<Acl> acl, @Nullable List<Acl> parentAcl) {
+    public void add(EventType type, Bytes path, long zxid, List<Acl> acl, @Nullable List<Acl> parentAcl) {
         if (size == types.length) {
             int capacity = 2 * size;
             types = Arrays.copyOf(types, capacity);

@@ -2,6 +2,9 @@ package synod.service.zookeeper.tree;
 
 import java.util.Arrays;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.tree.storage.Directory;
+import synod.service.zookeeper.tree.storage.Page;
+import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Hash64;
 
 /**

@@ -2,6 +2,7 @@ package synod.service.zookeeper.tree;
 
 import java.util.List;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.AccessControl;
 import synod.tree.Acl;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.Identity;

@@ -5,6 +5,10 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
+import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.access.ClientNames;
+import synod.service.zookeeper.access.RateLimit;
 import synod.tree.ErrorCode;
 import synod.tree.Paths;
 

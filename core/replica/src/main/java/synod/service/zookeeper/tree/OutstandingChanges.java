@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.service.zookeeper.access.BytesComparator;
 import synod.tree.Acl;
 import synod.tree.Paths;
 import synod.tree.Request;

@@ -9,6 +9,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.BytesComparator;
+import synod.service.zookeeper.tree.storage.Directory;
+import synod.service.zookeeper.tree.storage.Page;
+import synod.service.zookeeper.tree.storage.PathCursor;
+import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Paths;
 
 /**

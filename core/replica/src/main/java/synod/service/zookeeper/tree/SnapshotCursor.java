@@ -9,6 +9,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.service.zookeeper.access.BytesComparator;
+import synod.service.zookeeper.tree.storage.AclTable;
+import synod.service.zookeeper.tree.storage.Directory;
+import synod.service.zookeeper.tree.storage.Page;
+import synod.service.zookeeper.tree.storage.SnapshotOutput;
+import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Acl;
 import synod.tree.Paths;
 

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.tree.storage.PathCursor;
+import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.ErrorCode;
 import synod.tree.Reply;
 import synod.tree.Txn;

@@ -2,6 +2,9 @@ package synod.service.zookeeper.tree;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.tree.storage.TreeMemory;
 import synod.tree.Acl;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;

@@ -2,6 +2,9 @@ package synod.service.zookeeper.tree;
 
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.service.zookeeper.tree.storage.Directory;
+import synod.service.zookeeper.tree.storage.PathCursor;
+import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Hash64;
 import synod.tree.Paths;
 

@@ -2,6 +2,7 @@ package synod.service.zookeeper.tree;
 
 import java.util.ArrayList;
 import java.util.List;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.ErrorCode;
 import synod.tree.Lifetime;
 import synod.tree.Request;

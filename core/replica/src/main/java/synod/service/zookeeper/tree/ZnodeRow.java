@@ -6,6 +6,8 @@ import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.service.zookeeper.tree.storage.AclTable;
+import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Acl;
 import synod.tree.Hash64;
 import synod.tree.Lifetime;

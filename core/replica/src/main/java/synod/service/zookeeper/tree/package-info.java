@@ -1,10 +1,9 @@
 /**
- * ZooKeeper's data as a deterministic state machine: the tree of znodes, their access lists, and the watches of one
- * server's clients.
+ * ZooKeeper's data as a deterministic state machine: the tree of znodes with their access lists.
  *
  * <p>A write has three steps. {@link synod.service.zookeeper.tree.Tree#prepare} checks a {@link synod.tree.Request} and creates a {@link
  * synod.tree.Txn}, which contains every value that could differ on another server. {@link synod.service.zookeeper.tree.Tree#apply}
- * changes the tree and cannot fail. {@link synod.service.zookeeper.tree.Watches#trigger} sends events to the clients of this server. With
+ * changes the tree and cannot fail. {@link synod.service.zookeeper.watch.Watches#trigger} sends events to the clients of this server. With
  * Multi-Paxos the log contains requests, and every server does the first two steps together, in {@link
  * synod.service.zookeeper.tree.Tree#execute}. With ZAB the log contains transactions, and the leader prepares them against {@link
  * synod.service.zookeeper.tree.OutstandingChanges}.
@@ -16,16 +15,10 @@
  *   <li>Every transaction, including refused ones, has a higher zxid than the one before.
  *   <li>A multi is applied completely or not at all, at one zxid. The same is true for the end of a session.
  *   <li>A snapshot contains the state at exactly one zxid, even if the tree changes while it is written.
- *   <li>A connection receives the event for a change before it can read the change, once for each table of watches.
  * </ul>
  *
- * <p>A znode is one packed array of bytes, and one more object if it has children. The children are in pages, in the
- * order of (hash of the name, name). The order depends only on the names, so a name marks a place in the table even if
- * the table changes. No single operation becomes slow with a million children or with names that collide on purpose.
- * Paths, names and data stay UTF-8 from the client's frame to the snapshot.
- *
  * <p>A snapshot contains the znodes, their access lists, the last zxid and the running digest. The index of ephemerals
- * is derived from the znodes. Watches are neither replicated nor stored.
+ * is derived from the znodes.
  *
  * <p>Not in this package: consensus, sessions ({@code synod.service.zookeeper.session}), proofs of identity, and connections.
  */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.tree.MalformedSnapshotException;
+import synod.service.zookeeper.tree.storage.MalformedSnapshotException;
 
 /** Tests local sessions, and their upgrade to sessions of the log. */
 final class LocalSessionsTest {

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
-import synod.service.zookeeper.tree.MalformedSnapshotException;
+import synod.service.zookeeper.tree.storage.MalformedSnapshotException;
 
 final class SessionsTest {
     private static final Bytes SECRET = Bytes.wrap("secret".getBytes(StandardCharsets.UTF_8));

@@ -6,6 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;

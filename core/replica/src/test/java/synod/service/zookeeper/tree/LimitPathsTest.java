@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.FeatureLevel;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.tree.Paths;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.Identity;
@@ -13,7 +14,7 @@ import synod.tree.Paths;
 import synod.tree.Request;
 
 /** Creates random requests. They use few paths, versions and callers, so that they often conflict. Some are invalid. */
-final class RandomRequests {
+public final class RandomRequests {
     private static final String[] NAMES = {"a", "b", "c", "dd", "\u00e9\u4e2d", "x-"};
     private static final String[] ODD = {
         "",
@@ -74,16 +75,16 @@ final class RandomRequests {
 
     private final Random random;
 
-    RandomRequests(Random random) {
+    public RandomRequests(Random random) {
         this.random = random;
     }
 
     /** Returns a random caller. Quotas apply to one in three. */
-    Caller caller() {
+    public Caller caller() {
         return new Caller(1L + random.nextInt(4), WHO.get(random.nextInt(WHO.size())), random.nextInt(3) == 0);
     }
 
-    String path() {
+    public String path() {
         if (random.nextInt(10) == 0) {
             return QUOTA[random.nextInt(QUOTA.length)];
         }
@@ -142,7 +143,7 @@ final class RandomRequests {
         };
     }
 
-    Request any() {
+    public Request any() {
         if (random.nextInt(5) > 0) {
             return single();
         }

@@ -9,6 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.tree.storage.AclTable;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;

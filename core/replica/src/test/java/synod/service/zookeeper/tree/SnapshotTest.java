@@ -14,13 +14,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.tree.storage.MalformedSnapshotException;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.Paths;
 import synod.tree.Request;
 
 /** Tests that a snapshot has the state of one zxid while the tree changes, can be loaded, and is refused if damaged. */
-final class SnapshotTest {
+public final class SnapshotTest {
     private final Changes changes = new Changes();
 
     /** An executed request with its arguments, to execute it again. */
@@ -285,7 +287,7 @@ final class SnapshotTest {
         return tree;
     }
 
-    static byte[] image(Tree tree) {
+    public static byte[] image(Tree tree) {
         List<Bytes> blocks = new ArrayList<>();
         assertThat(tree.beginSnapshot().advance(Integer.MAX_VALUE, blocks::add)).isTrue();
         return join(blocks);

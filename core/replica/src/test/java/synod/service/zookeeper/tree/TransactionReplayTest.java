@@ -8,6 +8,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.Paths;

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.Acl;
 import synod.tree.Paths;
 import synod.tree.Reply;

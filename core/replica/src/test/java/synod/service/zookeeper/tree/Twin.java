@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.Caller;
 import synod.tree.Acl;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
@@ -16,7 +17,7 @@ import synod.tree.Request;
 import synod.tree.Stat;
 
 /** A simple and slow model of the tree: a map from full paths to znodes. */
-final class Twin {
+public final class Twin {
     static final class Node {
         long czxid;
         long mzxid;
@@ -81,11 +82,11 @@ final class Twin {
         return node;
     }
 
-    static String text(Bytes path) {
+    public static String text(Bytes path) {
         return new String(path.toArray(), StandardCharsets.UTF_8);
     }
 
-    static String parent(String path) {
+    public static String parent(String path) {
         int slash = path.lastIndexOf('/');
         return slash == 0 ? "/" : path.substring(0, slash);
     }

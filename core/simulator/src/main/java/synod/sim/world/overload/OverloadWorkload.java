@@ -16,7 +16,7 @@ import synod.replica.log.ReplyBacklog;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientNote;
-import synod.service.zookeeper.StateMemory;
+import synod.service.zookeeper.commands.StateMemory;
 import synod.sim.world.SimNode;
 import synod.sim.world.ViolationException;
 import synod.sim.world.Workload;

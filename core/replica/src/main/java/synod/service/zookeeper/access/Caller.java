@@ -1,0 +1,30 @@
+package synod.service.zookeeper.access;
+
+import java.util.List;
+import synod.kernel.FeatureLevel;
+import synod.tree.Identity;
+
+/**
+ * The session that sent a request, with its identities. The session exists: {@link synod.tree.Txn#refused} handles requests of
+ * ended sessions.
+ *
+ * @param session the id of the session, which owns the ephemerals that it creates; {@link #NO_SESSION} for a local
+ *     session, which cannot own any
+ * @param identities the identities of the connection when the request arrived
+ * @param isBounded true if hard quota limits apply
+ * @param featureLevel selects the rules for the request
+ */
+public record Caller(long session, List<Identity> identities, boolean isBounded, int featureLevel) {
+    /** The id for callers without a replicated session. */
+    public static final long NO_SESSION = 0;
+
+    /** Creates a caller with the rules of the first feature level. */
+    public Caller(long session, List<Identity> identities, boolean isBounded) {
+        this(session, identities, isBounded, FeatureLevel.FIRST);
+    }
+
+    /** Creates a caller without quota limits. */
+    public Caller(long session, List<Identity> identities) {
+        this(session, identities, false);
+    }
+}

@@ -1,0 +1,168 @@
+package synod.service.zookeeper.clients;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.access.ConnectionIdentities;
+import synod.service.zookeeper.access.Schemes;
+import synod.tree.Identity;
+
+/** The state of one client's connection: its session, its identities, and its flow of bytes. */
+final class ClientState extends PendingRequests implements ClientView {
+    /** The state of the connection. */
+    enum State {
+        /** Nothing was received yet. */
+        GREETING,
+        /** The log is creating its session, or attaching one to it. */
+        JOINING,
+        /** It serves its session. */
+        OPEN,
+        /** A login token of its client is being checked. */
+        LOGGING_IN,
+        /** The members of the ensemble are changing at its request. */
+        CHANGING_MEMBERS,
+        /** Its {@code sync} waits for the source of a mirror. */
+        SYNCING,
+        /** It will be closed. Further requests are ignored. */
+        CLOSING
+    }
+
+    final long id;
+    State state = State.GREETING;
+    long session;
+    long attachment;
+
+    /** True if the client was heard since the last report to the leader. */
+    boolean touched;
+
+    /** True if only this server knows the session. */
+    boolean isLocal;
+
+    /** True if the client was told that this server can only read. */
+    boolean isReadOnly;
+
+    /** True if the client has said that it accepts a read-only server. */
+    boolean acceptsReadOnly;
+
+    /** The timeout of the session; 0 if there is none yet. */
+    int timeoutMillis;
+
+    /** True if the client repeats requests that the server refuses. */
+    boolean acceptsRefusals;
+
+    /** The contents of the next refusal. Flow control replaces them with its estimates. */
+    int retryAfterMillis = 100;
+
+    int overloadStep;
+
+    /** True if requests of this connection wait for their admission. */
+    boolean isHeld;
+
+    /** True if the gateway was asked to stop reading. */
+    boolean readingStopped;
+
+    /** True if the connection is closed. Nothing is sent to it any more. */
+    boolean gone;
+
+    /** True if the port has closed the connection because it does not read. It is forgotten at the end of the batch. */
+    boolean isDropped;
+
+    /** True if all frames in {@link #out} are watch events. */
+    boolean hasOnlyEvents;
+
+    /** The frames that are written at the end of the batch; null if there are none. */
+    @Nullable
+    ByteWriter out;
+
+    private ConnectionIdentities claims;
+
+    ClientState(long id, ConnectionIdentities claims) {
+        this.id = id;
+        this.claims = claims;
+    }
+
+    @Override
+    public long id() {
+        return id;
+    }
+
+    @Override
+    public List<Identity> identities() {
+        return claims.identities();
+    }
+
+    /** Returns the address of the client, which is its first identity. */
+    Bytes address() {
+        return identities().get(0).id();
+    }
+
+    Bytes encodedIdentities() {
+        return claims.encoded();
+    }
+
+    /** Adds an identity, unless the client has it already. Returns false if there are too many. */
+    boolean addIdentity(Identity identity) {
+        ConnectionIdentities more = claims.with(identity);
+        if (more == null) {
+            return false;
+        }
+        claims = more;
+        return true;
+    }
+
+    /** Returns true if the client has an identity of this scheme. */
+    boolean hasIdentityOf(Bytes scheme) {
+        for (Identity identity : claims.identities()) {
+            if (identity.scheme().equals(scheme)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public Identity principal() {
+        List<Identity> all = claims.identities();
+        for (int i = all.size() - 1; i > 0; i--) {
+            if (all.get(i).scheme().equals(Schemes.DIGEST)
+                    || all.get(i).scheme().equals(Schemes.X509)
+                    || all.get(i).scheme().equals(Schemes.SASL)) {
+                return all.get(i);
+            }
+        }
+        return all.get(0);
+    }
+
+    @Override
+    public boolean isSuper() {
+        return AccessControl.isSuper(claims.identities());
+    }
+
+    @Override
+    public long session() {
+        return session;
+    }
+
+    @Override
+    public int timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    @Override
+    public boolean acceptsRefusals() {
+        return acceptsRefusals;
+    }
+
+    @Override
+    public boolean isRead() {
+        return !readingStopped;
+    }
+
+    @Override
+    public boolean isGone() {
+        return gone;
+    }
+}

@@ -1,0 +1,178 @@
+package synod.service.zookeeper.clients;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.LongMap;
+import synod.replica.log.ClientPort;
+import synod.replica.log.CloseReason;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.watch.Watches;
+
+/** The connections of this server's clients, by number and by session. */
+final class ClientTable {
+    private final ClientPort port;
+    private final Replies replies;
+    private final Backpressure backpressure;
+    private final Authentication authentication;
+    private final Watches watches = new Watches();
+    private final LongMap<ClientState> connections = new LongMap<>();
+    private final LongMap<ClientState> bySession = new LongMap<>();
+    private int joining;
+
+    ClientTable(ClientPort port, Replies replies, Backpressure backpressure, Authentication authentication) {
+        this.authentication = authentication;
+        this.port = port;
+        this.replies = replies;
+        this.backpressure = backpressure;
+    }
+
+    int size() {
+        return connections.size();
+    }
+
+    /** Returns the watches of all connections. */
+    Watches watches() {
+        return watches;
+    }
+
+    void add(ClientState connection) {
+        connections.put(connection.id, connection);
+    }
+
+    /** Returns an open connection, or null. */
+    @Nullable
+    ClientState find(long id) {
+        return connections.find(id);
+    }
+
+    /** Returns the connection that serves a session here, or null. */
+    @Nullable
+    ClientState ofSession(long session) {
+        return bySession.find(session);
+    }
+
+    /** A connection serves a session from now on. */
+    void bind(ClientState connection, long session) {
+        connection.session = session;
+        bySession.put(session, connection);
+    }
+
+    /** Closes the connection that has served a session until now, if there is one. */
+    void closeOlder(long session) {
+        ClientState older = bySession.find(session);
+        if (older != null) {
+            close(older, CloseReason.SESSION_MOVED);
+        }
+    }
+
+    void closeAll(CloseReason reason) {
+        closeAbove(0, reason);
+    }
+
+    /** Closes connections until only this many are left. */
+    void closeAbove(int kept, CloseReason reason) {
+        if (connections.size() <= kept) {
+            return;
+        }
+        List<ClientState> all = new ArrayList<>(connections.size());
+        connections.forEach(all::add);
+        for (ClientState connection : all.subList(kept, all.size())) {
+            close(connection, reason);
+        }
+    }
+
+    /** Closes the connections with at most this session timeout. A connection without a session has the timeout 0. */
+    void closeUpTo(long timeoutMillis, CloseReason reason) {
+        List<ClientState> due = new ArrayList<>();
+        connections.forEach(connection -> {
+            if (connection.timeoutMillis <= timeoutMillis) {
+                due.add(connection);
+            }
+        });
+        due.forEach(connection -> close(connection, reason));
+    }
+
+    /** Closes a connection after the answers that were written for it. */
+    void close(ClientState connection, CloseReason reason) {
+        if (connection.gone) {
+            return;
+        }
+        connection.gone = true;
+        replies.handOut(connection);
+        if (!connection.isDropped) {
+            port.close(connection.id, reason);
+        }
+        noteEnd(connection, reason);
+        forget(connection);
+    }
+
+    /** The client, or the network, has closed a connection. */
+    void onGone(long id) {
+        ClientState connection = connections.find(id);
+        if (connection != null) {
+            noteEnd(connection, null);
+            forget(connection);
+        }
+    }
+
+    private void noteEnd(ClientState connection, @Nullable CloseReason reason) {
+        if (connection.session != 0) {
+            port.note(new ClientNote.ConnectionEnded(connection.session, reason));
+        }
+    }
+
+    /** Returns the number of connections that wait for the log to give them a session. */
+    int joining() {
+        return joining;
+    }
+
+    /** A connection waits for the log. */
+    void beginJoin(ClientState connection) {
+        connection.state = ClientState.State.JOINING;
+        joining++;
+    }
+
+    /** The log has answered a connection that was waiting. */
+    void endJoin(ClientState connection) {
+        connection.state = ClientState.State.OPEN;
+        joining--;
+    }
+
+    /** Visits all connections with their whole state. The visitor must not close any. */
+    void forEachState(Consumer<ClientState> visitor) {
+        connections.forEach(visitor);
+    }
+
+    /** Calls {@code visitor} with each connection that has unanswered requests. */
+    void forEachWaiting(Consumer<ClientState> visitor) {
+        connections.forEach(connection -> {
+            if (connection.outstanding() > 0) {
+                visitor.accept(connection);
+            }
+        });
+    }
+
+    /** Visits all connections. The visitor must not close any. */
+    void forEach(Consumer<ClientView> visitor) {
+        connections.forEach(visitor);
+    }
+
+    private void forget(ClientState connection) {
+        joining -= connection.state == ClientState.State.JOINING ? 1 : 0;
+        connection.gone = true;
+        connection.state = ClientState.State.CLOSING;
+        connection.paused = null;
+        connections.remove(connection.id);
+        if (connection.session != 0 && bySession.find(connection.session) == connection) {
+            bySession.remove(connection.session);
+        }
+        watches.removeConnection(connection.id);
+        authentication.onGone(connection);
+        backpressure.add(-connection.outstanding());
+        connection.forgetDeferred();
+        connection.out = null;
+    }
+}

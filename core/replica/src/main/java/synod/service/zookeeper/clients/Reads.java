@@ -1,0 +1,301 @@
+package synod.service.zookeeper.clients;
+
+import java.util.List;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
+import synod.replica.log.ClientPort;
+import synod.service.zookeeper.ClientLimit;
+import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ReadMode;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.tree.EarlyAclCheck;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Znode;
+import synod.service.zookeeper.watch.Watches;
+import synod.tree.Acl;
+import synod.tree.ErrorCode;
+import synod.tree.Paths;
+import synod.tree.Reply;
+import synod.tree.Request;
+import synod.tree.WatchKind;
+import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.ReplyEncoder;
+import synod.wire.zookeeper.Xid;
+
+/** Answers reads from the applied state of this server, with the checks in ZooKeeper's order. */
+final class Reads {
+    private final ReadMode mode;
+    private final Tree tree;
+    private final ClientWatches desk;
+    private final Watches watches;
+    private final Authentication authentication;
+    private final EarlyAclCheck foresight;
+    private final long longestBytes;
+    private final ReplySizes sizes;
+    private final WatchBudget watchBudget;
+    private final ClientPort port;
+    private final Znode znode = new Znode();
+
+    Reads(ZooKeeperSettings settings, Tree tree, ClientWatches desk, Authentication authentication, ClientPort port) {
+        this.mode = settings.reads();
+        this.longestBytes = settings.limits().longestReplyBytes();
+        this.sizes = new ReplySizes(tree, longestBytes);
+        this.watchBudget = new WatchBudget(settings.limits(), desk.watches(), port);
+        this.port = port;
+        this.tree = tree;
+        this.desk = desk;
+        this.watches = desk.watches();
+        this.authentication = authentication;
+        this.foresight = new EarlyAclCheck(tree);
+    }
+
+    ReplySizes sizes() {
+        return sizes;
+    }
+
+    /** Returns false for a request that sets more watches again than there is room for. Clients ignore errors of that request. */
+    boolean admits(ClientState connection, ClientRequest request) {
+        return !(request instanceof ClientRequest.SetWatches set) || watchBudget.admitsAgain(connection, set.lists());
+    }
+
+    /** Returns true if the answer must wait for a read barrier. */
+    boolean needsBarrier(ClientRequest request) {
+        return switch (request.kind()) {
+            case SYNC -> true;
+            case EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_ALL_CHILDREN_NUMBER, GET_EPHEMERALS, MULTI_READ ->
+                mode != ReadMode.LOCAL;
+            case WRITE,
+                    REFUSED,
+                    PING,
+                    CLOSE_SESSION,
+                    AUTH,
+                    SASL,
+                    SET_WATCHES,
+                    ADD_WATCH,
+                    CHECK_WATCHES,
+                    REMOVE_WATCHES,
+                    WHO_AM_I,
+                    RECONFIG,
+                    SERVICE_CALL,
+                    UNKNOWN -> false;
+        };
+    }
+
+    /** Appends the answer to a request that is neither a write nor about the connection itself. */
+    void answer(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest request) {
+        switch (request.kind()) {
+            case GET_DATA -> answerData(connection, out, xid, zxid, (ClientRequest.GetData) request);
+            case EXISTS -> exists(connection, out, xid, zxid, (ClientRequest.Exists) request);
+            case GET_CHILDREN -> answerChildren(connection, out, xid, zxid, (ClientRequest.GetChildren) request);
+            // The answer always has this xid, also if the request had another one.
+            case PING -> ReplyEncoder.done(out, Xid.PING, zxid);
+            case SYNC -> ReplyEncoder.synced(out, xid, zxid, ((ClientRequest.Sync) request).path());
+            case REFUSED -> refuse(connection, out, xid, zxid, ((ClientRequest.Refused) request).reply());
+            case GET_ACL -> answerAcl(connection, out, xid, zxid, (ClientRequest.GetAcl) request);
+            case GET_ALL_CHILDREN_NUMBER ->
+                answerAllChildrenNumber(connection, out, xid, zxid, (ClientRequest.GetAllChildrenNumber) request);
+            case GET_EPHEMERALS -> answerEphemerals(connection, out, xid, zxid, (ClientRequest.GetEphemerals) request);
+            case MULTI_READ -> multiRead(connection, out, xid, zxid, (ClientRequest.MultiRead) request);
+            case SET_WATCHES -> {
+                ClientRequest.SetWatches set = (ClientRequest.SetWatches) request;
+                desk.setAgain(connection, set);
+                ReplyEncoder.failed(out, xid, zxid, set.endsInNull() ? ErrorCode.MARSHALLING_ERROR : ErrorCode.OK);
+            }
+            case ADD_WATCH -> {
+                ClientRequest.AddWatch add = (ClientRequest.AddWatch) request;
+                WatchKind kind = add.recursive() ? WatchKind.PERSISTENT_RECURSIVE : WatchKind.PERSISTENT;
+                if (watch(connection, kind, add.path()) == ErrorCode.OK) {
+                    ReplyEncoder.watchAdded(out, xid, zxid);
+                } else {
+                    ReplyEncoder.failed(out, xid, zxid, ErrorCode.QUOTA_EXCEEDED);
+                }
+            }
+            case CHECK_WATCHES -> {
+                ClientRequest.CheckWatches check = (ClientRequest.CheckWatches) request;
+                boolean found = watches.contains(check.watchKind(), check.path(), connection.id);
+                ReplyEncoder.failed(out, xid, zxid, found ? ErrorCode.OK : ErrorCode.NO_WATCHER);
+            }
+            case REMOVE_WATCHES -> {
+                ClientRequest.RemoveWatches remove = (ClientRequest.RemoveWatches) request;
+                boolean found = watches.remove(remove.watchKind(), remove.path(), connection.id);
+                ReplyEncoder.failed(out, xid, zxid, found ? ErrorCode.OK : ErrorCode.NO_WATCHER);
+            }
+            case WHO_AM_I -> ReplyEncoder.whoAmI(out, xid, zxid, authentication.shown(connection));
+            case RECONFIG -> {
+                if (!tree.find(Paths.CONFIG, znode)) {
+                    throw new InvariantViolationException("the tree has no znode for the members");
+                }
+                ReplyEncoder.data(out, xid, zxid, znode);
+            }
+            case WRITE, CLOSE_SESSION, AUTH, SASL, SERVICE_CALL, UNKNOWN ->
+                throw new InvariantViolationException("no answer to " + request);
+        }
+    }
+
+    private void refuse(ClientState connection, ByteWriter out, int xid, long zxid, Reply reply) {
+        if (connection.acceptsRefusals && reply.equals(Reply.Failed.of(ErrorCode.THROTTLED_OP))) {
+            ReplyEncoder.refused(out, xid, zxid, connection.retryAfterMillis, connection.overloadStep);
+        } else {
+            ReplyEncoder.written(out, xid, zxid, reply);
+        }
+    }
+
+    /** Returns the error with which the present access lists would refuse a write, or OK. */
+    ErrorCode refusal(ClientState connection, Request request) {
+        return foresight.refusal(request, connection.identities());
+    }
+
+    private void answerData(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.GetData read) {
+        ErrorCode refusal = lookUp(connection, read.path(), Acl.READ);
+        if (refusal == ErrorCode.OK && read.watch()) {
+            refusal = watch(connection, WatchKind.DATA, read.path());
+        }
+        if (refusal != ErrorCode.OK) {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+            return;
+        }
+        ReplyEncoder.data(out, xid, zxid, znode);
+    }
+
+    /** Sets a watch, or returns the error if there is no room for it. */
+    private ErrorCode watch(ClientState connection, WatchKind kind, Bytes path) {
+        if (!watchBudget.admits(connection, kind, path)) {
+            return ErrorCode.QUOTA_EXCEEDED;
+        }
+        watches.add(kind, path.compact(), connection.id);
+        return ErrorCode.OK;
+    }
+
+    private ErrorCode tooLong(ClientState connection) {
+        port.note(new ClientNote.LimitReached(ClientLimit.REPLY_LENGTH, connection.address(), longestBytes));
+        return ErrorCode.MARSHALLING_ERROR;
+    }
+
+    private void answerEphemerals(
+            ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.GetEphemerals read) {
+        Bytes wanted = read.prefix() == null || isAll(read.prefix()) ? Bytes.EMPTY : read.prefix();
+        List<Bytes> paths = tree.ephemerals(connection.session, wanted);
+        if (ReplySizes.of(paths) > longestBytes) {
+            ReplyEncoder.failed(out, xid, zxid, tooLong(connection));
+        } else {
+            ReplyEncoder.ephemerals(out, xid, zxid, paths);
+        }
+    }
+
+    private void exists(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.Exists read) {
+        if (hasNul(read.path())) {
+            ReplyEncoder.failed(out, xid, zxid, ErrorCode.BAD_ARGUMENTS);
+            return;
+        }
+        ErrorCode refusal = lookUp(connection, read.path(), Acl.READ);
+        if (refusal == ErrorCode.NO_AUTH) {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+            return;
+        }
+        if (read.watch() && watch(connection, WatchKind.DATA, read.path()) != ErrorCode.OK) {
+            refusal = ErrorCode.QUOTA_EXCEEDED;
+        }
+        if (refusal == ErrorCode.OK) {
+            ReplyEncoder.exists(out, xid, zxid, znode);
+        } else {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+        }
+    }
+
+    private void answerChildren(
+            ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.GetChildren read) {
+        ErrorCode refusal = lookUp(connection, read.path(), Acl.READ);
+        if (refusal == ErrorCode.OK && !sizes.fitsChildren(znode)) {
+            refusal = tooLong(connection);
+        }
+        if (refusal == ErrorCode.OK && read.watch()) {
+            refusal = watch(connection, WatchKind.CHILDREN, read.path());
+        }
+        if (refusal != ErrorCode.OK) {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+            return;
+        }
+        ReplyEncoder.children(out, xid, zxid, znode, read.withStat());
+    }
+
+    private void answerAcl(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.GetAcl read) {
+        ErrorCode refusal = lookUp(connection, read.path(), Acl.READ | Acl.ADMIN);
+        if (refusal != ErrorCode.OK) {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+            return;
+        }
+        List<Acl> shown = AccessControl.shown(znode.acl(), connection.identities());
+        ReplyEncoder.acl(out, xid, zxid, shown, znode);
+    }
+
+    private void answerAllChildrenNumber(
+            ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.GetAllChildrenNumber read) {
+        ErrorCode refusal = lookUp(connection, read.path(), Acl.READ);
+        if (refusal != ErrorCode.OK) {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+            return;
+        }
+        // ZooKeeper stores the root below the empty path, so the root itself is also a descendant of that path.
+        int count = read.path().length() == 0 ? znode.descendants() + 1 : znode.descendants();
+        ReplyEncoder.allChildrenNumber(out, xid, zxid, count);
+    }
+
+    private void multiRead(
+            ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.MultiRead request) {
+        if (!ClientLimits.admitsParts(
+                request.reads().size(), connection.identities().size())) {
+            port.note(new ClientNote.LimitReached(ClientLimit.PARTS, connection.address(), ClientLimits.ACL_CHECKS));
+            ReplyEncoder.failed(out, xid, zxid, ErrorCode.BAD_ARGUMENTS);
+            return;
+        }
+        if (sizes.of(connection, request) > longestBytes) {
+            ReplyEncoder.failed(out, xid, zxid, tooLong(connection));
+            return;
+        }
+        int start = ReplyEncoder.beginMultiRead(out, xid, zxid);
+        for (ClientRequest.Read read : request.reads()) {
+            ErrorCode refusal = lookUp(connection, read.path(), Acl.READ);
+            if (refusal != ErrorCode.OK) {
+                ReplyEncoder.multiReadFailed(out, refusal);
+            } else if (read instanceof ClientRequest.GetData) {
+                ReplyEncoder.multiReadData(out, znode);
+            } else {
+                ReplyEncoder.multiReadChildren(out, znode);
+            }
+        }
+        ReplyEncoder.endMultiRead(out, start);
+    }
+
+    /** Looks up a znode, and checks that the caller has one of the wanted permissions. */
+    private ErrorCode lookUp(ClientState connection, Bytes path, int wanted) {
+        if (!tree.find(path, znode)) {
+            return ErrorCode.NO_NODE;
+        }
+        return AccessControl.allows(znode.acl(), wanted, connection.identities()) ? ErrorCode.OK : ErrorCode.NO_AUTH;
+    }
+
+    private static boolean hasNul(Bytes path) {
+        for (int i = 0; i < path.length(); i++) {
+            if (path.at(i) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns true if the prefix is blank or the root, which asks for everything. */
+    private static boolean isAll(Bytes prefix) {
+        if (prefix.length() == 1 && prefix.at(0) == '/') {
+            return true;
+        }
+        for (int i = 0; i < prefix.length(); i++) {
+            if (prefix.at(i) != ' ' && prefix.at(i) != '\t') {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,204 @@
+package synod.service.zookeeper.clients;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.LongMap;
+import synod.replica.log.CloseReason;
+import synod.replica.log.ReplyBacklog;
+import synod.service.zookeeper.ClientLimit;
+import synod.service.zookeeper.ClientLimits;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.HeldReplies;
+import synod.wire.zookeeper.ClientRequest;
+
+/**
+ * Limits the replies and watch events that clients have not read yet.
+ *
+ * <p>A read waits while its own connection has enough to send. From three quarters of the limit on, large reads of all connections
+ * take turns, and small ones go on. Watch events cannot wait, so a connection is closed in three cases: it has stopped reading while
+ * others wait, it has stopped reading with more than an eighth of the limit, or it has the most when the limit is reached.
+ */
+final class ReplyBudget {
+    private static final int SMALL_BYTES = 16 << 10;
+
+    /** Large replies take long, and other clients wait for the end of the batch. */
+    private static final int SERVED_AT_ONCE = 4;
+
+    private static final long POLL_NANOS = 5_000_000L;
+    private static final long CHECK_NANOS = 250_000_000L;
+
+    /** A client has stopped reading after this many checks without progress. A pause of the server counts as one. */
+    private static final int STALLED_CHECKS = 4;
+
+    /** A connection with unsent bytes, at the last check. */
+    private record Holder(long sentBytes, int stalledChecks) {}
+
+    private final long limit;
+    private final long smallBytes;
+    private final HeldReplies port;
+    private final ReplyBacklog backlog;
+    private final ClientTable clients;
+    private final ReplySizes sizes;
+    private final ArrayDeque<ClientState> waiting = new ArrayDeque<>();
+
+    /** The connections whose reads wait until a semi-synchronous mirror has their earlier writes. */
+    private final TreeMap<Long, ClientState> behindMirror = new TreeMap<>();
+
+    private final List<ClientState> dropped = new ArrayList<>();
+    private LongMap<Holder> holders = new LongMap<>();
+
+    /** The connection whose turn it is to get one large reply. */
+    private @Nullable ClientState served;
+
+    private long checkedNanos;
+
+    ReplyBudget(ClientLimits limits, HeldReplies port, ClientTable clients, ReplySizes sizes, long now) {
+        this.limit = limits.replyBytes();
+        this.smallBytes = Math.min(SMALL_BYTES, limit / 16);
+        this.port = port;
+        this.backlog = port.backlog();
+        this.clients = clients;
+        this.sizes = sizes;
+        this.checkedNanos = now;
+    }
+
+    /** Returns true if a read may be answered now. Otherwise {@link #serve}, or the input that the connection is writable, follows. */
+    boolean admits(ClientState connection, ClientRequest request) {
+        if (port.holds(connection.id) && !port.hasRoomFor(sizes.of(connection, request))) {
+            // Otherwise one reader could fill the memory of the held replies, which ends semi-sync for all.
+            behindMirror.put(connection.id, connection);
+            return false;
+        }
+        if (backlog.bytes() < smallBytes) {
+            return true;
+        }
+        if (!backlog.isWritable(connection.id)) {
+            return false;
+        }
+        if ((waiting.isEmpty() && !isScarce()) || sizes.of(connection, request) <= smallBytes) {
+            return true;
+        }
+        if (connection == served) {
+            served = null;
+            return true;
+        }
+        if (!connection.awaitsTurn) {
+            connection.awaitsTurn = true;
+            waiting.addLast(connection);
+        }
+        return false;
+    }
+
+    private boolean isScarce() {
+        return backlog.bytes() >= limit - limit / 4;
+    }
+
+    /** Lets the waiting connections go on, one large reply each, while there is room. */
+    void serve(Consumer<ClientState> proceed) {
+        if (!behindMirror.isEmpty()) {
+            List<ClientState> again = new ArrayList<>(behindMirror.values());
+            behindMirror.clear();
+            again.forEach(proceed);
+        }
+        for (int left = Math.min(SERVED_AT_ONCE, waiting.size()); left > 0 && !isScarce(); left--) {
+            ClientState next = waiting.removeFirst();
+            next.awaitsTurn = false;
+            served = next;
+            proceed.accept(next);
+            served = null;
+        }
+    }
+
+    /** Bytes were written to a connection. */
+    void onWritten() {
+        if (backlog.bytes() > limit) {
+            dropLargest(withBacklog(), limit - limit / 8);
+        }
+    }
+
+    /**
+     * Closes connections that have stopped reading, if their memory is needed.
+     *
+     * @param keepAlive receives the connections that wait for their turn, whose pings are not read
+     */
+    void check(long now, Consumer<ClientState> keepAlive) {
+        if (now - checkedNanos < CHECK_NANOS) {
+            return;
+        }
+        checkedNanos = now;
+        if (!isWatchful() && holders.size() == 0) {
+            return;
+        }
+        LongMap<Holder> before = holders;
+        holders = new LongMap<>();
+        List<ClientState> stalled = new ArrayList<>();
+        for (ClientState connection : isWatchful() ? withBacklog() : List.<ClientState>of()) {
+            Holder last = before.find(connection.id);
+            long sent = backlog.sentBytes(connection.id);
+            int checks = last != null && last.sentBytes == sent ? last.stalledChecks + 1 : 0;
+            holders.put(connection.id, new Holder(sent, checks));
+            if (checks >= STALLED_CHECKS && backlog.bytes(connection.id) - connection.largeReplyBytes > limit / 8) {
+                drop(connection);
+            } else if (checks >= STALLED_CHECKS) {
+                stalled.add(connection);
+            }
+        }
+        waiting.removeIf(connection -> connection.gone);
+        if (!waiting.isEmpty()) {
+            dropLargest(stalled, limit / 2);
+            List.copyOf(waiting).forEach(keepAlive);
+        }
+    }
+
+    private boolean isWatchful() {
+        return backlog.bytes() > limit / 8;
+    }
+
+    private List<ClientState> withBacklog() {
+        List<ClientState> found = new ArrayList<>();
+        clients.forEachState(connection -> {
+            if (!connection.isDropped && backlog.bytes(connection.id) > 0) {
+                found.add(connection);
+            }
+        });
+        return found;
+    }
+
+    private void dropLargest(List<ClientState> candidates, long keptBytes) {
+        candidates.sort((one, other) -> Long.compare(backlog.bytes(other.id), backlog.bytes(one.id)));
+        for (int i = 0; i < candidates.size() && backlog.bytes() > keptBytes; i++) {
+            drop(candidates.get(i));
+        }
+    }
+
+    /** Frees the memory at once. The watches stay until the end of the batch, because they may be firing now. */
+    private void drop(ClientState connection) {
+        connection.isDropped = true;
+        dropped.add(connection);
+        port.close(connection.id, CloseReason.NOT_READING);
+        port.note(new ClientNote.LimitReached(ClientLimit.UNREAD_REPLIES, connection.address(), limit));
+    }
+
+    /** Forgets the connections that were closed in this batch of inputs. */
+    void endOfBatch() {
+        for (int i = 0; i < dropped.size(); i++) {
+            clients.close(dropped.get(i), CloseReason.NOT_READING);
+        }
+        dropped.clear();
+    }
+
+    /** Returns the time of the next {@link #serve} or {@link #check}. No input reports that the sum of all bytes has fallen. */
+    long deadline(long now) {
+        if (!waiting.isEmpty()) {
+            return isScarce() ? now + POLL_NANOS : now;
+        }
+        if (!behindMirror.isEmpty()) {
+            return now + POLL_NANOS;
+        }
+        return isWatchful() ? checkedNanos + CHECK_NANOS : Long.MAX_VALUE;
+    }
+}

@@ -1,0 +1,109 @@
+package synod.service.zookeeper.clients;
+
+import java.util.List;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Znode;
+import synod.service.zookeeper.tree.storage.TreeMemory;
+import synod.wire.zookeeper.ClientRequest;
+
+/** Finds an upper bound for the length of the reply to a read, without building the reply. */
+final class ReplySizes {
+    /** The header and the stat of a reply, or of one of its parts. */
+    static final int FIXED_BYTES = 96;
+
+    /** A list of children whose simple bound is longer is measured name by name. */
+    private static final int ROUGH_BYTES = 16 << 10;
+
+    private final Tree tree;
+    private final long longestBytes;
+    private final Znode znode = new Znode();
+    private long nameBytes;
+
+    /** @param longestBytes the measuring of a multiRead ends above this length */
+    ReplySizes(Tree tree, long longestBytes) {
+        this.tree = tree;
+        this.longestBytes = longestBytes;
+    }
+
+    /** Returns the bound for the present tree. */
+    long of(ClientState connection, ClientRequest request) {
+        return FIXED_BYTES
+                + switch (request.kind()) {
+                    case GET_DATA -> ofData(((ClientRequest.GetData) request).path());
+                    case GET_CHILDREN -> ofChildren(((ClientRequest.GetChildren) request).path());
+                    case GET_ACL ->
+                        tree.find(((ClientRequest.GetAcl) request).path(), znode) ? TreeMemory.of(znode.acl()) : 0;
+                    case MULTI_READ -> ofParts(((ClientRequest.MultiRead) request).reads());
+                    case GET_EPHEMERALS -> of(tree.ephemerals(connection.session, Bytes.EMPTY));
+                    case WHO_AM_I -> connection.encodedIdentities().length();
+                    // These replies are short, or not much longer than their requests.
+                    case WRITE,
+                            REFUSED,
+                            EXISTS,
+                            GET_ALL_CHILDREN_NUMBER,
+                            SYNC,
+                            PING,
+                            CLOSE_SESSION,
+                            AUTH,
+                            SASL,
+                            SET_WATCHES,
+                            ADD_WATCH,
+                            CHECK_WATCHES,
+                            REMOVE_WATCHES,
+                            RECONFIG,
+                            SERVICE_CALL,
+                            UNKNOWN -> 0;
+                };
+    }
+
+    /** Returns the length of a list of paths. */
+    static long of(List<Bytes> paths) {
+        long sum = 0;
+        for (Bytes path : paths) {
+            sum += Integer.BYTES + path.length();
+        }
+        return sum;
+    }
+
+    /** Returns true if a list of the children of a znode is not longer than a reply may be. */
+    boolean fitsChildren(Znode parent) {
+        return roughly(parent) <= longestBytes || exactly(parent) <= longestBytes;
+    }
+
+    private long ofData(Bytes path) {
+        return tree.find(path, znode) ? znode.dataLength() : 0;
+    }
+
+    private long ofChildren(Bytes path) {
+        if (!tree.find(path, znode)) {
+            return 0;
+        }
+        long rough = roughly(znode);
+        return rough <= ROUGH_BYTES ? rough : exactly(znode);
+    }
+
+    private long roughly(Znode parent) {
+        return (long) parent.numChildren() * (Integer.BYTES + tree.longestName());
+    }
+
+    private long exactly(Znode parent) {
+        nameBytes = 0;
+        parent.children((array, offset, length) -> nameBytes += Integer.BYTES + length);
+        return nameBytes;
+    }
+
+    private long ofParts(List<ClientRequest.Read> reads) {
+        long sum = 0;
+        for (int i = 0; i < reads.size() && sum <= longestBytes; i++) {
+            ClientRequest.Read read = reads.get(i);
+            sum += FIXED_BYTES;
+            if (read instanceof ClientRequest.GetData) {
+                sum += ofData(read.path());
+            } else if (tree.find(read.path(), znode)) {
+                sum += exactly(znode);
+            }
+        }
+        return sum;
+    }
+}

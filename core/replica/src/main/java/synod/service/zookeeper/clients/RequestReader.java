@@ -1,0 +1,84 @@
+package synod.service.zookeeper.clients;
+
+import java.util.List;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.replica.log.ClientPort;
+import synod.service.zookeeper.ClientNote;
+import synod.tree.ErrorCode;
+import synod.tree.Reply;
+import synod.tree.Request;
+import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.OpCode;
+import synod.wire.zookeeper.RequestDecoder;
+import synod.wire.zookeeper.RequestHeader;
+
+/** Decodes the requests of clients that have a session. */
+final class RequestReader {
+    private static final ClientRequest UNREADABLE =
+            new ClientRequest.Refused(Reply.Failed.of(ErrorCode.MARSHALLING_ERROR));
+    private static final ClientRequest THROTTLED = new ClientRequest.Refused(Reply.Failed.of(ErrorCode.THROTTLED_OP));
+    private static final ClientRequest NOT_READ_ONLY =
+            new ClientRequest.Refused(Reply.Failed.of(ErrorCode.NOT_READ_ONLY));
+
+    private final RequestDecoder decoder;
+    private final ClientPort ports;
+
+    RequestReader(RequestDecoder decoder, ClientPort ports) {
+        this.decoder = decoder;
+        this.ports = ports;
+    }
+
+    /**
+     * Returns the request. These become a refusal: a request that cannot be decoded; a late request, except for pings,
+     * the end of a session and authentication; and a request that needs other servers while this one can only read.
+     *
+     * @param tooLate true if the request has waited longer than the configured limit
+     * @throws MalformedBytesException if credentials cannot be decoded, which ends the connection
+     */
+    ClientRequest read(ClientState connection, RequestHeader header, Bytes body, boolean tooLate)
+            throws MalformedBytesException {
+        int type = header.type();
+        if (tooLate && !isExempt(type)) {
+            return THROTTLED;
+        }
+        if (connection.isReadOnly && needsOthers(type, connection.isLocal)) {
+            return NOT_READ_ONLY;
+        }
+        try {
+            return decoder.decode(type, body);
+        } catch (MalformedBytesException e) {
+            if (type == OpCode.AUTH || type == OpCode.SASL) {
+                throw e;
+            }
+            ports.note(new ClientNote.ClientMalformed(connection.id, String.valueOf(e.getMessage())));
+            return UNREADABLE;
+        }
+    }
+
+    private static boolean isExempt(int type) {
+        return type == OpCode.PING || type == OpCode.CLOSE_SESSION || type == OpCode.AUTH || type == OpCode.SASL;
+    }
+
+    private static boolean needsOthers(int type, boolean isLocal) {
+        return OpCode.isWrite(type)
+                || type == OpCode.SYNC
+                || type == OpCode.RECONFIG
+                || type == OpCode.SERVICE_CALL
+                || type == OpCode.CHECK
+                || type == OpCode.DELETE_CONTAINER
+                || (type == OpCode.CLOSE_SESSION && !isLocal);
+    }
+
+    /** Returns true if the write creates an ephemeral znode. */
+    static boolean makesEphemeral(ClientRequest.Write write) {
+        Request request = write.request();
+        List<Request> parts = request instanceof Request.Multi multi ? multi.parts() : List.of(request);
+        for (Request part : parts) {
+            if (part instanceof Request.Create create && create.mode().isEphemeral()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,430 @@
+package synod.service.zookeeper.clients;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.replica.log.CloseReason;
+import synod.replica.log.ReadBarrier;
+import synod.service.mirror.state.MirrorState;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.SourceSyncs;
+import synod.service.zookeeper.WriteLimit;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.commands.RequestWriter;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.tree.ErrorCode;
+import synod.tree.Paths;
+import synod.tree.Reply;
+import synod.tree.Request;
+import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.OpCode;
+import synod.wire.zookeeper.ReplyEncoder;
+import synod.wire.zookeeper.RequestDecoder;
+import synod.wire.zookeeper.RequestHeader;
+import synod.wire.zookeeper.Xid;
+
+/**
+ * Sends each request of an open connection on its way. Writes go into the log. Reads are answered from the state of this
+ * server, after the earlier writes of the same connection and, if needed, after a read barrier.
+ */
+final class RequestRouter {
+    private static final Reply LIMITED = Reply.Failed.of(ErrorCode.SYSTEM_ERROR);
+
+    /** Receives requests to change the members. */
+    interface ReconfigReceiver {
+        void accept(ClientState connection, int xid, ClientRequest.Reconfig request);
+    }
+
+    /** The zxid in an answer for which no state was read. */
+    private static final long NO_ZXID = -1;
+
+    private final ServerContext server;
+    private final ZooKeeperState state;
+    private final ClientTable clients;
+    private final Replies replies;
+    private final Backpressure backpressure;
+    private final Authentication authentication;
+    private final Logins logins;
+    private final Reads reads;
+    private final SessionTouches touches;
+
+    /** Null if the leader resolves a change of the members like any other write. */
+    private @Nullable ReconfigReceiver reconfigure;
+
+    private final ReplyBudget budget;
+    private final BlockedRequests blocked;
+    private final DataLimit dataLimit;
+    private final ServiceCalls calls;
+    private final RequestReader reader;
+    private final BiConsumer<ClientState, Bytes> upgrade;
+    private SourceSyncs sources = (mirror, then) -> then.accept(false);
+    private SessionHandshake.PausedFrames pausedFrames = (connection, frames) -> {};
+    private WriteLimit limit = WriteLimit.NONE;
+    private WriteLimit growth = WriteLimit.NONE;
+
+    /** @param upgrade makes the local session of a connection one of the ensemble, and takes the frame again afterwards */
+    RequestRouter(
+            ServerContext server,
+            Connections connections,
+            Logins logins,
+            Reads reads,
+            ReplyBudget budget,
+            BlockedRequests blocked,
+            BiConsumer<ClientState, Bytes> upgrade) {
+        this.server = server;
+        this.state = server.state;
+        this.clients = connections.clients();
+        this.replies = connections.replies();
+        this.backpressure = connections.backpressure();
+        this.authentication = connections.authentication();
+        this.logins = logins;
+        this.reads = reads;
+        this.touches = connections.touches();
+        this.reader =
+                new RequestReader(new RequestDecoder(server.settings.rules().extendedTypes()), server.held);
+        this.budget = budget;
+        this.blocked = blocked;
+        this.dataLimit = new DataLimit(server.settings.limits(), state, server.locals, server.held);
+        this.upgrade = upgrade;
+        this.calls = new ServiceCalls(state, clients, replies, this);
+    }
+
+    DataLimit dataLimit() {
+        return dataLimit;
+    }
+
+    ServiceCalls calls() {
+        return calls;
+    }
+
+    /** Refuses writes that can make the data grow from now on, or none. */
+    void refuseGrowth(boolean isRefused) {
+        growth = isRefused ? WriteLimit.GROWTH : WriteLimit.NONE;
+    }
+
+    /** Refuses some writes from now on, or none. */
+    void limitWrites(WriteLimit newLimit) {
+        limit = newLimit;
+    }
+
+    /** Sets the receiver of requests to change the members. */
+    void onReconfig(ReconfigReceiver receiver) {
+        reconfigure = receiver;
+    }
+
+    /**
+     * Takes a request of an open connection.
+     *
+     * @param isLate true if the request has waited longer than requests may
+     */
+    void take(ClientState connection, Bytes frame, boolean isLate) throws MalformedBytesException {
+        RequestHeader header = RequestHeader.decode(frame);
+        if (header.type() != OpCode.AUTH && header.type() != OpCode.SASL) {
+            // A client that only repeats its credentials does not keep its session.
+            touches.onHeard(connection);
+        }
+        if (blocked.follows(connection, frame, isLate)) {
+            return;
+        }
+        Bytes body = RequestHeader.body(frame);
+        ClientRequest request = reader.read(connection, header, body, isLate);
+        if (mayPassReads(request) && blocked.blocks(connection, frame, isLate)) {
+            return;
+        }
+        if (request.kind() != ClientRequest.Kind.AUTH
+                && request.kind() != ClientRequest.Kind.SASL
+                && !authentication.isProvedEnough(connection)) {
+            ReplyEncoder.failed(replies.to(connection), header.xid(), 0, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH);
+            clients.close(connection, CloseReason.AUTHENTICATION_REQUIRED);
+            return;
+        }
+        switch (request.kind()) {
+            case WRITE -> {
+                if (!write(connection, frame, header, body, (ClientRequest.Write) request)) {
+                    return;
+                }
+            }
+            case CLOSE_SESSION -> closeSession(connection, header.xid(), request);
+            case AUTH -> logins.prove(connection, header.xid(), (ClientRequest.Auth) request);
+            case SASL -> logins.step(connection, header.xid(), ((ClientRequest.Sasl) request).token());
+            case UNKNOWN -> {
+                connection.state = ClientState.State.CLOSING;
+                defer(connection, header.xid(), request);
+            }
+            case REFUSED,
+                    EXISTS,
+                    GET_DATA,
+                    GET_ACL,
+                    GET_CHILDREN,
+                    GET_ALL_CHILDREN_NUMBER,
+                    GET_EPHEMERALS,
+                    MULTI_READ,
+                    PING,
+                    SET_WATCHES,
+                    ADD_WATCH,
+                    CHECK_WATCHES,
+                    REMOVE_WATCHES,
+                    WHO_AM_I -> defer(connection, header.xid(), request);
+            case SYNC -> sync(connection, header.xid(), (ClientRequest.Sync) request);
+            case SERVICE_CALL -> call(connection, header.xid(), (ClientRequest.ServiceCall) request);
+            case RECONFIG -> {
+                if (reconfigure == null) {
+                    submitOperation(connection, header, body);
+                } else {
+                    reconfigure.accept(connection, header.xid(), (ClientRequest.Reconfig) request);
+                }
+            }
+        }
+        backpressure.limit(connection);
+    }
+
+    /** Returns true for the requests that take effect without waiting for the deferred ones. */
+    private static boolean mayPassReads(ClientRequest request) {
+        return switch (request.kind()) {
+            case WRITE, CLOSE_SESSION, SERVICE_CALL, RECONFIG, AUTH, SASL -> true;
+            case UNKNOWN,
+                    REFUSED,
+                    EXISTS,
+                    GET_DATA,
+                    GET_ACL,
+                    GET_CHILDREN,
+                    GET_ALL_CHILDREN_NUMBER,
+                    GET_EPHEMERALS,
+                    MULTI_READ,
+                    PING,
+                    SET_WATCHES,
+                    ADD_WATCH,
+                    CHECK_WATCHES,
+                    REMOVE_WATCHES,
+                    WHO_AM_I,
+                    SYNC -> false;
+        };
+    }
+
+    /** Sets the way to the sources of mirrors, and the receiver of the frames that arrive during a wait for them. */
+    void syncWith(SourceSyncs syncs, SessionHandshake.PausedFrames frames) {
+        sources = syncs;
+        pausedFrames = frames;
+    }
+
+    private void sync(ClientState connection, int xid, ClientRequest.Sync request) {
+        Bytes path = Objects.requireNonNullElse(request.path(), Paths.ROOT);
+        List<MirrorState> mirrors = state.shipping().mirrorsOf(root -> Paths.contains(root, path));
+        if (mirrors.isEmpty() && state.shipping().isFrozen()) {
+            // The successor of a fenced source has newer data.
+            defer(connection, xid, new ClientRequest.Refused(Reply.Failed.of(ErrorCode.NOT_READ_ONLY)));
+        } else if (mirrors.isEmpty()) {
+            defer(connection, xid, request);
+        } else {
+            ArrayDeque<Bytes> early = new ArrayDeque<>(0);
+            connection.state = ClientState.State.SYNCING;
+            connection.paused = new PendingRequests.Paused(null, xid, early);
+            backpressure.stop(connection);
+            sources.await(mirrors.get(0), isFresh -> {
+                if (!isFresh || connection.gone) {
+                    clients.close(connection, CloseReason.SOURCE_UNREACHABLE);
+                    return;
+                }
+                connection.paused = null;
+                connection.state = ClientState.State.OPEN;
+                defer(connection, xid, request);
+                pausedFrames.take(connection, early);
+            });
+        }
+    }
+
+    private void call(ClientState connection, int xid, ClientRequest.ServiceCall call) {
+        ErrorCode refusal = limit == WriteLimit.ALL ? ErrorCode.SYSTEM_ERROR : calls.submit(connection, xid, call);
+        if (refusal == ErrorCode.OK) {
+            connection.submitted++;
+            backpressure.add(1);
+        } else {
+            defer(connection, xid, new ClientRequest.Refused(Reply.Failed.of(refusal)));
+        }
+    }
+
+    private void closeSession(ClientState connection, int xid, ClientRequest request) {
+        connection.state = ClientState.State.CLOSING;
+        if (connection.isLocal) {
+            // A local session ends here and now. The answer waits for its turn after earlier requests.
+            server.locals.close(connection.session);
+            defer(connection, xid, request);
+        } else {
+            RequestWriter.closeSession(server.log.begin(), xid, connection.session, connection.attachment);
+            submit(connection);
+        }
+    }
+
+    /** Submits a write; returns false if it was refused, or waits for an upgrade of its session. */
+    private boolean write(
+            ClientState connection, Bytes frame, RequestHeader header, Bytes body, ClientRequest.Write write) {
+        if (state.shipping().refuses(write.request())) {
+            Reply refused = Reply.Failed.of(connection.acceptsReadOnly ? ErrorCode.NOT_READ_ONLY : ErrorCode.NO_AUTH);
+            audit(connection, write.request(), refused);
+            defer(connection, header.xid(), new ClientRequest.Refused(refused));
+            return true;
+        }
+        if (connection.isLocal && server.settings.sessions().upgradesLocal() && RequestReader.makesEphemeral(write)) {
+            upgrade.accept(connection, frame);
+            return false;
+        }
+        if (limit.refuses(write.request()) || growth.refuses(write.request())) {
+            audit(connection, write.request(), LIMITED);
+            defer(connection, header.xid(), new ClientRequest.Refused(LIMITED));
+            return true;
+        }
+        ErrorCode excess = dataLimit.refusal(connection, write.request());
+        if (excess != ErrorCode.OK) {
+            audit(connection, write.request(), Reply.Failed.of(excess));
+            defer(connection, header.xid(), new ClientRequest.Refused(Reply.Failed.of(excess)));
+            return true;
+        }
+        // Check early only if the connection has no pending request: a pending request could change the caller's
+        // rights.
+        ErrorCode refusal = server.settings.rules().eagerAcl() && connection.outstanding() == 0
+                ? reads.refusal(connection, write.request())
+                : ErrorCode.OK;
+        if (refusal != ErrorCode.OK) {
+            audit(connection, write.request(), Reply.Failed.of(refusal));
+            ReplyEncoder.failed(replies.to(connection), header.xid(), 0, refusal);
+            return false;
+        }
+        submitOperation(connection, header, body);
+        return true;
+    }
+
+    private void submitOperation(ClientState connection, RequestHeader header, Bytes body) {
+        connection.longestWriteBytes = Math.max(connection.longestWriteBytes, body.length());
+        RequestWriter.operation(
+                server.log.begin(),
+                server.settings.rules().enforceQuota(),
+                header.xid(),
+                header.type(),
+                connection.isLocal ? Caller.NO_SESSION : connection.session,
+                connection.attachment,
+                connection.encodedIdentities(),
+                body);
+        submit(connection);
+    }
+
+    private void audit(ClientState connection, Request request, Reply reply) {
+        if (server.settings.rules().isAudited()) {
+            server.held.note(new ClientNote.Audited(connection.session, connection.identities(), request, reply));
+        }
+    }
+
+    /**
+     * Answers a ping before the earlier requests of its connection. Clients accept such an answer at any time. It has no zxid,
+     * because some clients would take that for the zxid of their last answer.
+     */
+    void answerPing(ClientState connection) {
+        ReplyEncoder.done(replies.to(connection), Xid.PING, 0);
+    }
+
+    /** Submits the command that was written to the log; the connection waits for its result. */
+    void submit(ClientState connection) {
+        connection.submitted++;
+        backpressure.add(1);
+        server.log.submit(connection.id);
+    }
+
+    /** Answers a request now, or after the requests before it. */
+    void answerInTurn(ClientState connection, int xid, ClientRequest request) {
+        defer(connection, xid, request);
+    }
+
+    /** Answers a request now, or after the writes before it and after a read barrier. */
+    private void defer(ClientState connection, int xid, ClientRequest request) {
+        boolean needsBarrier = !connection.isReadOnly && reads.needsBarrier(request);
+        boolean isNext = !needsBarrier && !connection.hasDeferred() && connection.answered == connection.submitted;
+        if (isNext && hasRoom(connection, request)) {
+            answer(connection, xid, request);
+            return;
+        }
+        ReadBarrier barrier = needsBarrier ? server.log.awaitRead(connection.id) : null;
+        // Later writes wait anyway if the replies are long, so these need not be measured.
+        long replyBytes = blocked.awaitsReads(connection)
+                ? blocked.uncheckedBytes() + 1
+                : Math.max(connection.longestWriteBytes, reads.sizes().of(connection, request));
+        connection.defer(new PendingRequests.Deferred(connection.submitted, xid, request, barrier, replyBytes));
+        backpressure.add(1);
+    }
+
+    /** Returns true if there is room for the reply to the next request. Otherwise the connection is not read until there is. */
+    private boolean hasRoom(ClientState connection, ClientRequest request) {
+        connection.awaitsRoom = !budget.admits(connection, request);
+        if (connection.awaitsRoom) {
+            backpressure.stop(connection);
+        }
+        return !connection.awaitsRoom;
+    }
+
+    /** There may be room for the replies of a connection now. Its pings are not read, so its progress counts as a sign of life. */
+    void onRoom(ClientState connection) {
+        if (connection.awaitsRoom && !connection.gone) {
+            touches.onHeard(connection);
+            proceed(connection, false);
+        }
+    }
+
+    /** The result of a write was added to the answers of its connection. */
+    void onAnswered(ClientState connection) {
+        connection.answered++;
+        if (connection.answered == connection.submitted) {
+            connection.longestWriteBytes = 0;
+        }
+        backpressure.add(-1);
+        proceed(connection, false);
+    }
+
+    /**
+     * Answers the deferred requests whose turn has come.
+     *
+     * @param isNextWriteDue true if the next write of this connection is about to be applied. Its position in the log is
+     *     after everything that was chosen before the earlier reads arrived, so their barriers are passed. They cannot
+     *     wait for room either, because they must not see that write.
+     */
+    void proceed(ClientState connection, boolean isNextWriteDue) {
+        for (PendingRequests.Deferred next = connection.firstDeferred();
+                next != null;
+                next = connection.firstDeferred()) {
+            boolean isPassed =
+                    isNextWriteDue || next.barrier() == null || next.barrier().isPassed();
+            if (next.writesBefore() > connection.answered || !isPassed) {
+                return;
+            }
+            if (!isNextWriteDue && !hasRoom(connection, next.request())) {
+                return;
+            }
+            connection.awaitsRoom = false;
+            connection.removeFirstDeferred();
+            backpressure.add(-1);
+            answer(connection, next.xid(), next.request());
+        }
+        blocked.onReadsAnswered(connection);
+    }
+
+    private void answer(ClientState connection, int xid, ClientRequest request) {
+        if (connection.isDropped) {
+            return;
+        }
+        ByteWriter out = replies.to(connection);
+        if (request.kind() == ClientRequest.Kind.UNKNOWN) {
+            ReplyEncoder.failed(out, xid, NO_ZXID, ErrorCode.UNIMPLEMENTED);
+            clients.close(connection, CloseReason.UNKNOWN_OPERATION);
+        } else if (request.kind() == ClientRequest.Kind.CLOSE_SESSION) {
+            ReplyEncoder.done(out, xid, state.zxid());
+            clients.close(connection, CloseReason.SESSION_CLOSED);
+        } else if (!reads.admits(connection, request)) {
+            clients.close(connection, CloseReason.TOO_MANY_WATCHES);
+        } else {
+            reads.answer(connection, out, xid, state.zxid(), request);
+            replies.onAnswered(connection);
+        }
+    }
+}

@@ -1,0 +1,310 @@
+package synod.service.zookeeper.clients;
+
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
+import synod.replica.log.ClientPort;
+import synod.replica.log.CloseReason;
+import synod.replica.log.CommandLog;
+import synod.service.mirror.state.MirrorConfig;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.commands.RequestWriter;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.LocalSessions;
+import synod.service.zookeeper.session.PasswordHash;
+import synod.service.zookeeper.session.SessionSecrets;
+import synod.service.zookeeper.session.Sessions;
+import synod.wire.zookeeper.ConnectRequest;
+import synod.wire.zookeeper.ReplyEncoder;
+
+/**
+ * Gives each new connection a session: a new one, or the one that the client brings. Sessions of the ensemble are created
+ * and attached by the log; local sessions belong to this server alone.
+ */
+final class SessionHandshake {
+    /** Takes the frames that arrived while a connection was waiting for the log. */
+    @FunctionalInterface
+    interface PausedFrames {
+        void take(ClientState connection, ArrayDeque<Bytes> frames);
+    }
+
+    private final ZooKeeperSettings settings;
+    private final ZooKeeperState state;
+    private final ServerContext server;
+    private final ClientTable clients;
+    private final LocalSessions locals;
+    private final SessionSecrets secrets;
+    private final Replies replies;
+    private final Backpressure backpressure;
+    private final ClientPort port;
+    private final RequestRouter router;
+    private final CommandLog log;
+    private final PausedFrames pausedFrames;
+
+    SessionHandshake(
+            ServerContext server,
+            Connections connections,
+            SessionSecrets secrets,
+            RequestRouter router,
+            PausedFrames pausedFrames) {
+        this.settings = server.settings;
+        this.state = server.state;
+        this.server = server;
+        this.clients = connections.clients();
+        this.locals = server.locals;
+        this.secrets = secrets;
+        this.replies = connections.replies();
+        this.backpressure = connections.backpressure();
+        this.port = server.held;
+        this.router = router;
+        this.log = server.log;
+        this.pausedFrames = pausedFrames;
+    }
+
+    /** Takes the first frame of a connection. */
+    void greet(ClientState connection, ConnectRequest received) {
+        // From here on, the request has the password of the session that it will get.
+        ConnectRequest request =
+                received.sessionId() == 0 && hasHashes() ? received.withPassword(secrets.nextPassword()) : received;
+        boolean isReadOnly = request.readOnly() && server.isReadOnly();
+        if (!isReadOnly && !server.isServing()) {
+            clients.close(connection, CloseReason.NOT_SERVING);
+            return;
+        }
+        MirrorConfig.Serve serve = state.shipping().serve();
+        if (serve == MirrorConfig.Serve.NONE || (serve == MirrorConfig.Serve.READONLY && !request.readOnly())) {
+            clients.close(connection, CloseReason.MIRROR);
+            return;
+        }
+        if (request.lastZxidSeen() > Math.max(state.zxid(), server.epochStart)) {
+            port.note(new ClientNote.ClientAhead(connection.address(), request.lastZxidSeen(), state.zxid()));
+            clients.close(connection, CloseReason.CLIENT_AHEAD);
+            return;
+        }
+        int timeoutMillis = Math.max(
+                settings.minSessionTimeoutMillis(),
+                Math.min(settings.maxSessionTimeoutMillis(), request.timeoutMillis()));
+        long session = request.sessionId();
+        boolean isLocal = session == 0
+                ? isReadOnly || settings.sessions().local() || state.shipping().isReadOnly()
+                : locals.contains(session);
+        if (session == 0 && !router.dataLimit().admitsSession(isLocal)) {
+            refuseForMemory(connection);
+        } else if (isLocal) {
+            joinLocal(connection, request, timeoutMillis, isReadOnly);
+        } else if (isReadOnly) {
+            joinReadOnly(connection, request, timeoutMillis);
+        } else if (state.shipping().isReadOnly()) {
+            joinMirror(connection, request, timeoutMillis);
+        } else {
+            join(connection, request, timeoutMillis);
+        }
+    }
+
+    /** Closes the connection without an answer, so that its client tries again. */
+    void refuseForMemory(ClientState connection) {
+        router.dataLimit().onSessionRefused(connection);
+        clients.close(connection, CloseReason.TOO_MANY_SESSIONS);
+    }
+
+    /** Asks the log for a session of the ensemble, or for the attachment of the client's session to this connection. */
+    private void join(ClientState connection, ConnectRequest request, int timeoutMillis) {
+        if (request.sessionId() == 0) {
+            create(request, timeoutMillis);
+        } else if (hasHashes()) {
+            RequestWriter.attachSession(log.begin(), request.sessionId(), timeoutMillis, hashOf(request));
+        } else {
+            RequestWriter.attachSession(log.begin(), request.sessionId(), timeoutMillis, passwordOf(request));
+        }
+        await(connection, new PendingRequests.Paused(request, 0, new ArrayDeque<>(0)));
+    }
+
+    private void create(ConnectRequest request, int timeoutMillis) {
+        if (hasHashes()) {
+            RequestWriter.createSession(log.begin(), timeoutMillis, secrets.range(), hashOf(request));
+        } else if (state.sessions().isZooKeeper()
+                || state.isMigrating()
+                || state.shipping().acceptsApachePasswords(log.turn().timeMillis())) {
+            // The rules of Apache ZooKeeper apply, and would take a random id for one of its sessions.
+            RequestWriter.createSession(log.begin(), timeoutMillis);
+        } else {
+            // At feature level 1 only this command takes an id. Counted ids would be the same after a restore.
+            RequestWriter.upgradeSession(log.begin(), secrets.nextAdoptableId(), timeoutMillis, PasswordHash.NONE);
+        }
+    }
+
+    /** Returns true if all servers can store the hash of a password. */
+    private boolean hasHashes() {
+        return log.turn().featureLevel() >= FeatureLevel.SECOND;
+    }
+
+    private static PasswordHash hashOf(ConnectRequest request) {
+        return PasswordHash.of(passwordOf(request));
+    }
+
+    /** Returns the stored hash of a session of this server or of the ensemble. */
+    private PasswordHash storedHash(long session) {
+        return locals.contains(session)
+                ? locals.hash(session)
+                : state.sessions().hash(session);
+    }
+
+    private boolean hasPassword(ConnectRequest request) {
+        PasswordHash stored = storedHash(request.sessionId());
+        return stored.isNone()
+                ? state.sessions().isPassword(request.sessionId(), passwordOf(request))
+                : stored.matches(hashOf(request));
+    }
+
+    private static Bytes passwordOf(ConnectRequest request) {
+        // A longer one is wrong, and any client could fill the log with it.
+        Bytes password = request.password();
+        return password == null || password.length() > Sessions.PASSWORD_SIZE ? Bytes.EMPTY : password;
+    }
+
+    /** Nothing of this connection is carried out before the log has answered. */
+    private void await(ClientState connection, PendingRequests.Paused paused) {
+        clients.beginJoin(connection);
+        connection.paused = paused;
+        backpressure.stop(connection);
+        router.submit(connection);
+    }
+
+    private void joinLocal(ClientState connection, ConnectRequest request, int timeoutMillis, boolean isReadOnly) {
+        long session = request.sessionId();
+        if (session == 0) {
+            session = locals.create(
+                    timeoutMillis, isReadOnly, server.now, hasHashes() ? hashOf(request) : PasswordHash.NONE);
+        } else if (hasPassword(request)) {
+            clients.closeOlder(session);
+            locals.attach(session, timeoutMillis, server.now);
+        } else {
+            ReplyEncoder.refusedSession(replies.to(connection), request);
+            clients.close(connection, CloseReason.SESSION_REFUSED);
+            return;
+        }
+        connection.isLocal = true;
+        open(connection, request, session, timeoutMillis, isReadOnly);
+    }
+
+    /**
+     * Lets a client with a session of the ensemble read while there is no leader. If this server does not know the session,
+     * the session may still live, and only other servers can tell.
+     */
+    private void joinReadOnly(ClientState connection, ConnectRequest request, int timeoutMillis) {
+        long session = request.sessionId();
+        if (state.sessions().contains(session) && hasPassword(request)) {
+            clients.closeOlder(session);
+            open(connection, request, session, timeoutMillis, true);
+        } else {
+            clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
+        }
+    }
+
+    /** Lets a client of the source read here. Only the source keeps its session alive, and it may know sessions that have not arrived. */
+    private void joinMirror(ClientState connection, ConnectRequest request, int timeoutMillis) {
+        long session = request.sessionId();
+        if (state.sessions().contains(session) && hasPassword(request)) {
+            clients.closeOlder(session);
+            connection.isLocal = true;
+            open(connection, request, session, timeoutMillis, false);
+        } else if (state.sessions().contains(session) && storedHash(session).isNone()) {
+            // The source may have a hash, which a mirror drops at feature level 1.
+            clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
+        } else if (state.sessions().wasPassword(session, hashOf(request))) {
+            // The session may live at Apache ZooKeeper, whose ids can look like local ones.
+            clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
+        } else if (LocalSessions.isLocalId(session) || state.sessions().wasGiven(session)) {
+            ReplyEncoder.refusedSession(replies.to(connection), request);
+            clients.close(connection, CloseReason.SESSION_REFUSED);
+        } else {
+            clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
+        }
+    }
+
+    private void open(
+            ClientState connection, ConnectRequest request, long session, int timeoutMillis, boolean isReadOnly) {
+        connection.isReadOnly = isReadOnly;
+        connection.acceptsReadOnly = request.readOnly();
+        connection.timeoutMillis = timeoutMillis;
+        connection.acceptsRefusals = request.acceptsRefusals();
+        if (connection.state != ClientState.State.JOINING) {
+            connection.state = ClientState.State.OPEN;
+        }
+        clients.bind(connection, session);
+        ReplyEncoder.connected(
+                replies.to(connection),
+                request,
+                timeoutMillis,
+                session,
+                storedHash(session).isNone() ? state.sessions().password(session) : passwordOf(request),
+                isReadOnly);
+    }
+
+    /**
+     * Asks the log to make a local session one of the ensemble, because it is about to own a znode.
+     *
+     * @param frame the request that needs it; it is taken again afterwards
+     */
+    void upgrade(ClientState connection, Bytes frame) {
+        ArrayDeque<Bytes> early = new ArrayDeque<>(1);
+        early.addLast(frame);
+        PasswordHash hash = locals.hash(connection.session);
+        int timeoutMillis = locals.beginUpgrade(connection.session);
+        RequestWriter.upgradeSession(log.begin(), connection.session, timeoutMillis, hash);
+        await(connection, new PendingRequests.Paused(null, 0, early));
+    }
+
+    /** The log has created a session for a connection, or attached one to it. */
+    void onJoined(@Nullable ClientState connection, long session, int timeoutMillis, long attachment) {
+        PendingRequests.Paused paused = connection == null ? null : connection.paused;
+        ConnectRequest request = paused == null ? null : paused.request();
+        if (connection != null && paused != null && request != null) {
+            connection.attachment = attachment;
+            open(connection, request, session, timeoutMillis, false);
+            resume(connection, paused);
+        }
+    }
+
+    /** The log has refused to attach the session that a client brought. */
+    void onRefused(@Nullable ClientState connection) {
+        if (connection == null) {
+            return;
+        }
+        ConnectRequest request = connection.paused == null ? null : connection.paused.request();
+        if (request != null) {
+            ReplyEncoder.refusedSession(replies.to(connection), request);
+        }
+        clients.close(connection, CloseReason.SESSION_REFUSED);
+    }
+
+    /** The log has made a local session one of the ensemble, or has created a session with the id of {@link #create}. */
+    void onUpgraded(@Nullable ClientState connection, long session, int timeoutMillis, long attachment) {
+        locals.endUpgrade(session);
+        PendingRequests.Paused paused = connection == null ? null : connection.paused;
+        if (paused != null && paused.request() != null) {
+            onJoined(connection, session, timeoutMillis, attachment);
+        } else if (connection != null && paused != null) {
+            connection.isLocal = false;
+            connection.attachment = attachment;
+            resume(connection, paused);
+        }
+    }
+
+    /** The log has refused to make a local session one of the ensemble. */
+    void onUpgradeRefused(@Nullable ClientState connection, long session) {
+        locals.endUpgrade(session);
+        if (connection != null) {
+            clients.close(connection, CloseReason.SESSION_EXPIRED);
+        }
+    }
+
+    private void resume(ClientState connection, PendingRequests.Paused paused) {
+        connection.paused = null;
+        clients.endJoin(connection);
+        router.onAnswered(connection);
+        pausedFrames.take(connection, paused.early());
+    }
+}

@@ -1,0 +1,88 @@
+package synod.service.zookeeper.clients;
+
+import java.util.function.Consumer;
+import synod.replica.log.CloseReason;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.commands.LeaderDuties;
+import synod.service.zookeeper.session.SessionExpiry;
+
+/**
+ * Measures the timeouts of sessions. Each server ends its own local sessions, and reports the other clients that it has heard to the
+ * leader. The leader ends sessions of the ensemble.
+ */
+final class SessionLifetimes {
+    private final ServerContext server;
+    private final ClientTable clients;
+    private final SessionTouches touches;
+    private final LeaderDuties duties;
+    private long touchedAtNanos;
+    private Consumer<long[]> touched = sessions -> {};
+
+    SessionLifetimes(ServerContext server, Connections connections) {
+        this.server = server;
+        this.clients = connections.clients();
+        this.touches = connections.touches();
+        this.duties = new LeaderDuties(server.settings, server.state, server.log, server.held);
+        this.touchedAtNanos = server.now;
+    }
+
+    /** Returns the timers of the leader. */
+    SessionExpiry expiry() {
+        return duties.sessions();
+    }
+
+    void reportTo(Consumer<long[]> receiver) {
+        touched = receiver;
+    }
+
+    void onLeading(boolean isLeading) {
+        if (isLeading) {
+            duties.onElected(server.now);
+        } else {
+            duties.onSteppedDown();
+        }
+    }
+
+    /** All clients connect again under the new rules, and every session gets a whole timeout for that. */
+    void onAccessChanged() {
+        clients.closeAll(CloseReason.MIRROR);
+        if (!server.state.shipping().isReadOnly() && !server.settings.sessions().local()) {
+            server.locals.endAll();
+        }
+        if (server.isLeading) {
+            duties.onElected(server.now);
+        }
+    }
+
+    /** Ends the sessions that are silent for too long. The time of local ones stands still while no clients are served. */
+    void expire(boolean isLeaseValid) {
+        duties.onTick(
+                server.now,
+                server.wallMillis,
+                isLeaseValid && !server.state.shipping().isReadOnly());
+        server.locals.run(server.isServing() || server.isReadOnly(), server.now);
+        server.locals.expire(server.now, (session, timeoutMillis, silentMillis) -> {
+            server.held.note(new ClientNote.SessionSilent(session, timeoutMillis, silentMillis));
+            ClientState connection = clients.ofSession(session);
+            if (connection != null) {
+                clients.close(connection, CloseReason.SESSION_EXPIRED);
+            }
+        });
+    }
+
+    /** Reports the sessions whose clients were heard, if it is time. */
+    void report() {
+        if (server.now - touchedAtNanos >= server.settings.touchNanos()) {
+            touchedAtNanos = server.now;
+            long[] sessions = touches.take(server.now);
+            if (sessions.length > 0) {
+                touched.accept(sessions);
+            }
+        }
+    }
+
+    long deadline() {
+        long due = Math.min(touchedAtNanos + server.settings.touchNanos(), duties.deadline(server.now));
+        return Math.min(due, server.locals.deadline());
+    }
+}

@@ -1,0 +1,248 @@
+package synod.service.zookeeper.clients;
+
+import org.jspecify.annotations.Nullable;
+import synod.replica.log.ClientPort;
+import synod.replica.log.CloseReason;
+import synod.replica.log.CommandLog;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.commands.WriteResults;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.SessionExpiry;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.LimitPaths;
+import synod.service.zookeeper.tree.Znode;
+import synod.tree.ErrorCode;
+import synod.tree.Paths;
+import synod.tree.Reply;
+import synod.tree.Request;
+import synod.wire.zookeeper.ReplyEncoder;
+
+/** Answers the clients of this server whose requests the log has applied, and triggers watches. */
+final class WriteReplies implements WriteResults {
+    private final ZooKeeperState state;
+    private final ServerContext server;
+    private final ClientTable clients;
+    private final Replies replies;
+    private final ClientWatches watches;
+    private final RequestRouter router;
+    private final SessionHandshake handshake;
+    private final SessionExpiry expiry;
+    private final CommandLog log;
+    private final ClientPort port;
+    private final boolean isAudited;
+    private Runnable limitsChanged = () -> {};
+    private Runnable accessChanged = () -> {};
+
+    /** The request of the next result, if writes are audited. */
+    private @Nullable Request decoded;
+
+    WriteReplies(
+            ServerContext server,
+            Connections connections,
+            ClientWatches watches,
+            RequestRouter router,
+            SessionHandshake handshake,
+            SessionExpiry expiry) {
+        this.state = server.state;
+        this.server = server;
+        this.clients = connections.clients();
+        this.replies = connections.replies();
+        this.watches = watches;
+        this.router = router;
+        this.handshake = handshake;
+        this.expiry = expiry;
+        this.log = server.log;
+        this.port = server.held;
+        this.isAudited = server.settings.rules().isAudited();
+    }
+
+    /** Registers an action that runs when a limit in the tree has changed. */
+    void onLimitsChanged(Runnable action) {
+        limitsChanged = action;
+    }
+
+    /** Returns the connection that waits for the current result, or null. */
+    private @Nullable ClientState waiter() {
+        long id = log.waiter();
+        return id == 0 ? null : clients.find(id);
+    }
+
+    /** Answers the reads that the client has sent before this write from the state before the write. */
+    @Override
+    public void onTurn() {
+        ClientState connection = waiter();
+        if (connection != null && connection.hasDeferred()) {
+            router.proceed(connection, true);
+        }
+    }
+
+    @Override
+    public void onDecoded(Request request) {
+        decoded = isAudited ? request : null;
+    }
+
+    @Override
+    public void onOperation(int xid, int type, long zxid, Reply reply, Changes changes) {
+        server.countTransaction();
+        watches.onChanges(changes);
+        ClientState connection = waiter();
+        if (connection != null) {
+            server.held.onWrite(connection.id, zxid);
+            if (reply instanceof Reply.Configured) {
+                answerWithMembers(connection, xid, zxid);
+            } else {
+                ReplyEncoder.written(replies.to(connection), xid, zxid, reply);
+            }
+            router.onAnswered(connection);
+            audit(connection, reply);
+        }
+        if (LimitPaths.areIn(changes)) {
+            limitsChanged.run();
+        }
+        state.tree().takePassedLimits(limit -> port.note(new ClientNote.SoftLimitPassed(limit)));
+    }
+
+    private void answerWithMembers(ClientState connection, int xid, long zxid) {
+        Znode members = new Znode();
+        state.tree().find(Paths.CONFIG, members);
+        ReplyEncoder.data(replies.to(connection), xid, zxid, members);
+    }
+
+    private void audit(ClientState connection, Reply reply) {
+        Request request = decoded;
+        if (request != null) {
+            decoded = null;
+            port.note(new ClientNote.Audited(connection.session, connection.identities(), request, reply));
+        }
+    }
+
+    @Override
+    public void onMembership(long zxid, Changes changes) {
+        watches.onChanges(changes);
+    }
+
+    @Override
+    public void onFence(Changes changes) {
+        watches.onChanges(changes);
+    }
+
+    @Override
+    public void onSessionUnknown(int xid, int type) {
+        ClientState connection = waiter();
+        if (connection != null) {
+            ReplyEncoder.failed(replies.to(connection), xid, state.zxid(), ErrorCode.SESSION_EXPIRED);
+            router.onAnswered(connection);
+            clients.close(connection, CloseReason.SESSION_EXPIRED);
+        }
+    }
+
+    @Override
+    public void onSessionMoved() {
+        ClientState connection = waiter();
+        if (connection != null) {
+            clients.close(connection, CloseReason.SESSION_MOVED);
+        }
+    }
+
+    @Override
+    public void onSessionCreated(long session, int timeoutMillis, long attachment) {
+        server.countTransaction();
+        expiry.onActive(session, timeoutMillis, server.now);
+        handshake.onJoined(waiter(), session, timeoutMillis, attachment);
+    }
+
+    @Override
+    public void onSessionAttached(long session, int timeoutMillis, long attachment) {
+        server.meter.onSessionContinued(waiter() != null, server.isLeading);
+        clients.closeOlder(session);
+        expiry.onActive(session, timeoutMillis, server.now);
+        handshake.onJoined(waiter(), session, timeoutMillis, attachment);
+    }
+
+    @Override
+    public void onDataFull() {
+        ClientState connection = waiter();
+        if (connection != null) {
+            router.dataLimit().onWriteRefused(connection);
+        }
+    }
+
+    @Override
+    public void onSessionsFull() {
+        ClientState connection = waiter();
+        if (connection != null) {
+            handshake.refuseForMemory(connection);
+        }
+    }
+
+    @Override
+    public void onSessionRefused() {
+        handshake.onRefused(waiter());
+    }
+
+    @Override
+    public void onSessionUpgraded(long session, int timeoutMillis, long attachment) {
+        server.countTransaction();
+        expiry.onActive(session, timeoutMillis, server.now);
+        handshake.onUpgraded(waiter(), session, timeoutMillis, attachment);
+    }
+
+    @Override
+    public void onUpgradeRefused(long session) {
+        handshake.onUpgradeRefused(waiter(), session);
+    }
+
+    @Override
+    public void onSessionClosed(int xid, long session, boolean expired, long zxid, Changes changes) {
+        server.countTransaction();
+        watches.onChanges(changes);
+        expiry.onEnded(session);
+        long atMillis = log.turn().timeMillis();
+        port.note(
+                expired
+                        ? new ClientNote.SessionExpired(session, atMillis)
+                        : new ClientNote.SessionClosed(session, atMillis));
+        if (isAudited && changes.size() > 0) {
+            port.note(new ClientNote.EphemeralsEnded(session, atMillis, changes.paths()));
+        }
+        ClientState connection = clients.ofSession(session);
+        ClientState asker = waiter();
+        if (asker != null && !expired) {
+            ReplyEncoder.done(replies.to(asker), xid, zxid);
+            router.onAnswered(asker);
+        }
+        if (connection != null) {
+            clients.close(connection, expired ? CloseReason.SESSION_EXPIRED : CloseReason.SESSION_CLOSED);
+        }
+    }
+
+    /** Registers an action that runs when the ensemble has become read-only or writable. */
+    void whenAccessChanges(Runnable action) {
+        accessChanged = action;
+    }
+
+    @Override
+    public void onAccessChanged() {
+        accessChanged.run();
+    }
+
+    @Override
+    public void onMirrored(Changes changes, boolean isJump) {
+        server.countTransaction();
+        watches.onChanges(changes);
+        if (isJump) {
+            watches.forgetChanges(state.zxid());
+        }
+        if (LimitPaths.areIn(changes)) {
+            limitsChanged.run();
+        }
+    }
+
+    @Override
+    public void onMirroredSessionEnded(long session) {
+        ClientState connection = clients.ofSession(session);
+        if (connection != null) {
+            clients.close(connection, CloseReason.SESSION_EXPIRED);
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package synod.service.zookeeper.clients;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.replica.log.ClientPort;
+import synod.replica.log.ClientSide;
+import synod.replica.log.CloseReason;
+import synod.replica.log.CommandLog;
+import synod.replica.log.ServingMode;
+import synod.replica.members.MemberChanges;
+import synod.replica.members.MemberSettings;
+import synod.service.zookeeper.ClientMeter;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.HeldReplies;
+import synod.service.zookeeper.SaslStep;
+import synod.service.zookeeper.SourceSyncs;
+import synod.service.zookeeper.WriteLimit;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.LocalSessions;
+import synod.service.zookeeper.session.SessionSecrets;
+import synod.tree.Identity;
+import synod.wire.zookeeper.ConnectRequest;
+
+/**
+ * The client side of the ZooKeeper service. A frame of a client goes to the handshake, to the logins or to the router, by
+ * the state of its connection. Answers are gathered and leave at the end of a batch of inputs, with one write for each
+ * connection.
+ */
+public final class ZooKeeperClients implements ClientSide {
+    private static final long MILLISECOND = 1_000_000L;
+
+    private final ServerContext server;
+    private final Connections connections;
+    private final ClientTable clients;
+    private final Logins logins;
+    private final ReplyBudget budget;
+    private final BlockedRequests blocked;
+    private final RequestRouter router;
+    private final SessionHandshake handshake;
+    private final SessionLifetimes lifetimes;
+    private final ClientControl control;
+    private final ClientFigures figures;
+    private @Nullable Reconfigurations reconfigurations;
+
+    private long leavingAtNanos;
+    private long drainNanos = MemberSettings.DEFAULTS.drainNanos();
+
+    /** The number of clients when this server left the ensemble. */
+    private int leaving;
+
+    /**
+     * @param locals the sessions that only this server knows
+     * @param now monotonic nanoseconds
+     */
+    public ZooKeeperClients(
+            ZooKeeperSettings settings,
+            ZooKeeperCommands commands,
+            LocalSessions locals,
+            SessionSecrets secrets,
+            CommandLog log,
+            ClientPort port,
+            long now) {
+        ZooKeeperState state = commands.state();
+        this.server = new ServerContext(settings, state, locals, log, port, now);
+        this.connections = Connections.of(server);
+        this.clients = connections.clients();
+        Authentication authentication = connections.authentication();
+        Replies replies = connections.replies();
+        Backpressure backpressure = connections.backpressure();
+        this.logins = new Logins(settings.rules(), server.held, authentication, replies, backpressure, clients::close);
+        ClientWatches watches = new ClientWatches(
+                state.tree(),
+                server,
+                clients,
+                replies,
+                state.zxid(),
+                settings.sessions().keptChanges());
+        Reads reads = new Reads(settings, state.tree(), watches, authentication, server.held);
+        this.budget = new ReplyBudget(settings.limits(), server.held, clients, reads.sizes(), now);
+        this.blocked = new BlockedRequests(settings.limits(), log, backpressure, this::onFrame);
+        replies.whenWritten(budget::onWritten);
+        this.router = new RequestRouter(server, connections, logins, reads, budget, blocked, this::upgrade);
+        this.handshake = new SessionHandshake(server, connections, secrets, router, this::takePaused);
+        this.lifetimes = new SessionLifetimes(server, connections);
+        WriteReplies results = new WriteReplies(server, connections, watches, router, handshake, lifetimes.expiry());
+        commands.setResults(results);
+        results.whenAccessChanges(lifetimes::onAccessChanged);
+        this.control = new ClientControl(this, server, connections, router, results, lifetimes.expiry());
+        this.figures = new ClientFigures(server, connections, router.dataLimit(), lifetimes.expiry());
+    }
+
+    /** Returns the connections for flow control. */
+    public ClientControl control() {
+        return control;
+    }
+
+    /** Returns the figures for the operator. */
+    public ClientFigures figures() {
+        return figures;
+    }
+
+    /** Connects the sources of this ensemble's mirrors. */
+    public void syncWith(SourceSyncs sources) {
+        router.syncWith(sources, this::takePaused);
+    }
+
+    /** Returns the way from the client port to the other services. */
+    public ServiceCalls serviceCalls() {
+        return router.calls();
+    }
+
+    /** Returns the answers that wait for a semi-synchronous mirror. */
+    public HeldReplies heldReplies() {
+        return server.held;
+    }
+
+    /** Registers the receiver of the sessions whose clients were heard; it passes them on to the leader. */
+    public void reportTouched(Consumer<long[]> receiver) {
+        lifetimes.reportTo(receiver);
+    }
+
+    /** Registers the receiver of events for metrics. */
+    public void measureWith(ClientMeter meter) {
+        server.meter = meter;
+    }
+
+    /** Closes connections until at most this many are left. */
+    public void keepAtMost(int count) {
+        clients.closeAbove(count, CloseReason.NOT_SERVING);
+    }
+
+    /** Closes the connections without a session, and those with at most this timeout. Returns true if others are left. */
+    public boolean closeSessionsUpTo(long timeoutNanos) {
+        clients.closeUpTo(timeoutNanos / MILLISECOND, CloseReason.NOT_SERVING);
+        return clients.size() > 0;
+    }
+
+    /** Accepts clients that have seen the start of an epoch of ZAB. Leaders of Apache ZooKeeper show it as their last zxid. */
+    public void acceptEpochStart(long zxid) {
+        server.epochStart = zxid;
+    }
+
+    /** Connects the changes of the members, which clients can ask for. */
+    public void changeMembersWith(MemberChanges members) {
+        drainNanos = members.settings().drainNanos();
+        Reconfigurations taker = new Reconfigurations(server, connections, router, members, this::takePaused);
+        reconfigurations = taker;
+        router.onReconfig(taker::take);
+    }
+
+    private void upgrade(ClientState connection, Bytes frame) {
+        handshake.upgrade(connection, frame);
+    }
+
+    @Override
+    public void advance(long now, long wallMillis) {
+        server.now = now;
+        server.wallMillis = wallMillis;
+    }
+
+    @Override
+    public void onConnected(long connection, Bytes address, List<Identity> proved) {
+        clients.add(connections.authentication().begin(connection, address, proved));
+    }
+
+    @Override
+    public void onGone(long connection) {
+        clients.onGone(connection);
+    }
+
+    @Override
+    public void onRequest(long connection, Bytes request) {
+        onFrame(connection, request, false);
+    }
+
+    /** A client has sent a request that waited too long before it came here: an operation is refused in its turn. */
+    public void onLateRequest(long connection, Bytes request) {
+        onFrame(connection, request, true);
+    }
+
+    private void onFrame(long id, Bytes frame, boolean isLate) {
+        ClientState connection = clients.find(id);
+        if (connection == null || connection.isDropped) {
+            return;
+        }
+        try {
+            switch (connection.state) {
+                case GREETING -> handshake.greet(connection, ConnectRequest.decode(frame));
+                case JOINING, LOGGING_IN, CHANGING_MEMBERS, SYNCING -> connection.keep(frame);
+                case OPEN -> router.take(connection, frame, isLate);
+                case CLOSING -> {
+                    // Requests after the end of the session, or after malformed bytes, are not executed.
+                }
+            }
+        } catch (MalformedBytesException e) {
+            server.held.note(new ClientNote.ClientMalformed(id, String.valueOf(e.getMessage())));
+            clients.close(connection, CloseReason.MALFORMED);
+        }
+    }
+
+    /** Takes the frames that a connection has sent while it was waiting. One of them may make it wait again. */
+    private void takePaused(ClientState connection, ArrayDeque<Bytes> frames) {
+        while (!frames.isEmpty() && connection.state != ClientState.State.CLOSING) {
+            onFrame(connection.id, frames.removeFirst(), false);
+        }
+    }
+
+    /** Refuses writes that can make the data grow from now on, or none. */
+    public void refuseGrowth(boolean isRefused) {
+        router.refuseGrowth(isRefused);
+    }
+
+    /** Refuses some writes of the clients of this server from now on, or none. */
+    public void limitWrites(WriteLimit limit) {
+        router.limitWrites(limit);
+    }
+
+    /** A login token of a client was checked, as {@link ClientPort#logIn} asked. */
+    public void onSaslStep(long id, SaslStep step) {
+        ClientState connection = clients.find(id);
+        ArrayDeque<Bytes> early = connection == null ? null : logins.onChecked(connection, step);
+        if (connection != null && early != null) {
+            takePaused(connection, early);
+        }
+    }
+
+    @Override
+    public void onReadable(long waiter) {
+        ClientState connection = clients.find(waiter);
+        if (connection != null) {
+            router.proceed(connection, false);
+        }
+    }
+
+    /** A connection takes bytes again. */
+    public void onWritable(long id) {
+        ClientState connection = clients.find(id);
+        if (connection != null) {
+            router.onRoom(connection);
+        }
+    }
+
+    @Override
+    public void onServing(ServingMode mode) {
+        boolean wasReadOnly = server.isReadOnly();
+        if (mode == ServingMode.NONE) {
+            server.mode = mode;
+            clients.closeAll(CloseReason.NOT_SERVING);
+        } else if (mode == ServingMode.ALL && wasReadOnly) {
+            server.locals.endTemporary();
+            clients.closeAll(CloseReason.READ_ONLY_ENDED);
+        } else if (mode == ServingMode.LEAVING) {
+            leavingAtNanos = server.now;
+            leaving = clients.size();
+        }
+        server.mode = mode;
+    }
+
+    @Override
+    public void onLeading(boolean isLeading) {
+        server.isLeading = isLeading;
+        lifetimes.onLeading(isLeading);
+    }
+
+    @Override
+    public void onTick(boolean isLeaseValid) {
+        lifetimes.expire(isLeaseValid);
+        budget.check(server.now, connection -> control.keepAlive(connection.id));
+        budget.serve(router::onRoom);
+        blocked.release();
+        router.dataLimit().check();
+        if (reconfigurations != null) {
+            reconfigurations.onTick();
+        }
+        if (server.mode == ServingMode.LEAVING) {
+            // Not all at once: the other servers have to take them.
+            long left = Math.max(0, drainNanos - (server.now - leavingAtNanos));
+            clients.closeAbove((int) Math.ceil(leaving * (double) left / drainNanos), CloseReason.NOT_SERVING);
+        }
+        lifetimes.report();
+    }
+
+    /** Clients of these sessions were heard; for the leader. */
+    public void onTouched(long[] sessions) {
+        lifetimes.expiry().onTouched(sessions, server.now);
+    }
+
+    @Override
+    public void endOfBatch() {
+        connections.replies().endOfBatch();
+        budget.endOfBatch();
+        connections.backpressure().resume();
+    }
+
+    @Override
+    public long deadline() {
+        return Math.min(lifetimes.deadline(), blocked.isDue() ? server.now : budget.deadline(server.now));
+    }
+}

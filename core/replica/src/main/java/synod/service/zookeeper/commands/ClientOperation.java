@@ -1,0 +1,109 @@
+package synod.service.zookeeper.commands;
+
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteReader;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Turn;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.access.IdentityList;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.TreeGrowth;
+import synod.tree.ErrorCode;
+import synod.tree.Reply;
+import synod.tree.Request;
+import synod.tree.Txn;
+import synod.wire.zookeeper.RequestDecoder;
+
+/** A write of a client. It takes a zxid also if it fails. */
+final class ClientOperation extends TreeTransaction {
+    private static final Reply NO_REPLY = Reply.Failed.of(ErrorCode.SYSTEM_ERROR);
+
+    private final Tree tree;
+    private final Sessions sessions;
+    private final TreeGrowth growth;
+    private final IdentityList identities = new IdentityList();
+    private int xid;
+    private int type;
+    private long attachment;
+    private boolean isBounded;
+    private int featureLevel;
+    private Bytes encodedIdentities = Bytes.EMPTY;
+    private Bytes body = Bytes.EMPTY;
+    private Reply reply = NO_REPLY;
+
+    ClientOperation(ZooKeeperState state) {
+        super(state, Cause.WRITE);
+        this.tree = state.tree();
+        this.sessions = state.sessions();
+        this.growth = new TreeGrowth(tree);
+    }
+
+    /** @param enforcesQuotas the setting of the server that has received the request */
+    void apply(Turn turn, ByteReader in, boolean enforcesQuotas) throws MalformedBytesException {
+        xid = in.readInt();
+        type = in.readInt();
+        session = in.readLong();
+        attachment = in.readLong();
+        encodedIdentities = in.readSized();
+        body = in.readSized();
+        isBounded = enforcesQuotas;
+        featureLevel = turn.featureLevel();
+        state.transaction(this, turn.timeMillis());
+        // These would keep a whole entry of the log in memory.
+        encodedIdentities = Bytes.EMPTY;
+        body = Bytes.EMPTY;
+        reply = NO_REPLY;
+    }
+
+    @Override
+    boolean change(long zxid, long timeMillis, Changes changes) {
+        WriteResults results = state.results();
+        boolean isShared = session != Caller.NO_SESSION;
+        if (isShared && !sessions.contains(session)) {
+            results.onSessionUnknown(xid, type);
+            return false;
+        }
+        if (isShared && sessions.attachment(session) != attachment) {
+            results.onSessionMoved();
+            return false;
+        }
+        try {
+            Request request = RequestDecoder.write(type, body);
+            results.onDecoded(request);
+            Caller caller = new Caller(session, identities.decode(encodedIdentities), isBounded, featureLevel);
+            results.onCaller(caller);
+            Txn refusal = refusal(request, caller, zxid, timeMillis);
+            reply = refusal != null
+                    ? tree.apply(refusal, changes)
+                    : tree.execute(request, caller, zxid, timeMillis, changes);
+        } catch (MalformedBytesException e) {
+            // The client's own server has decoded these bytes before. If one did not, all servers refuse them alike.
+            reply = tree.apply(new Txn.Failed(zxid, timeMillis, ErrorCode.MARSHALLING_ERROR), changes);
+        }
+        return true;
+    }
+
+    /** Returns the transaction for a write that the ensemble cannot take now, or null. */
+    private @Nullable Txn refusal(Request request, Caller caller, long zxid, long timeMillis) {
+        if (state.shipping().refuses(request)) {
+            return Txn.refused(request, ErrorCode.NO_AUTH, zxid, timeMillis);
+        }
+        if (state.memory().admitsData() || !growth.adds(request)) {
+            return null;
+        }
+        Txn failure = growth.failure(request, caller, zxid, timeMillis);
+        if (failure != null) {
+            return failure;
+        }
+        state.results().onDataFull();
+        return growth.refusal(request, zxid, timeMillis);
+    }
+
+    @Override
+    void report(long zxid, Changes changes) {
+        state.results().onOperation(xid, type, zxid, reply, changes);
+    }
+}

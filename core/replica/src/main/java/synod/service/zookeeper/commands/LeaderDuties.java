@@ -1,0 +1,63 @@
+package synod.service.zookeeper.commands;
+
+import synod.replica.log.ClientPort;
+import synod.replica.log.CommandLog;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.session.SessionExpiry;
+
+/** The duties of a leader's ZooKeeper service: it ends silent sessions and removes expired znodes, by commands. */
+public final class LeaderDuties {
+    private final ZooKeeperState state;
+    private final CommandLog log;
+    private final ClientPort port;
+    private final SessionExpiry sessions;
+    private final ZnodeExpiry znodes;
+    private boolean hadLease;
+
+    public LeaderDuties(ZooKeeperSettings settings, ZooKeeperState state, CommandLog log, ClientPort port) {
+        this.state = state;
+        this.log = log;
+        this.port = port;
+        this.sessions = new SessionExpiry(state.sessions(), settings.tickNanos(), settings.tickNanos());
+        this.znodes = new ZnodeExpiry(settings.expiry(), state.tree());
+    }
+
+    public SessionExpiry sessions() {
+        return sessions;
+    }
+
+    public void onElected(long now) {
+        sessions.onElected(now);
+        znodes.onElected(now);
+    }
+
+    public void onSteppedDown() {
+        sessions.onSteppedDown();
+        znodes.onSteppedDown();
+    }
+
+    public void onTick(long now, long wallMillis, boolean isLeaseValid) {
+        sessions.onTick(now, isLeaseValid, (session, attachment, silentMillis) -> {
+            int timeoutMillis = state.sessions().timeoutMillis(session);
+            port.note(new ClientNote.SessionSilent(session, timeoutMillis, silentMillis));
+            RequestWriter.expireSession(log.begin(), log.turn().leadership(), session, attachment);
+            log.submit(0);
+        });
+        hadLease = isLeaseValid;
+        if (isLeaseValid) {
+            znodes.onTick(now, wallMillis, (path, mzxid, pzxid) -> {
+                if (!state.shipping().isClosed(path)) {
+                    RequestWriter.removeLapsed(log.begin(), path, mzxid, pzxid);
+                    log.submit(0);
+                }
+            });
+        }
+    }
+
+    public long deadline(long now) {
+        // Without a lease a tick removes no znode. The tick for the next heartbeat notices that the lease is back.
+        long znodesDue = hadLease ? znodes.deadline(now) : Long.MAX_VALUE;
+        return state.shipping().isReadOnly() ? Long.MAX_VALUE : Math.min(sessions.deadline(), znodesDue);
+    }
+}

@@ -1,0 +1,61 @@
+package synod.service.zookeeper.commands;
+
+import synod.kernel.MalformedBytesException;
+
+/** The kinds of commands of the ZooKeeper service. The codes are part of the journal's format. */
+enum RequestKind {
+    /** An operation of a client on the tree. */
+    OPERATION(1),
+    /** Creates a session. */
+    CREATE_SESSION(2),
+    /** Attaches a session to a new connection. */
+    ATTACH_SESSION(3),
+    /** The client closes its session. */
+    CLOSE_SESSION(4),
+    /** The leader ends a session whose client was silent for the session's timeout. */
+    EXPIRE_SESSION(5),
+    /** The leader removes an empty container, or a znode whose time to live has passed. */
+    REMOVE_LAPSED(6),
+    /** Like {@link #OPERATION}, with hard limits of quotas. */
+    BOUNDED_OPERATION(7),
+    /** Makes a local session a session of the ensemble. */
+    UPGRADE_SESSION(8),
+    /** The operator gives up the way back to ZAB. */
+    FINISH_MIGRATION(9),
+    /** A command of log shipping. */
+    SHIPPING(10),
+    /** Like {@link #CREATE_SESSION}, with a range for the id and the hash of a random password. Needs feature level 2. */
+    CREATE_WITH_HASH(11),
+    /** Like {@link #ATTACH_SESSION}, with the hash in place of the password. Needs feature level 2. */
+    ATTACH_WITH_HASH(12),
+    /** Like {@link #UPGRADE_SESSION}, with the hash of a random password. Needs feature level 2. */
+    UPGRADE_WITH_HASH(13);
+
+    private static final RequestKind[] BY_CODE = byCode();
+
+    private final int code;
+
+    RequestKind(int code) {
+        this.code = code;
+    }
+
+    int code() {
+        return code;
+    }
+
+    static RequestKind of(int code) throws MalformedBytesException {
+        if (code < 1 || code >= BY_CODE.length) {
+            throw new MalformedBytesException("unknown kind of request " + code);
+        }
+        return BY_CODE[code];
+    }
+
+    private static RequestKind[] byCode() {
+        RequestKind[] kinds = new RequestKind[values().length + 1];
+        for (RequestKind kind : values()) {
+            kinds[kind.code] = kind;
+        }
+        kinds[0] = OPERATION;
+        return kinds;
+    }
+}

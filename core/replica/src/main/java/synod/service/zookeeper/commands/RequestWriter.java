@@ -1,0 +1,111 @@
+package synod.service.zookeeper.commands;
+
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.session.PasswordHash;
+
+/**
+ * Writes the commands of the ZooKeeper service. A command contains every value that could differ between servers.
+ *
+ * <pre>
+ * operation      = 1:1  xid:4  type:4  session:8  attachment:8  identities:sized  body:sized
+ * create session = 2:1  timeoutMillis:4
+ * attach session = 3:1  session:8  timeoutMillis:4  password:sized
+ * close session  = 4:1  xid:4  session:8  attachment:8
+ * expire session = 5:1  leadership:8  session:8  attachment:8
+ * remove lapsed  = 6:1  path:sized  mzxid:8  pzxid:8
+ * bounded        = 7:1  as operation
+ * upgrade        = 8:1  session:8  timeoutMillis:4
+ * finish         = 9:1 key:sized
+ * shipping       = 10:1 coin:8 kind:1 fields, see ShippingCommand
+ * create, hash   = 11:1 timeoutMillis:4  range:4  hash:16
+ * attach, hash   = 12:1 session:8  timeoutMillis:4  hash:16
+ * upgrade, hash  = 13:1 session:8  timeoutMillis:4  hash:16
+ * sized          = length:4  bytes:length
+ * </pre>
+ *
+ * <p>The session of an operation is 0 if the session is local.
+ */
+public final class RequestWriter {
+    private RequestWriter() {}
+
+    /**
+     * @param isBounded true if hard limits of quotas apply
+     * @param body the bytes of the client after the header of its frame
+     */
+    public static void operation(
+            ByteWriter out,
+            boolean isBounded,
+            int xid,
+            int type,
+            long session,
+            long attachment,
+            Bytes identities,
+            Bytes body) {
+        out.writeByte((isBounded ? RequestKind.BOUNDED_OPERATION : RequestKind.OPERATION).code());
+        out.writeInt(xid);
+        out.writeInt(type);
+        out.writeLong(session);
+        out.writeLong(attachment);
+        out.writeSized(identities);
+        out.writeSized(body);
+    }
+
+    public static void createSession(ByteWriter out, int timeoutMillis) {
+        out.writeByte(RequestKind.CREATE_SESSION.code());
+        out.writeInt(timeoutMillis);
+    }
+
+    public static void createSession(ByteWriter out, int timeoutMillis, int range, PasswordHash hash) {
+        out.writeByte(RequestKind.CREATE_WITH_HASH.code());
+        out.writeInt(timeoutMillis);
+        out.writeInt(range);
+        hash.write(out);
+    }
+
+    public static void attachSession(ByteWriter out, long session, int timeoutMillis, Bytes password) {
+        out.writeByte(RequestKind.ATTACH_SESSION.code());
+        out.writeLong(session);
+        out.writeInt(timeoutMillis);
+        out.writeSized(password);
+    }
+
+    public static void attachSession(ByteWriter out, long session, int timeoutMillis, PasswordHash hash) {
+        out.writeByte(RequestKind.ATTACH_WITH_HASH.code());
+        out.writeLong(session);
+        out.writeInt(timeoutMillis);
+        hash.write(out);
+    }
+
+    public static void closeSession(ByteWriter out, int xid, long session, long attachment) {
+        out.writeByte(RequestKind.CLOSE_SESSION.code());
+        out.writeInt(xid);
+        out.writeLong(session);
+        out.writeLong(attachment);
+    }
+
+    /** @param mzxid and {@code pzxid}: the znode stays if it has other values by then */
+    static void removeLapsed(ByteWriter out, Bytes path, long mzxid, long pzxid) {
+        out.writeByte(RequestKind.REMOVE_LAPSED.code());
+        out.writeSized(path);
+        out.writeLong(mzxid);
+        out.writeLong(pzxid);
+    }
+
+    public static void upgradeSession(ByteWriter out, long session, int timeoutMillis, PasswordHash hash) {
+        out.writeByte((hash.isNone() ? RequestKind.UPGRADE_SESSION : RequestKind.UPGRADE_WITH_HASH).code());
+        out.writeLong(session);
+        out.writeInt(timeoutMillis);
+        if (!hash.isNone()) {
+            hash.write(out);
+        }
+    }
+
+    /** @param leadership the present one; the command has no effect in any other */
+    static void expireSession(ByteWriter out, long leadership, long session, long attachment) {
+        out.writeByte(RequestKind.EXPIRE_SESSION.code());
+        out.writeLong(leadership);
+        out.writeLong(session);
+        out.writeLong(attachment);
+    }
+}

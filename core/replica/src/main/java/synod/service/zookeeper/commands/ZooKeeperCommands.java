@@ -1,0 +1,231 @@
+package synod.service.zookeeper.commands;
+
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
+import synod.kernel.SnapshotSection;
+import synod.kernel.StateMachine;
+import synod.kernel.Turn;
+import synod.kernel.WriteMode;
+import synod.replica.log.CommandLog;
+import synod.replica.log.WriteModeSource;
+import synod.service.locks.state.LockHandover;
+import synod.service.mirror.state.ShippingCommand;
+import synod.service.mirror.state.ShippingMachine;
+import synod.service.mirror.state.ShippingObserver;
+import synod.service.outcomes.state.RegistryHandover;
+import synod.service.zookeeper.session.PasswordHash;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.FencePaths;
+import synod.service.zookeeper.tree.Znode;
+
+/** The commands of the ZooKeeper service. {@link RequestWriter} has their layout. */
+public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
+    private final ZooKeeperState state;
+    private final Sessions sessions;
+    private final Znode found = new Znode();
+    private final ShippingMachine shipping;
+    private final ClientOperation operation;
+    private final ZnodeRemoval removal;
+    private final SessionCreation creation;
+    private final SessionUpgrade upgrade;
+    private final SessionClosing end;
+    private final FenceWrite fence;
+    private final MembersZnode members;
+    private boolean isEnsemble;
+
+    public ZooKeeperCommands(ZooKeeperState state) {
+        this.state = state;
+        this.sessions = state.sessions();
+        this.shipping = new ShippingMachine(state.shipping(), new MirroredService(state));
+        this.operation = new ClientOperation(state);
+        this.removal = new ZnodeRemoval(state);
+        this.creation = new SessionCreation(state);
+        this.upgrade = new SessionUpgrade(state);
+        this.end = new SessionClosing(state);
+        this.fence = new FenceWrite(state, this::firstFenceVersion);
+        this.members = new MembersZnode(state);
+        state.listen(shipping.recorder());
+    }
+
+    public ZooKeeperState state() {
+        return state;
+    }
+
+    /** Registers the receiver of all results from now on. */
+    public void setResults(WriteResults receiver) {
+        state.setResults(receiver);
+    }
+
+    /** Begins an epoch, as ZooKeeper does; a server alone has only one. */
+    @Override
+    public void onLeadership(Turn turn) {
+        if (isEnsemble) {
+            state.transaction(new EpochStart(state), 0);
+        }
+    }
+
+    @Override
+    public void onMembership(Turn turn, Membership membership) {
+        isEnsemble = membership.voters().size() > 1;
+        members.apply(turn, membership);
+    }
+
+    @Override
+    public void restoreMembership(Membership membership, boolean isFirst) {
+        isEnsemble = membership.voters().size() > 1;
+        members.restore(membership, isFirst);
+    }
+
+    /** Shows members that ZAB has activated without a transaction, unless the znode has them already. */
+    public void showVersion(Membership membership, long version) {
+        members.showVersion(membership, version);
+    }
+
+    /** Submits the command that finishes a migration, with a random key for the passwords of later sessions. */
+    public static void finishMigration(CommandLog log, Bytes key) {
+        ByteWriter out = log.begin();
+        out.writeByte(RequestKind.FINISH_MIGRATION.code());
+        out.writeSized(key);
+        log.submit(0);
+    }
+
+    /** Registers the receiver of the results of log shipping. */
+    public void observe(ShippingObserver observer) {
+        shipping.observe(observer);
+    }
+
+    /** Writes a command of log shipping, with 64 random bits for it. */
+    public static void write(ByteWriter out, long coin, ShippingCommand command) {
+        out.writeByte(RequestKind.SHIPPING.code());
+        out.writeLong(coin);
+        out.writeConstant(command.kind());
+        command.writeFields(out);
+    }
+
+    private void endMigration(Bytes key) {
+        if (state.isMigrating()) {
+            state.setMigrating(false);
+            sessions.useKey(key);
+        }
+    }
+
+    @Override
+    public void reportWriteModeTo(StateMachine services) {
+        services.restoreWriteMode(state.writeMode());
+        shipping.reportWriteModeTo(services::onWriteMode);
+    }
+
+    /** The mode comes from the state of this service, so it needs no copy. */
+    @Override
+    public void onWriteMode(Turn turn, WriteMode mode) {}
+
+    @Override
+    public void restoreWriteMode(WriteMode mode) {}
+
+    @Override
+    public long digest() {
+        return state.digest();
+    }
+
+    @Override
+    public SnapshotSection snapshot() {
+        shipping.onSnapshot();
+        return new ZooKeeperSection(state);
+    }
+
+    @Override
+    public void apply(Turn turn, ByteReader command) throws MalformedBytesException {
+        long before = state.zxid();
+        state.results().onTurn();
+        switch (RequestKind.of(command.readByte())) {
+            case OPERATION -> operation.apply(turn, command, false);
+            case BOUNDED_OPERATION -> operation.apply(turn, command, true);
+            case FINISH_MIGRATION -> endMigration(command.readSized());
+            case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command));
+            case REMOVE_LAPSED -> removal.apply(turn, command);
+            case CREATE_SESSION -> creation.apply(turn, command.readInt(), 0, PasswordHash.NONE);
+            case CREATE_WITH_HASH ->
+                creation.apply(turn, command.readInt(), command.readInt(), PasswordHash.read(command));
+            case ATTACH_SESSION ->
+                attachSession(turn, command.readLong(), command.readInt(), PasswordHash.of(command.readSized()));
+            case ATTACH_WITH_HASH ->
+                attachSession(turn, command.readLong(), command.readInt(), PasswordHash.read(command));
+            case UPGRADE_SESSION -> upgrade.apply(turn, command.readLong(), command.readInt(), PasswordHash.NONE);
+            case UPGRADE_WITH_HASH ->
+                upgrade.apply(turn, command.readLong(), command.readInt(), PasswordHash.read(command));
+            case CLOSE_SESSION -> end.close(turn, command);
+            case EXPIRE_SESSION -> end.expire(turn, command);
+        }
+        state.history().onApplied(before, state);
+    }
+
+    /**
+     * Writes the fence of a lock, see {@link FencePaths}. The lock service calls this while it applies a command.
+     *
+     * @param isHeld true if the lock has a new exclusive holder, false if it has none
+     * @param isWanted true to create a missing fence; its version then is 1
+     */
+    public void writeFence(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
+        long before = state.zxid();
+        fence.apply(lock, isHeld, isWanted, timeMillis);
+        state.history().onApplied(before, state);
+    }
+
+    private int firstFenceVersion() {
+        LockHandover locks = locks();
+        return locks == null ? 0 : locks.firstFenceVersion();
+    }
+
+    /** Frees all fences after a restore, unless another ensemble writes them. Returns the zxid after that. */
+    public long leapFences(long timeMillis) {
+        long before = state.zxid();
+        shipping.leapAfterRestore(timeMillis);
+        state.history().onApplied(before, state);
+        return state.zxid();
+    }
+
+    /** Lets the lock service take the place of a predecessor after each switch, from now on. */
+    public void handOver(LockHandover locks) {
+        shipping.handOver(locks);
+    }
+
+    /** Returns the argument of {@link #handOver}, or null. */
+    public @Nullable LockHandover locks() {
+        return shipping.locks();
+    }
+
+    /** Moves the outcome registry with each planned switch, from now on. */
+    public void handOverRegistry(RegistryHandover registry) {
+        shipping.handOverRegistry(registry);
+    }
+
+    /** Returns the argument of {@link #handOverRegistry}, or null. */
+    public @Nullable RegistryHandover registry() {
+        return shipping.registry();
+    }
+
+    /** Returns the version of the fence of a lock; -1 if there is none. */
+    public int fenceVersion(Bytes lock) {
+        return state.tree().find(FencePaths.of(lock), found) ? found.version() : -1;
+    }
+
+    /** Takes no zxid, so it is no transaction. */
+    private void attachSession(Turn turn, long session, int timeoutMillis, PasswordHash password) {
+        if (state.writeMode() != WriteMode.WRITABLE) {
+            return;
+        }
+        boolean isOldPassword =
+                state.shipping().acceptsApachePasswords(turn.timeMillis()) && sessions.wasPassword(session, password);
+        if (!sessions.contains(session) || !(isOldPassword || sessions.isPassword(session, password))) {
+            state.results().onSessionRefused();
+            return;
+        }
+        long attachment = state.nextAttachment();
+        sessions.attach(session, timeoutMillis, attachment, state.zxid());
+        state.results().onSessionAttached(session, timeoutMillis, attachment);
+    }
+}

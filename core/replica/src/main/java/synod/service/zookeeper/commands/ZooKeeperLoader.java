@@ -1,0 +1,109 @@
+package synod.service.zookeeper.commands;
+
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import synod.kernel.ByteReader;
+import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.SectionLoader;
+import synod.service.mirror.state.ShippingSection;
+import synod.service.mirror.state.ShippingState;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.session.SessionsLoader;
+import synod.service.zookeeper.tree.StoredZnode;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.TreeLoader;
+import synod.service.zookeeper.tree.storage.MalformedSnapshotException;
+
+/** Loads a {@link ZooKeeperSection}. */
+public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
+    private enum Part {
+        HEAD,
+        SESSIONS,
+        TREE
+    }
+
+    private final Bytes sessionSecret;
+    private final SessionsLoader sessions;
+    private final TreeLoader tree = new TreeLoader();
+    private final ShippingState shipping = new ShippingState();
+    private Part part = Part.HEAD;
+    private long zxid;
+    private long attachments;
+    private boolean isMigrating;
+    private Bytes key = Bytes.EMPTY;
+    private Supplier<StateMemory.Others> others = () -> StateMemory.Others.NONE;
+
+    /** @param sessionSecret the key of the sessions' passwords */
+    public ZooKeeperLoader(Bytes sessionSecret) {
+        this.sessionSecret = sessionSecret;
+        this.sessions = new SessionsLoader(sessionSecret);
+    }
+
+    /** See {@link TreeLoader#divertTo}. */
+    void divertZnodesTo(Consumer<StoredZnode> visitor) {
+        tree.divertTo(visitor);
+    }
+
+    /** See {@link TreeLoader#partial}. */
+    public Tree partialTree() {
+        return tree.partial();
+    }
+
+    @Override
+    public void accept(Bytes block) throws MalformedBytesException {
+        try {
+            switch (part) {
+                case HEAD -> {
+                    ByteReader in = new ByteReader(block);
+                    zxid = in.readLong();
+                    attachments = in.readLong();
+                    isMigrating = in.remaining() > 0 && in.readBoolean();
+                    key = Bytes.wrap(in.readBytes(in.remaining()).toArray());
+                    part = Part.SESSIONS;
+                }
+                case SESSIONS -> {
+                    int used = sessions.accept(block);
+                    if (sessions.isComplete()) {
+                        part = Part.TREE;
+                        tree.accept(block.slice(used, block.length() - used));
+                    }
+                }
+                case TREE -> {
+                    if (tree.isComplete()) {
+                        ShippingSection.load(block, shipping);
+                    } else {
+                        tree.accept(block);
+                    }
+                }
+            }
+        } catch (MalformedSnapshotException e) {
+            throw new MalformedBytesException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public ZooKeeperCommands finish() throws MalformedBytesException {
+        if (part == Part.HEAD) {
+            return commands(new ZooKeeperState(new Tree(), new Sessions(sessionSecret), 0, 0));
+        }
+        try {
+            ZooKeeperState state = new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments, shipping);
+            state.setMigrating(isMigrating);
+            state.sessions().useKey(key);
+            return commands(state);
+        } catch (MalformedSnapshotException e) {
+            throw new MalformedBytesException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ZooKeeperCommands commands(ZooKeeperState state) {
+        state.memory().shareWith(others.get());
+        return new ZooKeeperCommands(state);
+    }
+
+    /** Names the services whose memory counts together with the loaded state. */
+    public void shareMemoryWith(Supplier<StateMemory.Others> services) {
+        others = services;
+    }
+}

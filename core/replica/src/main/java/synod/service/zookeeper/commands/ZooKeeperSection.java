@@ -1,0 +1,65 @@
+package synod.service.zookeeper.commands;
+
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteWriter;
+import synod.kernel.Bytes;
+import synod.kernel.SnapshotSection;
+import synod.service.mirror.state.ShippingSection;
+import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.tree.SnapshotCursor;
+
+/**
+ * The section of the ZooKeeper service in a snapshot.
+ *
+ * <pre>
+ * first block  = zxid:8  attachments:8, and after a switch of the protocol: is migrating:1 key of passwords
+ * then         = the snapshot of the sessions, that of the tree, and the blocks of ShippingSection
+ * </pre>
+ */
+final class ZooKeeperSection implements SnapshotSection {
+    private final Sessions.Snapshot sessions;
+    private final SnapshotCursor tree;
+    private final ShippingSection shipping;
+    private @Nullable Bytes first;
+    private boolean sessionsDone;
+
+    /** Freezes the present state. */
+    ZooKeeperSection(ZooKeeperState state) {
+        ByteWriter out = new ByteWriter(2 * Long.BYTES);
+        out.writeLong(state.zxid());
+        out.writeLong(state.attachments());
+        if (state.isMigrating() || state.sessions().key().length() > 0) {
+            out.writeBoolean(state.isMigrating());
+            out.write(state.sessions().key());
+        }
+        first = out.toBytes();
+        sessions = state.sessions().snapshot();
+        tree = state.tree().beginSnapshot();
+        shipping = new ShippingSection(state.shipping());
+    }
+
+    @Override
+    public boolean write(int items, Consumer<Bytes> blocks) {
+        Bytes head = first;
+        if (head != null) {
+            first = null;
+            blocks.accept(head);
+        }
+        if (!sessionsDone) {
+            sessionsDone = sessions.write(items, blocks);
+            return false;
+        }
+        return tree.advance(items, blocks) && shipping.write(items, blocks);
+    }
+
+    @Override
+    public long waitingBytes() {
+        return tree.waitingBytes();
+    }
+
+    @Override
+    public void release(Bytes block) {
+        tree.giveBack(block);
+    }
+}

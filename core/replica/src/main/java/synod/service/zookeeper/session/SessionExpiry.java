@@ -1,0 +1,106 @@
+package synod.service.zookeeper.session;
+
+/**
+ * Ends silent sessions, on the leader. Time counts only while the leader has a valid lease. Only then can every client
+ * that reaches a majority also be heard by the leader.
+ */
+public final class SessionExpiry {
+    /** Ends a session by a command. */
+    @FunctionalInterface
+    public interface Expiry {
+        /**
+         * @param attachment the present one; a later attachment makes the command void
+         * @param silentMillis the minimum time since the client was last heard
+         */
+        void expire(long session, long attachment, long silentMillis);
+    }
+
+    private final Sessions sessions;
+    private final SessionTimers timers;
+    private boolean leading;
+
+    /** The clock of the timers is {@code baseTime + (now - baseNow) / slowness}. */
+    private long baseTime;
+
+    private long baseNow;
+    private int slowness = 1;
+
+    private long leadingSinceNanos;
+
+    public SessionExpiry(Sessions sessions, long tickNanos, long longestStepNanos) {
+        this.sessions = sessions;
+        this.timers = new SessionTimers(tickNanos, longestStepNanos);
+    }
+
+    /** Lets the timers run at half speed, or at full speed again. */
+    public void stretch(boolean isStretched, long now) {
+        baseTime = time(now);
+        baseNow = now;
+        slowness = isStretched ? 2 : 1;
+    }
+
+    private long time(long now) {
+        return baseTime + (now - baseNow) / slowness;
+    }
+
+    public void onElected(long now) {
+        leading = true;
+        leadingSinceNanos = now;
+        timers.start(sessions, time(now));
+    }
+
+    public void onSteppedDown() {
+        leading = false;
+        timers.stop();
+    }
+
+    public void onActive(long session, int timeoutMillis, long now) {
+        if (leading) {
+            timers.add(session, timeoutMillis, time(now));
+        }
+    }
+
+    public void onEnded(long session) {
+        if (leading) {
+            timers.remove(session);
+        }
+    }
+
+    public void onTouched(long[] touched, long now) {
+        if (leading) {
+            for (long session : touched) {
+                timers.touch(session, time(now));
+            }
+        }
+    }
+
+    public void onTick(long now, boolean leaseValid, Expiry expiry) {
+        if (!leading) {
+            return;
+        }
+        if (leaseValid) {
+            timers.resume(time(now));
+            timers.expire(time(now), (session, silent) -> expiry.expire(session, sessions.attachment(session), silent));
+        } else {
+            timers.pause(time(now));
+        }
+    }
+
+    /** Returns the time at which this server began to lead; 0 if it does not lead. */
+    public long leadingSinceNanos() {
+        return leading ? leadingSinceNanos : 0;
+    }
+
+    /** Visits every session with the time that is left to it. Returns false if another server leads. */
+    public boolean eachDeadline(SessionTimers.Visitor visitor) {
+        if (leading) {
+            timers.eachByDeadline(visitor);
+        }
+        return leading;
+    }
+
+    public long deadline() {
+        long due = leading ? timers.deadline() : Long.MAX_VALUE;
+        return due == Long.MAX_VALUE ? due : baseNow + (due - baseTime) * slowness;
+    }
+}

@@ -1,0 +1,506 @@
+package synod.service.zookeeper.watch;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Znode;
+import synod.tree.Acl;
+import synod.tree.EventType;
+import synod.tree.Paths;
+import synod.tree.RearmedWatches;
+import synod.tree.WatchKind;
+
+/**
+ * The watches of the connections to one server. They are neither replicated nor stored.
+ *
+ * <p>As in ZooKeeper, there are two tables. Data watches react to changes of a znode, child watches to changes of its
+ * children. A connection receives one event per change and table, even if several of its watches match. Connections
+ * receive events in ascending order. A watch needs nine bytes at the path and a reference in the list of the
+ * connection.
+ */
+public final class Watches {
+    /** The objects of a watched path, without its bytes. */
+    private static final int PATH_BYTES = 208;
+
+    /** The entries that connect a path and a connection, with the unused parts of their arrays. */
+    private static final int PAIR_BYTES = 24;
+
+    private final Map<WatchedPath, WatchedPath> paths = new LinkedHashMap<>();
+    private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
+    private final WatchedPath probe = new WatchedPath(new byte[0]);
+    private final LongList told = new LongList();
+    private final LongList others = new LongList();
+    private final LongList gone = new LongList();
+    private int dataWatches;
+    private int childWatches;
+    private int recursiveWatches;
+    private long cleanUps;
+    private long pathBytes;
+
+    /**
+     * Adds a watch. Adding the same watch twice has no effect.
+     *
+     * @throws IllegalArgumentException for {@link WatchKind#ANY}, which cannot be added
+     */
+    public void add(WatchKind kind, Bytes path, long connection) {
+        if (kind == WatchKind.ANY) {
+            throw new IllegalArgumentException("cannot add a watch of the kind ANY");
+        }
+        WatchedPath watched = find(path.array(), path.offset(), path.length());
+        if (watched == null) {
+            watched = probe.kept();
+            paths.put(watched, watched);
+            pathBytes += PATH_BYTES + watched.length();
+        }
+        if (!watched.isWatchedBy(connection)) {
+            watchers.computeIfAbsent(connection, id -> new Watcher()).add(watched);
+        }
+        int inData = dataModes(kind);
+        int inChildren = childModes(kind);
+        if (inData == WatcherSet.RECURSIVE && (watched.data.modesOf(connection) & WatcherSet.RECURSIVE) == 0) {
+            recursiveWatches++;
+        }
+        if (inData != 0 && watched.data.add(connection, inData)) {
+            dataWatches++;
+        }
+        if (inChildren != 0 && watched.children.add(connection, inChildren)) {
+            childWatches++;
+        }
+    }
+
+    /** Returns true if the connection has such a watch on exactly this path. */
+    public boolean contains(WatchKind kind, Bytes path, long connection) {
+        WatchedPath watched = find(path.array(), path.offset(), path.length());
+        return watched != null
+                && ((watched.data.modesOf(connection) & dataModes(kind)) != 0
+                        || (watched.children.modesOf(connection) & childModes(kind)) != 0);
+    }
+
+    /**
+     * Estimates the number of events for a change of a znode. The path need not be valid.
+     *
+     * @param changesParent true if the znode is created or deleted
+     */
+    public int countEvents(Bytes path, boolean changesParent) {
+        if (isEmpty() || !Paths.isValid(path)) {
+            return 0;
+        }
+        told.clear();
+        if (recursiveWatches > 0) {
+            addRecursive(path);
+        }
+        WatchedPath watched = find(path.array(), path.offset(), path.length());
+        int events = told.size() + (watched == null ? 0 : watched.data.size());
+        if (changesParent && childWatches > 0 && path.length() > 1) {
+            Bytes parent = Paths.parent(path);
+            WatchedPath above = find(parent.array(), parent.offset(), parent.length());
+            events += above == null ? 0 : above.children.size();
+        }
+        return events;
+    }
+
+    /** Removes such watches of the connection on exactly this path. Returns false if there were none. */
+    public boolean remove(WatchKind kind, Bytes path, long connection) {
+        WatchedPath watched = find(path.array(), path.offset(), path.length());
+        if (watched == null) {
+            return false;
+        }
+        int inData = watched.data.modesOf(connection) & dataModes(kind);
+        int inChildren = watched.children.modesOf(connection) & childModes(kind);
+        if (inData == 0 && inChildren == 0) {
+            return false;
+        }
+        take(watched, connection, inData, inChildren);
+        settle(watched, connection);
+        forgetUnwatched(watched);
+        return true;
+    }
+
+    /** Removes all watches of a connection. The time is proportional to their number. */
+    public void removeConnection(long connection) {
+        Watcher watcher = watchers.remove(connection);
+        if (watcher == null) {
+            return;
+        }
+        for (int i = 0; i < watcher.size; i++) {
+            WatchedPath watched = watcher.paths[i];
+            if (!watched.isWatchedBy(connection)) {
+                // This entry may be stale: the path may have been removed and added again as another object.
+                continue;
+            }
+            take(watched, connection, watched.data.modesOf(connection), watched.children.modesOf(connection));
+            forgetUnwatched(watched);
+        }
+    }
+
+    private static int dataModes(WatchKind kind) {
+        return switch (kind) {
+            case CHILDREN -> 0;
+            case DATA -> WatcherSet.ONE_SHOT;
+            case ANY -> WatcherSet.ONE_SHOT | WatcherSet.PERSISTENT | WatcherSet.RECURSIVE;
+            case PERSISTENT -> WatcherSet.PERSISTENT;
+            case PERSISTENT_RECURSIVE -> WatcherSet.RECURSIVE;
+        };
+    }
+
+    private static int childModes(WatchKind kind) {
+        return switch (kind) {
+            case CHILDREN -> WatcherSet.ONE_SHOT;
+            case DATA, PERSISTENT_RECURSIVE -> 0;
+            case ANY -> WatcherSet.ONE_SHOT | WatcherSet.PERSISTENT;
+            case PERSISTENT -> WatcherSet.PERSISTENT;
+        };
+    }
+
+    private void take(WatchedPath watched, long connection, int inData, int inChildren) {
+        if ((inData & WatcherSet.RECURSIVE) != 0) {
+            recursiveWatches--;
+        }
+        if (inData != 0 && watched.data.remove(connection, inData)) {
+            dataWatches--;
+        }
+        if (inChildren != 0 && watched.children.remove(connection, inChildren)) {
+            childWatches--;
+        }
+    }
+
+    /** Updates the list of a connection after it lost watches on a path. */
+    private void settle(WatchedPath watched, long connection) {
+        Watcher watcher = watched.isWatchedBy(connection) ? null : watchers.get(connection);
+        if (watcher == null) {
+            return;
+        }
+        watcher.bytes -= cost(watched.length());
+        if (watcher.lose(connection, cleanUps + 1)) {
+            cleanUps++;
+        }
+        if (watcher.live == 0) {
+            watchers.remove(connection);
+        }
+    }
+
+    private void forgetUnwatched(WatchedPath watched) {
+        if (watched.isUnwatched()) {
+            paths.remove(watched);
+            pathBytes -= PATH_BYTES + watched.length();
+            // The lists of connections may still refer to it.
+            watched.forgetPath();
+        }
+    }
+
+    /** Returns the most memory that one more watch on a path of this length needs. */
+    public static long cost(int pathLength) {
+        return (long) PATH_BYTES + 2 * PAIR_BYTES + pathLength;
+    }
+
+    /** Returns an estimate of the heap that all watches need. */
+    public long memoryBytes() {
+        return pathBytes + (long) PAIR_BYTES * size();
+    }
+
+    /** Returns the sum of the {@link #cost} of the paths that a connection watches. */
+    public long memoryBytesOf(long connection) {
+        Watcher watcher = watchers.get(connection);
+        return watcher == null ? 0 : watcher.bytes;
+    }
+
+    /** Returns the number of paths that a connection watches. */
+    public int countOf(long connection) {
+        Watcher watcher = watchers.get(connection);
+        return watcher == null ? 0 : watcher.live;
+    }
+
+    /** Returns paths that a connection watches, up to a maximum number. */
+    public List<Bytes> pathsOf(long connection, int max) {
+        Watcher watcher = watchers.get(connection);
+        return watcher == null
+                ? List.of()
+                : Arrays.stream(watcher.paths, 0, watcher.size)
+                        .filter(path -> path.isWatchedBy(connection))
+                        .map(WatchedPath::path)
+                        .distinct()
+                        .limit(max)
+                        .toList();
+    }
+
+    /** Returns true if there are no watches. */
+    public boolean isEmpty() {
+        return paths.isEmpty();
+    }
+
+    /** Returns the number of watches in both tables. A connection counts once for each path and table. */
+    public int size() {
+        return dataWatches + childWatches;
+    }
+
+    /** Sends the events for these changes, in order. {@code sink} must not change the watches. */
+    public void trigger(Changes changes, WatchFilter filter, WatchSink sink) {
+        for (int i = 0; i < changes.size() && !isEmpty(); i++) {
+            EventType type = changes.type(i);
+            Bytes path = changes.path(i);
+            long zxid = changes.zxid(i);
+            List<Acl> acl = changes.acl(i);
+            tellOfZnode(type, path, zxid, acl, filter, sink);
+            if (type == EventType.DELETED) {
+                tellOfChildren(EventType.DELETED, path, zxid, acl, true, filter, sink);
+            }
+            List<Acl> parentAcl = changes.parentAcl(i);
+            if (parentAcl != null && childWatches > 0) {
+                tellOfChildren(EventType.CHILDREN_CHANGED, Paths.parent(path), zxid, parentAcl, false, filter, sink);
+            }
+        }
+    }
+
+    /** Triggers data watches at the path, and recursive watches of its ancestors. */
+    private void tellOfZnode(EventType type, Bytes path, long zxid, List<Acl> acl, WatchFilter filter, WatchSink sink) {
+        told.clear();
+        WatchedPath watched = find(path.array(), path.offset(), path.length());
+        if (watched != null) {
+            for (int i = 0; i < watched.data.size(); i++) {
+                told.add(watched.data.connection(i));
+            }
+        }
+        if (recursiveWatches > 0 && addRecursive(path)) {
+            told.sortDistinct();
+        }
+        if (watched != null) {
+            dataWatches -= consume(watched, watched.data);
+        }
+        for (int i = 0; i < told.size(); i++) {
+            long connection = told.get(i);
+            if (filter.mayRead(connection, acl)) {
+                sink.onEvent(connection, type, path, zxid);
+            }
+        }
+    }
+
+    /** Adds the connections with recursive watches above the path. Returns true if there are any. */
+    private boolean addRecursive(Bytes path) {
+        int before = told.size();
+        byte[] array = path.array();
+        int from = path.offset();
+        int end = from + path.length();
+        if (path.length() > 1) {
+            addRecursive(find(Paths.ROOT.array(), Paths.ROOT.offset(), Paths.ROOT.length()));
+        }
+        int hash = Paths.hashSeed();
+        for (int at = from; at < end; at++) {
+            if (array[at] == '/' && at > from) {
+                probe.point(array, from, at - from, Paths.spread(hash));
+                addRecursive(paths.get(probe));
+            }
+            hash = Paths.hashStep(hash, array[at]);
+        }
+        return told.size() > before;
+    }
+
+    private void addRecursive(@Nullable WatchedPath ancestor) {
+        if (ancestor != null) {
+            for (int i = 0; i < ancestor.data.size(); i++) {
+                if ((ancestor.data.modes(i) & WatcherSet.RECURSIVE) != 0) {
+                    told.add(ancestor.data.connection(i));
+                }
+            }
+        }
+    }
+
+    /**
+     * Triggers child watches. With {@code onlyOthers}, skips connections that just received an event from the other
+     * table.
+     */
+    private void tellOfChildren(
+            EventType type,
+            Bytes path,
+            long zxid,
+            List<Acl> acl,
+            boolean onlyOthers,
+            WatchFilter filter,
+            WatchSink sink) {
+        WatchedPath watched = find(path.array(), path.offset(), path.length());
+        if (watched == null || watched.children.size() == 0) {
+            return;
+        }
+        others.clear();
+        for (int i = 0; i < watched.children.size(); i++) {
+            long connection = watched.children.connection(i);
+            if (!onlyOthers || !told.containsSorted(connection)) {
+                others.add(connection);
+            }
+        }
+        childWatches -= consume(watched, watched.children);
+        for (int i = 0; i < others.size(); i++) {
+            long connection = others.get(i);
+            if (filter.mayRead(connection, acl)) {
+                sink.onEvent(connection, type, path, zxid);
+            }
+        }
+    }
+
+    /** Removes the one-shot watches. Returns the number of connections without another watch on the path. */
+    private int consume(WatchedPath watched, WatcherSet set) {
+        gone.clear();
+        set.consume(gone);
+        for (int i = 0; i < gone.size(); i++) {
+            settle(watched, gone.get(i));
+        }
+        forgetUnwatched(watched);
+        return gone.size();
+    }
+
+    /**
+     * Executes setWatches and setWatches2. Sends events for znodes that have changed since {@code relativeZxid}, and
+     * adds the other watches. These events have the zxid -1 and are not filtered.
+     */
+    public void rearm(Tree tree, long connection, long relativeZxid, RearmedWatches lists, WatchSink sink) {
+        Znode node = new Znode();
+        for (Bytes path : lists.data()) {
+            if (!tree.find(path, node)) {
+                sink.onEvent(connection, EventType.DELETED, path, -1);
+            } else if (node.mzxid() > relativeZxid) {
+                sink.onEvent(connection, EventType.DATA_CHANGED, path, -1);
+            } else {
+                add(WatchKind.DATA, path, connection);
+            }
+        }
+        for (Bytes path : lists.exists()) {
+            if (tree.find(path, node)) {
+                sink.onEvent(connection, EventType.CREATED, path, -1);
+            } else {
+                add(WatchKind.DATA, path, connection);
+            }
+        }
+        for (Bytes path : lists.children()) {
+            if (!tree.find(path, node)) {
+                sink.onEvent(connection, EventType.DELETED, path, -1);
+            } else if (node.pzxid() > relativeZxid) {
+                sink.onEvent(connection, EventType.CHILDREN_CHANGED, path, -1);
+            } else {
+                add(WatchKind.CHILDREN, path, connection);
+            }
+        }
+        for (Bytes path : lists.persistent()) {
+            add(WatchKind.PERSISTENT, path, connection);
+        }
+        for (Bytes path : lists.persistentRecursive()) {
+            add(WatchKind.PERSISTENT_RECURSIVE, path, connection);
+        }
+    }
+
+    /**
+     * Returns the numbers of connections, paths and watches in the table of data watches, for the command {@code wchs}.
+     */
+    public Summary summary() {
+        int connections = 0;
+        for (Map.Entry<Long, Watcher> entry : watchers.entrySet()) {
+            if (entry.getValue().hasData(entry.getKey())) {
+                connections++;
+            }
+        }
+        int watchedPaths = 0;
+        for (WatchedPath watched : paths.values()) {
+            if (watched.data.size() > 0) {
+                watchedPaths++;
+            }
+        }
+        return new Summary(connections, watchedPaths, dataWatches);
+    }
+
+    /** Visits every data watch, grouped by path, for the command {@code wchp}. */
+    public void eachByPath(Visitor visitor) {
+        for (WatchedPath watched : paths.values()) {
+            Bytes path = watched.path();
+            for (int i = 0; i < watched.data.size(); i++) {
+                visitor.onWatch(path, watched.data.connection(i));
+            }
+        }
+    }
+
+    /** Visits every data watch, grouped by connection, for the command {@code wchc}. */
+    public void eachByConnection(Visitor visitor) {
+        for (Map.Entry<Long, Watcher> entry : watchers.entrySet()) {
+            Watcher watcher = entry.getValue();
+            long connection = entry.getKey();
+            watcher.cleanUp(connection, ++cleanUps);
+            for (int i = 0; i < watcher.size; i++) {
+                if (watcher.paths[i].data.modesOf(connection) != 0) {
+                    visitor.onWatch(watcher.paths[i].path(), connection);
+                }
+            }
+        }
+    }
+
+    private @Nullable WatchedPath find(byte[] array, int offset, int length) {
+        probe.point(array, offset, length);
+        return paths.get(probe);
+    }
+
+    /** Sizes of the table of data watches. */
+    public record Summary(int connections, int paths, int watches) {}
+
+    /** Receives watches one by one. */
+    @FunctionalInterface
+    public interface Visitor {
+        /** Called for each pair of a connection and a path. */
+        void onWatch(Bytes path, long connection);
+    }
+
+    /**
+     * The paths that a connection watches. Removing a one-shot watch does not search the list. Its path stays there
+     * until half of the list is stale, and may then be in the list twice.
+     */
+    private static final class Watcher {
+        private static final int FIRST_CAPACITY = 2;
+        private static final int TOLERATED = 8;
+
+        private WatchedPath[] paths = new WatchedPath[FIRST_CAPACITY];
+        private int size;
+        private int live;
+        private long bytes;
+
+        void add(WatchedPath path) {
+            if (size == paths.length) {
+                paths = Arrays.copyOf(paths, size + Math.max(2, size >> 1));
+            }
+            paths[size++] = path;
+            live++;
+            bytes += cost(path.length());
+        }
+
+        /** Counts one path less. Returns true if the list was cleaned up, with this number. */
+        boolean lose(long connection, long cleanUp) {
+            live--;
+            if (size <= 2 * live + TOLERATED) {
+                return false;
+            }
+            cleanUp(connection, cleanUp);
+            return true;
+        }
+
+        void cleanUp(long connection, long number) {
+            int kept = 0;
+            for (int i = 0; i < size; i++) {
+                WatchedPath path = paths[i];
+                if (path.mark != number && path.isWatchedBy(connection)) {
+                    path.mark = number;
+                    paths[kept++] = path;
+                }
+            }
+            size = kept;
+            paths = Arrays.copyOf(paths, Math.max(FIRST_CAPACITY, size));
+        }
+
+        boolean hasData(long connection) {
+            for (int i = 0; i < size; i++) {
+                if (paths[i].data.modesOf(connection) != 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+}

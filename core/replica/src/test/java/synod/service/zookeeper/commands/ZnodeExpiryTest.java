@@ -1,0 +1,48 @@
+package synod.service.zookeeper.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.ZnodeExpirySettings;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.Tree;
+import synod.tree.Acl;
+import synod.tree.CreateMode;
+import synod.tree.Request;
+
+final class ZnodeExpiryTest {
+    /** The command names the state that the leader saw, so that a later change makes it void. */
+    @Test
+    void findsAnEmptyContainerOnceWhileItLeads() {
+        List<String> paths = new ArrayList<>();
+        Tree tree = new Tree();
+        Changes changes = new Changes();
+        Caller caller = new Caller(1, List.of());
+        tree.execute(
+                new Request.Create(path("/c"), null, Acl.OPEN, CreateMode.CONTAINER, false), caller, 1, 0, changes);
+        tree.execute(
+                new Request.Create(path("/c/x"), null, Acl.OPEN, CreateMode.PERSISTENT, false), caller, 2, 0, changes);
+        tree.execute(new Request.Delete(path("/c/x"), -1), caller, 3, 0, changes);
+        ZnodeExpiry expiry = new ZnodeExpiry(new ZnodeExpirySettings(1, 60, 0), tree);
+        expiry.onElected(0);
+        List<long[]> figures = new ArrayList<>();
+        expiry.onTick(1, 0, (path, mzxid, pzxid) -> {
+            paths.add(new String(path.toArray(), StandardCharsets.UTF_8));
+            figures.add(new long[] {mzxid, pzxid});
+        });
+        assertThat(paths).containsExactly("/c");
+        assertThat(figures).singleElement().isEqualTo(new long[] {1, 3});
+        expiry.onSteppedDown();
+        expiry.onTick(Long.MAX_VALUE / 2, 0, (path, mzxid, pzxid) -> paths.add("again"));
+        assertThat(paths).hasSize(1);
+    }
+
+    private static Bytes path(String text) {
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+}
