@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
 import synod.kernel.Member;
 import synod.kernel.Membership;

@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
 import synod.journal.DiskFile;
 import synod.journal.Journal;
 import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.ClientLimits;

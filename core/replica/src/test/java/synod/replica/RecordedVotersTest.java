@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import synod.journal.Disk;
 import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
 import synod.kernel.HierarchicalQuorums;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;

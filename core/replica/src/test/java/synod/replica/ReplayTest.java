@@ -18,6 +18,7 @@ import synod.journal.Disk;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
 import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.DiskFile;
+import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.Membership;

@@ -13,6 +13,7 @@ import org.openjdk.jmh.annotations.State;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
 
 /** Measures the journal without a disk: encoding, checksums and copying. */
@@ -30,7 +31,7 @@ public class JournalBenchmark {
     private byte[] body = new byte[0];
 
     private final Journal journal = Journal.open(
-                    new MemoryDisk(SEGMENT_BYTES),
+                    new MemoryDisk(),
                     new JournalSettings(SEGMENT_BYTES, 1 << 20, SEGMENT_BYTES / 2, 1),
                     (position, record) -> {})
             .journal();

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
+import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -41,8 +42,8 @@ final class SingleReplica implements Ports {
         ReplicaSettings settings = ReplicaSettings.defaults(self, Membership.ofVoters(self.value()), TICK_MILLIS);
         ReplicaStart loader = new ReplicaStart(settings.withFlow(settings.flow().with(isFlowOn)));
         storage = NodeStorage.open(
-                new MemoryDisk(SEGMENT_BYTES),
-                new MemoryDisk(SEGMENT_BYTES),
+                new MemoryDisk(),
+                new MemoryDisk(),
                 new JournalSettings(SEGMENT_BYTES, 1 << 20, SEGMENT_BYTES / 2, 1),
                 loader);
         replica = loader.start(storage.opened(), this, now, 1, coins.nextLong());
