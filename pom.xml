@@ -16,6 +16,7 @@
 
   <modules>
     <module>testing/code-rules</module>
+    <module>testing/testkit</module>
     <module>libraries/protocol</module>
     <module>libraries/resilience</module>
     <module>libraries/lock-protocol</module>
@@ -58,6 +59,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helm-java.version>0.0.15</helm-java.version>
     <jackson.version>3.2.4</jackson.version>
+    <japicmp.version>0.23.1</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jctools.version>4.0.7</jctools.version>
     <jline.version>4.5.0</jline.version>
@@ -152,6 +154,11 @@
       <dependency>
         <groupId>synod</groupId>
         <artifactId>code-rules</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>synod</groupId>
+        <artifactId>testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

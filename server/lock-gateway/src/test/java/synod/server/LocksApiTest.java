@@ -1,13 +1,9 @@
 package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -25,6 +21,7 @@ import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
 import synod.server.process.FatalExit;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Http;
 
 /** Tests of {@code /api/v1/locks}. They are in this module because they need the lock port. */
 @Timeout(120)
@@ -41,15 +38,16 @@ final class LocksApiTest {
                         .withAuth(Auth.parse("digest:super:test")));
     }
 
+    private static HttpResponse<String> ask(Server server, String route, String login) throws IOException {
+        return Http.at(Objects.requireNonNull(server.http()).adminPort())
+                .as(login)
+                .get("/api/v1/" + route);
+    }
+
     private static String get(Server server, String route, String login) throws IOException {
-        int port = Objects.requireNonNull(server.http()).adminPort();
-        URLConnection connection = URI.create("http://127.0.0.1:" + port + "/api/v1/" + route)
-                .toURL()
-                .openConnection();
-        connection.setRequestProperty("Authorization", login);
-        try (InputStream answer = connection.getInputStream()) {
-            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        HttpResponse<String> answer = ask(server, route, login);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return answer.body();
     }
 
     private Server start(String lines) throws IOException {
@@ -72,8 +70,8 @@ final class LocksApiTest {
                 LockClient client = connect(server);
                 HeldLock open = client.acquire("open")) {
             assertThat(get(server, "locks", "digest super:test")).contains("/open");
-            assertThatThrownBy(() -> get(server, "locks", "Bearer " + token.secret()))
-                    .hasMessageContaining("403");
+            assertThat(ask(server, "locks", "Bearer " + token.secret()).statusCode())
+                    .isEqualTo(403);
         }
     }
 

@@ -14,21 +14,16 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
-import synod.server.process.Endings;
-import synod.server.process.HostEnvironment;
 
 /** Tests of the rights at the HTTP port, against a running server. */
 @Timeout(120)
-final class AdminAccessTest {
-    private static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
+final class AdminAccessTest extends ServersTestCase {
 
     /** The commands that need a role. Everyone may use the others, as in ZooKeeper. */
     private static final Map<String, AdminRole> PROTECTED = withMirrors(Map.of(
@@ -57,31 +52,9 @@ final class AdminAccessTest {
         return all;
     }
 
-    @TempDir
-    Path folder;
-
-    private final Endings endings = new Endings();
-    private final List<Server> servers = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        servers.forEach(Server::close);
-        assertThat(endings.isEmpty()).isTrue();
-    }
-
     /** Starts a server and returns its HTTP port. */
-    private int start(String more) throws IOException {
-        String text = "dataDir=" + folder + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\n"
-                + "admin.serverAddress=127.0.0.1\nadmin.rateLimiterIntervalInMS=0\n" + SUPER + more;
-        Server server = Server.start(
-                ZooConfig.parse(text, "test", new TreeMap<>(), DataFolder::readMyId), endings, HostEnvironment.real());
-        servers.add(server);
-        while (!server.isServing()) {
-            Thread.onSpinWait();
-        }
-        HttpPorts http = server.http();
-        assertThat(http).isNotNull();
-        return http == null ? 0 : http.adminPort();
+    private int serve(String more) throws IOException {
+        return ports(alone("admin.rateLimiterIntervalInMS=0\n" + SUPER + more)).adminPort();
     }
 
     private static String ask(int port, String path, @Nullable String authorization, String... headers)
@@ -129,7 +102,7 @@ final class AdminAccessTest {
     @Test
     void onlyCallersWithTheRoleMayUseProtectedCommands() throws IOException {
         Map<AdminRole, String> tokens = tokens();
-        int port = start("");
+        int port = serve("");
         List<String> commands = commands(port);
         assertThat(commands).containsAll(PROTECTED.keySet()).hasSizeGreaterThan(20);
         String described = ask(port, RouteDescriptions.PATH, null);
@@ -153,7 +126,7 @@ final class AdminAccessTest {
     /** With the initial access list of the root znode, every name and password would do. */
     @Test
     void loginProvesNothingIfEveryoneOwnsTheRoot() throws IOException {
-        int port = start("");
+        int port = serve("");
         assertThat(ask(port, "/commands/snapshot", "digest stranger:x"))
                 .startsWith("HTTP/1.1 403 ")
                 .contains("this login proves nothing. Use a token (bin/synod token) or the super user");
@@ -163,7 +136,7 @@ final class AdminAccessTest {
     /** Item 53. */
     @Test
     void forwardedAddressIsIgnored() throws IOException {
-        int port = start("audit.enable=true\nsynod.audit.file=" + folder.resolve("audit") + "\n");
+        int port = serve("audit.enable=true\nsynod.audit.file=" + folder.resolve("audit") + "\n");
         ask(port, "/commands/snapshot", "Bearer wrong", "X-Forwarded-For: 10.0.0.1");
         awaitLine("user=<NA>\tip=127.0.0.1\toperation=admin.snapshot\tresult=failure");
     }
@@ -178,7 +151,7 @@ final class AdminAccessTest {
     /** Item 54. */
     @Test
     void changedTokenFileIsReadAgain() throws IOException {
-        int port = start("");
+        int port = serve("");
         String header = tokens().get(AdminRole.ADMIN);
         while (status(ask(port, "/commands/upgrade_finish", header)) != 200) {
             Thread.onSpinWait();
@@ -193,7 +166,7 @@ final class AdminAccessTest {
 
     @Test
     void operatorCanKeepTheOverloadStepWithinARange() throws IOException {
-        int port = start("");
+        int port = serve("");
         String header = tokens().get(AdminRole.OPERATOR);
         while (status(ask(port, "/commands/flow_steps?at_least=2&at_most=3&seconds=60", header)) != 200) {
             Thread.onSpinWait();
@@ -205,7 +178,7 @@ final class AdminAccessTest {
     /** Item 56. */
     @Test
     void pagesOfOtherSitesCannotSendCommands() throws IOException {
-        int port = start("");
+        int port = serve("");
         String reset = "/commands/stat_reset";
         assertThat(status(ask(port, reset, null, "Origin: http://evil.example")))
                 .isEqualTo(403);
@@ -217,7 +190,7 @@ final class AdminAccessTest {
     @Test
     void onlyHealthIsOpenIfConfigured() throws IOException {
         String viewer = tokens().get(AdminRole.VIEWER);
-        int port = start("""
+        int port = serve("""
                 synod.admin.open=health
                 metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
                 metricsProvider.httpHost=127.0.0.1

@@ -8,33 +8,21 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.LoginLinks;
 import synod.server.http.TokenFile;
-import synod.server.process.Endings;
-import synod.server.process.HostEnvironment;
 
 /** Tests of the login for browsers and of the files of the console, against a running server. */
 @Timeout(120)
-final class BrowserLoginTest {
+final class BrowserLoginTest extends ServersTestCase {
     private static final String ORIGIN = "Origin: http://here:81";
     private static final String NOW = "GET /api/v1/now";
 
-    @TempDir
-    Path folder;
-
-    private final Endings endings = new Endings();
-    private @Nullable Server server;
     private int port;
 
     /** The headers with which a page uses its login. */
@@ -52,22 +40,8 @@ final class BrowserLoginTest {
         return found.group(1);
     }
 
-    private void start(String more) throws IOException {
-        String text = "dataDir=" + folder + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\n"
-                + "admin.serverAddress=127.0.0.1\n" + more;
-        Server started = Server.start(
-                ZooConfig.parse(text, "test", new TreeMap<>(), DataFolder::readMyId), endings, HostEnvironment.real());
-        server = started;
-        while (!started.isServing()) {
-            Thread.onSpinWait();
-        }
-        port = Objects.requireNonNull(started.http()).adminPort();
-    }
-
-    @AfterEach
-    void stop() {
-        Objects.requireNonNull(server).close();
-        assertThat(endings.isEmpty()).isTrue();
+    private void serve(String more) throws IOException {
+        port = ports(alone(more)).adminPort();
     }
 
     private static byte[] request(String line, String... headers) {
@@ -95,7 +69,7 @@ final class BrowserLoginTest {
 
     @Test
     void linkWorksOnceAndOnlyInTime() throws IOException {
-        start("");
+        serve("");
         String link = link(Instant.now());
         assertThat(ask(NOW, link.replace("Link", "Bearer"))).startsWith("HTTP/1.1 401 ");
         assertThat(ask("POST /api/v1/login", ORIGIN, link))
@@ -115,7 +89,7 @@ final class BrowserLoginTest {
 
     @Test
     void cookieCountsOnlyWithItsKeyAndTheOwnOrigin() throws IOException {
-        start("");
+        serve("");
         Login login = logIn();
         assertThat(ask(NOW, login.cookie, login.key)).startsWith("HTTP/1.1 200 ");
         assertThat(ask(NOW, login.cookie)).startsWith("HTTP/1.1 401 ");
@@ -135,7 +109,7 @@ final class BrowserLoginTest {
 
     @Test
     void cookieGivesNoRightsToAGetThatChangesSomething() throws IOException {
-        start("admin.commandURL=/do\nsynod.admin.open=health\n");
+        serve("admin.commandURL=/do\nsynod.admin.open=health\n");
         Login login = logIn();
         assertThat(ask("GET /")).contains("data-commands=\"/do\"");
         assertThat(ask("GET /do/members", login.cookie, login.key)).startsWith("HTTP/1.1 200 ");
@@ -148,7 +122,7 @@ final class BrowserLoginTest {
     /** Item 121. */
     @Test
     void stolenCookieIsWorthlessAfterTheLogout() throws IOException {
-        start("");
+        serve("");
         Login login = logIn();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
                 Wire stream = new Wire(socket)) {
@@ -166,7 +140,7 @@ final class BrowserLoginTest {
 
     @Test
     void filesHaveAPolicyAndAreCompressedAndCached() throws IOException {
-        start("");
+        serve("");
         String page = ask("GET /", "Sec-Fetch-Site: cross-site");
         assertThat(page)
                 .startsWith("HTTP/1.1 200 ")
@@ -194,7 +168,7 @@ final class BrowserLoginTest {
 
     @Test
     void consoleCanBeSwitchedOff() throws IOException {
-        start("synod.admin.console=false\n");
+        serve("synod.admin.console=false\n");
         assertThat(ask("GET /")).startsWith("HTTP/1.1 404 ");
         assertThat(ask("POST /api/v1/login", ORIGIN, link(Instant.now()))).startsWith("HTTP/1.1 404 ");
     }

@@ -6,19 +6,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import synod.feature.doctor.CheckedMachine;
 import synod.feature.doctor.LocalMachine;
-import synod.server.gateway.Wire;
+import synod.testkit.FourLetters;
+import synod.testkit.Ports;
 
 /** Tests of {@code GET /doctor} at running servers, and of the real machine. */
 final class DoctorRouteTest extends ServersTestCase {
     private static String askAfterWord(Server server) throws IOException {
-        try (Wire wire = new Wire(server.clientPort())) {
-            wire.send("mntr".getBytes(StandardCharsets.US_ASCII));
-            assertThat(wire.rest()).isNotEmpty();
-        }
+        assertThat(FourLetters.ask(server.clientPort(), "mntr")).isNotEmpty();
         return get(server, "/doctor");
     }
 
@@ -53,7 +50,7 @@ final class DoctorRouteTest extends ServersTestCase {
         assertThat(machine.folder(folder.resolve("not/yet")).existing()).isEqualTo(folder);
         assertThat(machine.folder(folder).owner()).isEqualTo(machine.user());
         assertThat(folder).isEmptyDirectory();
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
         assertThat(machine.probe(address).reach()).isEqualTo(CheckedMachine.Reach.REFUSED);
         assertThat(machine.owner(address)).isNull();
         try (ServerSocket listener = new ServerSocket()) {

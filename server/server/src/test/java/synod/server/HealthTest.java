@@ -17,6 +17,7 @@ import synod.server.gateway.Wire;
 import synod.server.http.AdminPage;
 import synod.server.peers.PeerProgress;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Ports;
 
 /** Tests of the health checks and of the polite stop, against running servers. */
 final class HealthTest extends ServersTestCase {
@@ -41,7 +42,7 @@ final class HealthTest extends ServersTestCase {
     /** Item 47. */
     @Test
     void serverIsAliveWhileItLoadsItsData() throws Exception {
-        int port = freePort();
+        int port = Ports.free();
         HostEnvironment slow = new HostEnvironment(
                 disk -> {
                     block();

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.server.gateway.Wire;
+import synod.testkit.FourLetters;
 
 /** Checks the answers of a server against the rules of tools that read them. */
 final class MonitoringToolsTest extends ServersTestCase {
@@ -41,7 +42,7 @@ final class MonitoringToolsTest extends ServersTestCase {
 
     /** Item 45: Telegraf and OpenTelemetry need a word as the key, and the exporter needs a number as the value. */
     private static String checkedMntr(Server server) throws IOException {
-        String reply = Wire.word(server.clientPort(), "mntr");
+        String reply = FourLetters.ask(server.clientPort(), "mntr");
         assertThat(reply.lines())
                 .allMatch(
                         line -> line.matches("zk_(version|server_state|peer_state)\t\\w.*|zk_\\w+\t-?\\d+(\\.\\d+)?"));

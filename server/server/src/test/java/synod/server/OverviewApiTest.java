@@ -21,6 +21,7 @@ import synod.server.gateway.Wire;
 import synod.server.http.TokenFile;
 import synod.server.process.HostEnvironment;
 import synod.server.security.SelfMade;
+import synod.testkit.Ports;
 
 /** Tests of the routes with the state of a server, its sessions and its events. */
 final class OverviewApiTest extends ApiTestCase {
@@ -74,7 +75,7 @@ final class OverviewApiTest extends ApiTestCase {
 
     @Test
     void loadingServerDoesNotCallALoginWrong() throws IOException {
-        int port = freePort();
+        int port = Ports.free();
         List<String> answers = new CopyOnWriteArrayList<>();
         // The server opens its disks after its HTTP port, and before it has a replica.
         UnaryOperator<Disk> asking = disk -> {

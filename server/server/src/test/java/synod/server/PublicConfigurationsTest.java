@@ -3,9 +3,6 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
+import synod.testkit.FourLetters;
+import synod.testkit.Ports;
 
 /**
  * Starts a server with each of several {@code zoo.cfg} files in the style of public images, charts, operators and guides. A
@@ -47,17 +46,14 @@ final class PublicConfigurationsTest {
     @ParameterizedTest
     @MethodSource("files")
     void serverStartsAndServesClients(String name) throws IOException {
-        int clientPort = freePort();
+        int clientPort = Ports.free();
         Path file = write(name, clientPort);
         ServerConfiguration read =
                 ZooConfig.parse(PropertiesText.read(file), file.toString(), new TreeMap<>(), DataFolder::readMyId);
         Endings endings = new Endings();
-        try (Server server = Server.start(read, endings, HostEnvironment.real());
-                Socket client = new Socket(InetAddress.getLoopbackAddress(), server.clientPort())) {
+        try (Server server = Server.start(read, endings, HostEnvironment.real())) {
             assertThat(server.clientPort()).isEqualTo(clientPort);
-            client.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
-                    .containsAnyOf("Zxid: ", "not currently serving requests");
+            assertThat(FourLetters.ask(clientPort, "srvr")).containsAnyOf("Zxid: ", "not currently serving requests");
         }
         assertThat(endings.isEmpty()).isTrue();
     }
@@ -70,7 +66,7 @@ final class PublicConfigurationsTest {
                 .replace("0.0.0.0:2888", "127.0.0.1:2888")
                 .replaceAll(";(0\\.0\\.0\\.0:)?2181", ";127.0.0.1:2181")
                 .replace("2181", Integer.toString(clientPort))
-                .replace("2888", Integer.toString(freePort()))
+                .replace("2888", Integer.toString(Ports.free()))
                 .replace("/data", folder.toString());
         Matcher myid = MYID.matcher(text);
         if (myid.find()) {
@@ -87,11 +83,5 @@ final class PublicConfigurationsTest {
         }
         return Files.writeString(
                 folder.resolve("zoo.cfg"), text + String.join("\n", ours) + "\n", StandardCharsets.ISO_8859_1);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        }
     }
 }

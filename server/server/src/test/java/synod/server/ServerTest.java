@@ -19,56 +19,32 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
 import synod.server.gateway.Wire;
-import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
+import synod.testkit.FourLetters;
+import synod.testkit.Ports;
 
 /** Tests of whole servers in this process, with clients that use plain sockets. */
-@Timeout(180)
-final class ServerTest {
+final class ServerTest extends ServersTestCase {
     private static final int CREATE = 1;
     private static final int GET_DATA = 4;
     private static final int OK = 0;
     private static final int NO_NODE = -101;
 
-    @TempDir
-    Path folder;
-
-    private final Endings endings = new Endings();
-    private final List<Server> servers = new ArrayList<>();
     private List<Integer> numbers = List.of(1, 2, 3);
 
-    @AfterEach
-    void stop() {
-        for (Server server : servers) {
-            server.close();
-        }
-        assertThat(endings.isEmpty()).isTrue();
+    private Server startExactly(String text) throws IOException {
+        return startExactly(text, HostEnvironment.real());
     }
 
-    private Server start(String text) throws IOException {
-        ServerConfiguration configuration = ZooConfig.parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
-        Server server = Server.start(configuration, endings, HostEnvironment.real());
-        servers.add(server);
-        return server;
-    }
-
-    private Server alone(String more) throws IOException {
-        return start(
+    private Server withoutHttp(String more) throws IOException {
+        return startExactly(
                 "dataDir=" + folder + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n" + more);
-    }
-
-    private void restart(Server server) {
-        server.close();
-        servers.remove(server);
     }
 
     /** Opens a session as soon as the server serves clients. */
@@ -125,15 +101,15 @@ final class ServerTest {
 
     @Test
     void keepsAcknowledgedWritesAfterRestart() throws IOException {
-        Server server = alone("");
+        Server server = withoutHttp("");
         try (Wire wire = session(server.clientPort())) {
             wire.frame(create(1, "/a", "kept".getBytes(StandardCharsets.UTF_8)));
             assertThat(errorOf(wire.frame())).isEqualTo(OK);
             wire.frame(get(2, "/missing"));
             assertThat(errorOf(wire.frame())).isEqualTo(NO_NODE);
         }
-        restart(server);
-        try (Wire wire = session(alone("").clientPort())) {
+        close(server);
+        try (Wire wire = session(withoutHttp("").clientPort())) {
             wire.frame(get(1, "/a"));
             byte[] reply = wire.frame();
             assertThat(errorOf(reply)).isEqualTo(OK);
@@ -143,7 +119,7 @@ final class ServerTest {
 
     @Test
     void restoresSnapshotAndJournal() throws IOException {
-        Server server = alone("snapCount=40\n");
+        Server server = withoutHttp("snapCount=40\n");
         int count = 300;
         try (Wire wire = session(server.clientPort())) {
             for (int i = 1; i <= count; i++) {
@@ -153,9 +129,9 @@ final class ServerTest {
                 assertThat(errorOf(wire.frame())).isEqualTo(OK);
             }
         }
-        restart(server);
+        close(server);
         assertThat(folder.resolve("synod/snapshots")).isNotEmptyDirectory();
-        try (Wire wire = session(alone("snapCount=40\n").clientPort())) {
+        try (Wire wire = session(withoutHttp("snapCount=40\n").clientPort())) {
             for (int i = 1; i <= count; i++) {
                 wire.frame(get(i, "/n" + i));
             }
@@ -167,15 +143,15 @@ final class ServerTest {
 
     @Test
     void answersSrvr() throws IOException {
-        Server server = alone("4lw.commands.whitelist=*\n");
+        Server server = withoutHttp("4lw.commands.whitelist=*\n");
         session(server.clientPort()).close();
-        assertThat(Wire.word(server.clientPort(), "srvr"))
+        assertThat(FourLetters.ask(server.clientPort(), "srvr"))
                 .startsWith("Zookeeper version: 3.9.5-synod-")
                 .contains("Mode: standalone\n", "Node count: 5\n");
-        assertThat(Wire.word(server.clientPort(), "mntr"))
+        assertThat(FourLetters.ask(server.clientPort(), "mntr"))
                 .contains("zk_server_state\tstandalone\n", "zk_cnt_fsynctime\t");
-        assertThat(Wire.word(server.clientPort(), "conf")).contains("dataDir=" + folder, "serverId=0");
-        assertThat(Wire.word(server.clientPort(), "dump")).contains("Session Sets (1)/(1):\n1 expire at ");
+        assertThat(FourLetters.ask(server.clientPort(), "conf")).contains("dataDir=" + folder, "serverId=0");
+        assertThat(FourLetters.ask(server.clientPort(), "dump")).contains("Session Sets (1)/(1):\n1 expire at ");
     }
 
     @Test
@@ -183,62 +159,48 @@ final class ServerTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String text = "admin.enableServer=false\ndataDir=" + folder + "\nclientPortAddress=127.0.0.1\nclientPort="
                     + taken.getLocalPort() + "\n";
-            assertThatThrownBy(() -> start(text))
+            assertThatThrownBy(() -> startExactly(text))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot listen for clients at 127.0.0.1:" + taken.getLocalPort());
         }
-        session(alone("").clientPort()).close();
+        session(withoutHttp("").clientPort()).close();
     }
 
     @Test
     void refusesSecondServerInTheSameFolder() throws IOException {
-        alone("");
-        assertThatThrownBy(() -> alone(""))
+        withoutHttp("");
+        assertThatThrownBy(() -> withoutHttp(""))
                 .isInstanceOf(DataFolderException.class)
                 .hasMessageContaining("in use");
     }
 
     @Test
     void importsDataOfZooKeeperAtTheFirstStart() throws Exception {
-        Server server = alone("synod.backup.dir=" + folder.resolve("backups") + "\n");
+        Server server = withoutHttp("synod.backup.dir=" + folder.resolve("backups") + "\n");
         try (Wire wire = session(server.clientPort())) {
             wire.frame(create(1, "/a", "moved".getBytes(StandardCharsets.UTF_8)));
             assertThat(errorOf(wire.frame())).isEqualTo(OK);
         }
-        restart(server);
+        close(server);
         Path old = folder.resolve("synod");
         StoppedFolder stopped = StoppedFolder.read(folder, null);
         stopped.content().apply(new TreeMap<>());
         Files.move(old, folder.resolve("old"));
         new SavedState(stopped.content().zookeeper(), "test").writeZooKeeper(folder, null);
-        assertThatThrownBy(() -> alone("")).hasMessageContaining("synod.import=auto");
+        assertThatThrownBy(() -> withoutHttp("")).hasMessageContaining("synod.import=auto");
         Files.writeString(folder.resolve("myid"), "1");
-        assertThatThrownBy(() -> alone("synod.import=auto\nserver.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4\n"))
+        assertThatThrownBy(() -> withoutHttp("synod.import=auto\nserver.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4\n"))
                 .as("item 86: a member of an ensemble")
                 .isInstanceOf(DataFolderException.class)
                 .hasMessageContaining("set synod.protocol=zab");
         assertThat(old).doesNotExist();
         // A process that ended too early has left this folder.
         Files.createDirectories(old.resolve("snapshots"));
-        assertThatThrownBy(() -> alone("")).hasMessageContaining("synod.import=auto");
-        try (Wire wire = session(alone("synod.import=auto\n").clientPort())) {
+        assertThatThrownBy(() -> withoutHttp("")).hasMessageContaining("synod.import=auto");
+        try (Wire wire = session(withoutHttp("synod.import=auto\n").clientPort())) {
             wire.frame(get(1, "/a"));
             assertThat(dataOf(wire.frame())).isEqualTo("moved");
         }
-    }
-
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            ServerSocket free = new ServerSocket(0);
-            sockets.add(free);
-            ports.add(free.getLocalPort());
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 
     /** Starts the member with an index in {@link #numbers}. */
@@ -253,12 +215,12 @@ final class ServerTest {
         for (int i = 0; i < ports.size(); i++) {
             text.append("server." + numbers.get(i) + "=127.0.0.1:" + ports.get(i) + ":1\n");
         }
-        return start(text.toString());
+        return startExactly(text.toString());
     }
 
     @Test
     void threeServersReplicateWrites() throws IOException {
-        List<Integer> ports = freePorts(3);
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Server> three = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             three.add(member(number, ports, ""));
@@ -281,7 +243,7 @@ final class ServerTest {
     @Tag("full")
     void ensembleWorksWithAnyServerNumbers() throws IOException {
         numbers = List.of(0, 255, 1003);
-        List<Integer> ports = freePorts(3);
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         String often = "snapCount=10\n";
         for (int round = 0; round < 2; round++) {
             List<Server> three = new ArrayList<>();
@@ -298,7 +260,7 @@ final class ServerTest {
                     }
                 }
             }
-            three.forEach(this::restart);
+            three.forEach(this::close);
         }
     }
 
@@ -312,13 +274,13 @@ final class ServerTest {
         log.setLevel(Level.INFO);
         log.setAdditive(false);
         log.addAppender(lines);
-        List<Integer> ports = freePorts(3);
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         List<Server> three = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             three.add(member(number, ports, often));
         }
         session(three.get(2).clientPort()).close();
-        restart(three.get(2));
+        close(three.get(2));
         int count = 400;
         try (Wire writer = session(three.get(0).clientPort())) {
             for (int i = 1; i <= count; i++) {
@@ -327,8 +289,8 @@ final class ServerTest {
             }
         }
         // A restart deletes the log entries that the servers keep in memory for lagging peers. The snapshots remain.
-        restart(three.get(0));
-        restart(three.get(1));
+        close(three.get(0));
+        close(three.get(1));
         Server first = member(1, ports, often);
         member(2, ports, often);
         session(first.clientPort()).close();

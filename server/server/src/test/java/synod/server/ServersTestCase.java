@@ -3,18 +3,12 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -23,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.server.gateway.Wire;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Ports;
 
 /** Base of tests with servers in this process. */
 @Timeout(300)
@@ -49,11 +44,14 @@ abstract class ServersTestCase {
     }
 
     Server start(String text, HostEnvironment environment) throws IOException {
-        ServerConfiguration configuration = ZooConfig.parse(
+        return startExactly(
                 "clientPort=0\nclientPortAddress=127.0.0.1\nadmin.serverPort=0\nadmin.serverAddress=127.0.0.1\n" + text,
-                "test",
-                new TreeMap<>(),
-                DataFolder::readMyId);
+                environment);
+    }
+
+    /** Starts a server with no other settings than these. */
+    Server startExactly(String text, HostEnvironment environment) throws IOException {
+        ServerConfiguration configuration = ZooConfig.parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
         Server server = Server.start(configuration, endings, environment);
         servers.add(server);
         return server;
@@ -121,19 +119,6 @@ abstract class ServersTestCase {
         return out.array();
     }
 
-    /** Returns a free port below those that the system assigns itself, so that it stays free during a restart. */
-    static int freePort() throws IOException {
-        BindException last = null;
-        for (int port : new SplittableRandom().ints(100, 28_000, 32_000).toArray()) {
-            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return probe.getLocalPort();
-            } catch (BindException e) {
-                last = e;
-            }
-        }
-        throw new IOException("no free port", last);
-    }
-
     /** Starts three servers and waits until they serve clients and have published that. */
     List<Server> ensemble(String more) throws IOException {
         List<Server> three = new ArrayList<>();
@@ -150,12 +135,8 @@ abstract class ServersTestCase {
      * @param more further settings, in which HOME stands for the server's folder
      */
     Server member(int number, String more) throws IOException {
-        Set<Integer> free = new HashSet<>();
-        while (serverLines.size() < 4) {
-            int port = freePort();
-            if (free.add(port)) {
-                serverLines.add("server." + free.size() + "=127.0.0.1:" + port + ":" + free.size() + "\n");
-            }
+        for (int id = serverLines.size() + 1; id <= 4; id++) {
+            serverLines.add("server." + id + "=127.0.0.1:" + Ports.free() + ":" + id + "\n");
         }
         Path home = Files.createDirectories(folder.resolve(Integer.toString(number)));
         Files.writeString(home.resolve("myid"), Integer.toString(number));

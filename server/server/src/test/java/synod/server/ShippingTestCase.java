@@ -7,8 +7,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -30,14 +28,13 @@ import synod.client.Transport;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
+import synod.testkit.Http;
 import synod.tree.Stat;
 
 /** Base of tests with sources, mirrors and readers of changes in this process. */
 abstract class ShippingTestCase extends ServersTestCase {
     static final String SUPER_USER = "digest super:test";
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @Override
@@ -118,13 +115,15 @@ abstract class ShippingTestCase extends ServersTestCase {
 
     /** @param headers names and values in turn; the default is the login of the super user */
     Reader changes(Server server, String query, String... headers) throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + ports(server).adminPort() + "/changes?" + query))
-                .header("Authorization", SUPER_USER);
+        Http http = Http.at(ports(server).adminPort()).as(SUPER_USER);
         for (int i = 0; i < headers.length; i += 2) {
-            request.setHeader(headers[i], headers[i + 1]);
+            http = http.with(headers[i], headers[i + 1]);
         }
-        HttpResponse<InputStream> response = http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+        HttpResponse<InputStream> response = http.send(
+                "GET",
+                "/changes?" + query,
+                HttpRequest.BodyPublishers.noBody(),
+                HttpResponse.BodyHandlers.ofInputStream());
         opened.add(response.body());
         return new Reader(
                 response.statusCode(),

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.server.gateway.Wire;
+import synod.testkit.Ports;
 
 /** Tests of {@code /api/v1/tree}, against a running server. */
 final class TreeApiTest extends ApiTestCase {
@@ -334,7 +335,7 @@ final class TreeApiTest extends ApiTestCase {
     void everythingExceptTheHistoryWorksWithZab() throws IOException {
         Set<Integer> free = new HashSet<>();
         while (free.size() < 4) {
-            free.add(freePort());
+            free.add(Ports.free());
         }
         String lines = "server.1=127.0.0.1:%d:%d\nserver.2=127.0.0.1:%d:%d\n".formatted(free.toArray());
         for (String id : List.of("1", "2")) {

@@ -20,6 +20,7 @@ import synod.replica.wire.quorum.ElectionHello;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.NotificationCodec;
 import synod.server.gateway.Wire;
+import synod.testkit.Ports;
 import synod.zab.ElectionVote;
 import synod.zab.Message;
 import synod.zab.ServerState;
@@ -38,7 +39,7 @@ final class ZabPortsTest extends ServersTestCase {
     void ensembleSurvivesDamagedBytes() throws Exception {
         Set<Integer> free = new LinkedHashSet<>();
         while (free.size() < 6) {
-            free.add(freePort());
+            free.add(Ports.free());
         }
         List<Integer> ports = new ArrayList<>(free);
         StringBuilder lines = new StringBuilder();

@@ -84,6 +84,8 @@ public enum Part {
                     "LOCK_VERIFIER")),
     /** The program that builds a release. */
     DISTRIBUTION(List.of("synod.distribution"), Set.of()),
+    /** Servers and clients for tests only. */
+    TESTKIT(List.of("synod.testkit"), Set.of()),
     /** Rules of this module, for tests only. */
     RULES(List.of("synod.rules"), Set.of());
 

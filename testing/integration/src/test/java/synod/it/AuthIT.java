@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
 
 /**
  * Permissions with the schemes world, digest and ip. ACLs are created by {@code asList}, because the client calls {@code
@@ -34,7 +34,7 @@ import synod.it.cluster.Shape;
  */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#all")
+@MethodSource("synod.testkit.Shape#all")
 class AuthIT extends ClusterTestCase {
     private static final String USER_1 = "user1:+7K83PhyQ3ijGj0ADmljf0quVwQ=";
 

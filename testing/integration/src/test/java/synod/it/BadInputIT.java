@@ -20,15 +20,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Sends invalid requests. Each gets the reply that the protocol defines, and the server continues to serve other clients. */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#standalone")
+@MethodSource("synod.testkit.Shape#standalone")
 class BadInputIT extends ClusterTestCase {
     BadInputIT(Shape shape) {
         super(shape);

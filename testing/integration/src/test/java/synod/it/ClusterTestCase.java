@@ -13,11 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Shape;
 
-/** Base of tests that share servers with the other tests of their class. Each test uses its own root znode. */
+/** Base of tests that share servers with the other tests of their class. See also {@link synod.testkit.SharesServers}. Each test uses its own root znode. */
 @ExtendWith(ClusterLogs.class)
 public abstract class ClusterTestCase {
     private static final AtomicInteger NUMBER = new AtomicInteger();

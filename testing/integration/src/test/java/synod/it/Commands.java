@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.JavaCommand;
+import synod.testkit.Cluster;
+import synod.testkit.JavaCommand;
 
 /** Runs {@code bin/synod} as a user does: as a process with arguments, pipes and an exit code. */
 public final class Commands {

@@ -30,13 +30,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Runs Curator's recipes with five clients on different servers. */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#all")
+@MethodSource("synod.testkit.Shape#all")
+@SharesServers
 class CuratorIT extends CuratorTestCase {
 
     CuratorIT(Shape shape) {

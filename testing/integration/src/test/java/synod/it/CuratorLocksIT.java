@@ -36,13 +36,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Curator's other recipes for locks, leadership and counters. {@link CuratorIT} has the most common ones. */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#ensembles")
+@MethodSource("synod.testkit.Shape#ensembles")
+@SharesServers
 class CuratorLocksIT extends CuratorTestCase {
     CuratorLocksIT(Shape shape) {
         super(shape, List.of());

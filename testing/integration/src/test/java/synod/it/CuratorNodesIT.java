@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
 
 /**
  * Curator's other recipes for persistent znodes, groups, watches, transactions and service discovery. {@link CuratorIT} has
@@ -38,7 +38,7 @@ import synod.it.cluster.Shape;
  */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#ensembles")
+@MethodSource("synod.testkit.Shape#ensembles")
 class CuratorNodesIT extends CuratorTestCase {
     CuratorNodesIT(Shape shape) {
         // Enable znodes with a time to live, and check for empty containers often.

@@ -22,12 +22,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Shape;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Runs Curator's queues. */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#ensembles")
+@MethodSource("synod.testkit.Shape#ensembles")
+@SharesServers
 class CuratorQueuesIT extends CuratorTestCase {
     private static final QueueSerializer<String> TEXT = new QueueSerializer<>() {
         @Override

@@ -13,8 +13,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
 import org.junit.jupiter.api.AfterEach;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
 
 /** Base of tests that run Curator's recipes with five clients on different servers. */
 abstract class CuratorTestCase extends ClusterTestCase {

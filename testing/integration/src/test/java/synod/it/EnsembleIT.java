@@ -8,8 +8,6 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,9 +19,10 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.JavaCommand;
-import synod.it.cluster.Ports;
+import synod.testkit.Cluster;
+import synod.testkit.Http;
+import synod.testkit.JavaCommand;
+import synod.testkit.Ports;
 
 /** Runs {@code synod ensemble}, and the commands in the summary that it prints. */
 class EnsembleIT {
@@ -99,29 +98,20 @@ class EnsembleIT {
 
             // The link logs in at server 1, which passes the login on to server 2.
             URI link = URI.create(String.valueOf(summary.get("web console")));
-            HttpClient http = HttpClient.newHttpClient();
-            HttpResponse<String> login = http.send(
-                    HttpRequest.newBuilder(link.resolve("/api/v1/login"))
-                            .POST(HttpRequest.BodyPublishers.noBody())
-                            .header("Origin", "http://" + link.getAuthority())
-                            .header(
-                                    "Authorization",
-                                    "Link " + link.getFragment().replace("/login?code=", ""))
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString());
-            HttpResponse<String> other = http.send(
-                    HttpRequest.newBuilder(link.resolve("/api/v1/settings?member=2"))
-                            .header(
-                                    "Cookie",
-                                    login.headers()
-                                            .firstValue("set-cookie")
-                                            .orElseThrow()
-                                            .split(";", -1)[0])
-                            .header(
-                                    "X-Synod-Key",
-                                    login.headers().firstValue("x-synod-key").orElseThrow())
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString());
+            Http http = Http.at(link.getAuthority());
+            HttpResponse<String> login = http.with("Origin", "http://" + link.getAuthority())
+                    .as("Link " + link.getFragment().replace("/login?code=", ""))
+                    .send("POST", "/api/v1/login");
+            HttpResponse<String> other = http.with(
+                            "Cookie",
+                            login.headers()
+                                    .firstValue("set-cookie")
+                                    .orElseThrow()
+                                    .split(";", -1)[0])
+                    .with(
+                            "X-Synod-Key",
+                            login.headers().firstValue("x-synod-key").orElseThrow())
+                    .get("/api/v1/settings?member=2");
             assertThat(other.body()).contains(folder.resolve("e").resolve("2").toString());
 
             String kill = String.valueOf(summary.get("kill server 3"));

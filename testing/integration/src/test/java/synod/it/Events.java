@@ -9,7 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
-import synod.it.cluster.Cluster;
+import synod.testkit.Cluster;
 
 /** Watcher that records events. It ignores changes of the connection state. */
 public final class Events implements Watcher {

@@ -13,11 +13,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.JavaCommand;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.JavaCommand;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** Runs the commands in the picture of the quick start, and compares their output with it. */
 @Tag("full")

@@ -44,12 +44,12 @@ import synod.client.lock.CellUsage;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Logs in with Kerberos, using ZooKeeper's own client. The key distribution center runs in this process. */
 @Tag("full")

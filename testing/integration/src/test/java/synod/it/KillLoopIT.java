@@ -9,10 +9,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.audit.Load;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /**
  * Sends SIGKILL to the leader, to a follower and to all servers in turn, under load: once, and 20 times with {@code -Pfull}.
@@ -20,7 +20,7 @@ import synod.it.cluster.Shape;
  */
 @Tag("larger")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#ensembles")
+@MethodSource("synod.testkit.Shape#ensembles")
 @ExtendWith(ClusterLogs.class)
 class KillLoopIT {
     private static final int KILLS = Integer.getInteger("synod.it.kills", 1);

@@ -27,10 +27,10 @@ import synod.client.lock.LockClientSettings;
 import synod.client.lock.LockFence;
 import synod.client.lock.LockOptions;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** The lock service of an ensemble: loss of the master, and late writes of a former holder through ZooKeeper's client. */
 @Tag("full")

@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,14 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.audit.Load;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.server.DetachCommand;
 import synod.server.process.ExitCode;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Changes the members of real servers under load, with {@code bin/synod member} and with edited configuration files. */
 @Tag("full")
@@ -298,11 +295,8 @@ class MemberIT {
         Awaitility.await(text).atMost(Cluster.MAX_WAIT).until(() -> server.countInLog(text) > 0);
     }
 
-    private String readiness(int server) throws IOException, InterruptedException {
-        URI page = URI.create("http://127.0.0.1:" + adminPorts.get(server - 1) + "/health/ready");
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
+    private String readiness(int server) throws IOException {
+        return Http.at(adminPorts.get(server - 1)).get("/health/ready").body();
     }
 
     /** Follows the documentation: after the loss of two disks out of three, continue with one server, then grow to three. */

@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,13 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.it.zab.TreeCopy;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Kills real servers of a source and of its mirror under load, and then loses the source: items 6, 12, 19, 44 and 46. */
 @Tag("full")
@@ -47,7 +45,6 @@ import synod.it.zab.TreeCopy;
 class MirrorKillsIT {
     private static final int KILLS = Integer.getInteger("synod.it.mirrorKills", 20);
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private final Map<ServerProcess, Integer> ports = new LinkedHashMap<>();
 
     private Cluster start() throws IOException {
@@ -65,11 +62,10 @@ class MirrorKillsIT {
     }
 
     private String command(ServerProcess server, String query) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + ports.get(server) + "/commands/" + query))
-                .header("Authorization", Backup.SUPER_USER)
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        return Http.at(Objects.requireNonNull(ports.get(server)))
+                .as(Backup.SUPER_USER)
+                .get("/commands/" + query)
+                .body();
     }
 
     private String awaitStatus(ServerProcess server, String... parts) {

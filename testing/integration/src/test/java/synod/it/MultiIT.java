@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
 
 /** Several operations in one transaction. Each is checked against the state after the earlier ones. */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#all")
+@MethodSource("synod.testkit.Shape#all")
 class MultiIT extends ClusterTestCase {
     private ZooKeeper zk;
 

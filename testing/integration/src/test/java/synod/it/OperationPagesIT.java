@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.it.cluster.JavaCommand;
+import synod.testkit.JavaCommand;
 
 /**
  * Runs the commands of the task pages, such as {@code docs/operate/backup.md}. A comment before each block gives it a name. The

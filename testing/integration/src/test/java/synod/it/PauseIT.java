@@ -21,17 +21,17 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.audit.Load;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Pauses the leader until another server leads, and then resumes it. */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#ensembles")
+@MethodSource("synod.testkit.Shape#ensembles")
 @ExtendWith(ClusterLogs.class)
 class PauseIT {
     private static final int TICK_MILLIS = 500;

@@ -30,11 +30,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Unmodified clients and tools of ZooKeeper follow an ensemble from three servers to five, and to three others. */
 @Tag("full")

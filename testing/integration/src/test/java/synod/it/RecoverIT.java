@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import synod.cli.transfer.RecoverVerb;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.server.SeedCommand;
+import synod.testkit.Cluster;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Saves the data of an ensemble after two of three disks are lost: items 67, 68, 70 and 71. */
 @Tag("full")

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** Brings back one subtree from a backup or from text into a running ensemble: items 66 and 91. */
 @Tag("full")

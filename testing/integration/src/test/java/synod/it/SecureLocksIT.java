@@ -18,10 +18,10 @@ import synod.client.tls.Password;
 import synod.client.tls.StoreFile;
 import synod.client.tls.StoreType;
 import synod.it.cluster.CertificateAuthority;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** The lock port uses the TLS settings and the identities of the client port. */
 @Tag("full")

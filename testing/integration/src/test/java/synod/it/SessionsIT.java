@@ -20,15 +20,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Start, move, end and expiry of sessions, tested with single requests. The tick is half a second. */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#all")
+@MethodSource("synod.testkit.Shape#all")
 class SessionsIT extends ClusterTestCase {
     private static final int TICK_MILLIS = 500;
 

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Commands.Outcome;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.JavaCommand;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.JavaCommand;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** The commands of {@code bin/synod} and its shell as a user runs them: processes with arguments, pipes and exit codes. */
 @Tag("full")

@@ -42,11 +42,11 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.CertificateAuthority.Issued;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** TLS with real servers, for clients and between servers. */
 @Tag("full")

@@ -31,14 +31,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.feature.migration.SavedState;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.JavaCommand;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.it.zab.TreeCopy;
 import synod.server.SeedCommand;
 import synod.server.files.TransferException;
+import synod.testkit.Cluster;
+import synod.testkit.JavaCommand;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Moves data from servers of Apache ZooKeeper to Synod and back, with the real servers of both. */
 @Tag("full")

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import synod.it.cluster.JavaCommand;
+import synod.testkit.JavaCommand;
 
 /** Transfers money between real processes, and kills one of them at a named point. */
 @Tag("full")

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.audit.Load;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.JavaCommand;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.JavaCommand;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Upgrades real servers one after the other, under load, to a release that changes the result of a request. */
 @Tag("full")

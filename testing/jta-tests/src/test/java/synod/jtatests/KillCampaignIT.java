@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.jta.SynodTransactions;
 import synod.registry.BranchState;
+import synod.testkit.ServerProcess;
 import synod.transactions.xa.XaEvent;
 
 /**
@@ -151,7 +152,8 @@ final class KillCampaignIT {
     void c72_newManagerRecoversAfterEverythingWasKilled() throws Exception {
         Program application = application("plain");
         application.close();
-        machines.kill("postgres", "mariadb", "s1", "s2", "s3");
+        machines.kill("postgres", "mariadb");
+        machines.killEnsemble();
         machines.startAll();
         startPeer();
         assertThat(outcomes("all processes killed, a new manager", application)).isEqualTo(BY_DECISION);
@@ -197,7 +199,7 @@ final class KillCampaignIT {
     @Test
     void leaderOfTheEnsembleIsKilled() throws Exception {
         Program application = application("plain");
-        machines.kill(machines.leader());
+        machines.ensemble.awaitLeader().kill();
         resume(application);
         outcomes("leader of Synod killed", application);
     }
@@ -205,7 +207,7 @@ final class KillCampaignIT {
     @Test
     void ensembleIsGoneBeforeTheDecision() throws Exception {
         Program application = application("plain");
-        machines.kill("s1", "s2", "s3");
+        machines.killEnsemble();
         application.awaitOutput("lost");
         resume(application);
         assertThat(machines.prepared()).isZero();
@@ -217,10 +219,7 @@ final class KillCampaignIT {
     @Test
     void c73_outcomeIsUnknownWithoutAQuorum() throws Exception {
         Program application = application("plain");
-        List<String> servers = List.of("s1", "s2", "s3");
-        for (String server : servers) {
-            machines.program(server).signal("STOP");
-        }
+        machines.ensemble.servers().forEach(ServerProcess::pause);
         try {
             resume(application);
             long unknown = application
@@ -230,9 +229,7 @@ final class KillCampaignIT {
                     .count();
             assertThat(machines.prepared()).isEqualTo(3 * unknown).isPositive();
         } finally {
-            for (String server : servers) {
-                machines.program(server).signal("CONT");
-            }
+            machines.ensemble.servers().forEach(ServerProcess::resume);
         }
         outcomes("Synod silent after the decision is sent", application);
     }

@@ -1,13 +1,8 @@
 package synod.jtatests;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -41,8 +36,13 @@ import synod.registry.GlobalId;
 import synod.registry.OutcomeEntry;
 import synod.registry.RegistryCommand;
 import synod.registry.RegistryRequest;
+import synod.testkit.Cluster;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
-/** Three Synod servers, PostgreSQL and MariaDB in a temporary folder. All tests of this module share them. */
+/** Three Synod servers, and PostgreSQL and MariaDB in a temporary folder. All tests of this module share them. */
 final class Machines {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
@@ -56,11 +56,11 @@ final class Machines {
 
     final Path folder = Files.createTempDirectory("synod-jta");
     final Map<String, Program> running = new ConcurrentHashMap<>();
+    final Cluster ensemble = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of("tickTime=1000"));
     final String postgres;
     final String mariadb;
     final String servers;
     private final Map<String, List<String>> commands = new TreeMap<>();
-    private final int[] ports = new int[11];
     private final AtomicInteger names = new AtomicInteger();
 
     /** Returns the running machines. Skips the test if a database is not installed. */
@@ -82,7 +82,8 @@ final class Machines {
 
     private Machines() throws Exception {
         Runtime.getRuntime().addShutdownHook(new Thread(this::remove));
-        choosePorts();
+        int postgresPort = Ports.free();
+        int mariadbPort = Ports.free();
         run("sh", "-c", "chmod 777 .");
         boolean isRoot = System.getProperty("user.name").equals("root");
         // PostgreSQL does not run as root.
@@ -93,12 +94,12 @@ final class Machines {
                 List.of(
                         "sh",
                         "-c",
-                        as + "postgres -D pg -h 127.0.0.1 -k '' -p " + ports[0]
+                        as + "postgres -D pg -h 127.0.0.1 -k '' -p " + postgresPort
                                 + " -c max_prepared_transactions=200 -c max_connections=300"
                                 // A session that sets synchronous_commit waits in its commit for a standby that does
                                 // not exist.
                                 + " -c synchronous_standby_names=nobody -c synchronous_commit=local"));
-        postgres = "jdbc:postgresql://127.0.0.1:" + ports[0] + "/postgres?user=postgres";
+        postgres = "jdbc:postgresql://127.0.0.1:" + postgresPort + "/postgres?user=postgres";
         Files.createDirectory(folder.resolve("maria"));
         // New files of InnoDB survive a kill only after one clean shutdown.
         run(
@@ -114,36 +115,17 @@ final class Machines {
                         "--datadir=" + folder.resolve("maria"),
                         "--skip-grant-tables",
                         "--bind-address=127.0.0.1",
-                        "--port=" + ports[1],
+                        "--port=" + mariadbPort,
                         "--socket=" + folder.resolve("maria.sock"),
                         "--max-connections=300",
                         "--innodb-log-file-size=16M",
                         "--user=" + System.getProperty("user.name")));
-        mariadb = "jdbc:mariadb://127.0.0.1:" + ports[1] + "/bank?user=root&createDatabaseIfNotExist=true";
-        servers = IntStream.rangeClosed(2, 4)
-                .mapToObj(i -> "127.0.0.1:" + ports[i])
-                .collect(Collectors.joining(","));
-        for (int n = 1; n <= 3; n++) {
-            Path data = Files.createDirectory(folder.resolve("s" + n));
-            Files.writeString(data.resolve("myid"), n + "\n");
-            StringBuilder file =
-                    new StringBuilder("tickTime=1000\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n"
-                            + "clientPortAddress=127.0.0.1\nclientPort=" + ports[1 + n] + "\ndataDir=" + data + "\n");
-            for (int peer = 1; peer <= 3; peer++) {
-                file.append("server." + peer + "=127.0.0.1:" + ports[4 + peer] + ":" + ports[7 + peer] + "\n");
-            }
-            Files.writeString(folder.resolve("s" + n + ".cfg"), file);
-        }
-    }
-
-    /** Takes ports below those of outgoing connections, which could take the port of a killed server. */
-    private void choosePorts() {
-        int port = 28_000 + (int) (ProcessHandle.current().pid() % 200) * 20;
-        for (int i = 0; i < ports.length; port++) {
-            try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                ports[i++] = probe.getLocalPort();
-            } catch (IOException e) {
-                assertThat(port).as("no free port: %s", e).isLessThan(32_700);
+        mariadb = "jdbc:mariadb://127.0.0.1:" + mariadbPort + "/bank?user=root&createDatabaseIfNotExist=true";
+        servers = ensemble.connectString();
+        for (ServerProcess server : ensemble.servers()) {
+            server.useClasspath(SYNOD);
+            if (NarayanaComparisonIT.IS_MEASURING) {
+                server.addJavaOptions(List.of("-XX:TieredStopAtLevel=4"));
             }
         }
     }
@@ -171,11 +153,7 @@ final class Machines {
 
     /** Starts everything that is not running, and waits until it serves. */
     void startAll() throws Exception {
-        for (String name : List.of("s1", "s2", "s3")) {
-            if (!running.containsKey(name)) {
-                running.put(name, Program.java(log(name + "-"), SYNOD, List.of("synod.server.Main", name + ".cfg")));
-            }
-        }
+        ensemble.startAll();
         for (String name : commands.keySet()) {
             Program.await(name, () -> {
                 // A database refuses to start while a child of the killed one is still ending.
@@ -186,9 +164,7 @@ final class Machines {
                 return number(name.equals("postgres") ? postgres : mariadb, "SELECT 1") == 1;
             });
         }
-        Program.await(
-                "three servers",
-                () -> mode(1).contains("Mode:") && mode(2).contains("Mode:") && mode(3).contains("Mode:"));
+        ensemble.awaitServing();
     }
 
     Program program(String name) {
@@ -201,16 +177,8 @@ final class Machines {
         }
     }
 
-    String leader() throws IOException {
-        return mode(1).contains("Mode: leader") ? "s1" : mode(2).contains("Mode: leader") ? "s2" : "s3";
-    }
-
-    private String mode(int server) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports[1 + server])) {
-            socket.setSoTimeout(10_000);
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
+    void killEnsemble() {
+        ensemble.servers().forEach(ServerProcess::kill);
     }
 
     TransactionSettings.Builder settings(String realm) {
@@ -303,6 +271,7 @@ final class Machines {
                         "the end of PostgreSQL", () -> !program("postgres").isAlive());
             }
             running.values().forEach(Program::close);
+            killEnsemble();
             if (!Boolean.getBoolean("synod.keep")) {
                 new ProcessBuilder("rm", "-rf", folder.toString()).start().waitFor();
             }

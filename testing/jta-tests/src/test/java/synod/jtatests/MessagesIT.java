@@ -7,8 +7,6 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.XASession;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +25,7 @@ import synod.jta.RecoveryConnector;
 import synod.jta.ResourceKind;
 import synod.jta.SynodTransactions;
 import synod.jta.TransactionSettings;
+import synod.testkit.Ports;
 
 /** Moves messages from Artemis into PostgreSQL while the application is killed again and again. */
 @Tag("full")
@@ -93,10 +92,7 @@ final class MessagesIT {
     void c99_eachMessageIsStoredExactlyOnce() throws Exception {
         Machines machines = Machines.get();
         String realm = machines.name("messages");
-        String url;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            url = "tcp://127.0.0.1:" + free.getLocalPort();
-        }
+        String url = "tcp://127.0.0.1:" + Ports.free();
         ConfigurationImpl configuration = new ConfigurationImpl();
         configuration.setBrokerInstance(machines.folder.resolve(realm).toFile());
         configuration

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.HostPort;
 import synod.server.net.Sockets;
+import synod.testkit.FourLetters;
 
 @Timeout(60)
 final class ClientGatewayTest {
@@ -290,7 +291,7 @@ final class ClientGatewayTest {
         try (Wire probe = new Wire(port)) {
             assertThat(probe.localPort()).isPositive();
         }
-        assertThat(Wire.word(port, "ruok")).isEqualTo("imok");
+        assertThat(FourLetters.ask(port, "ruok")).isEqualTo("imok");
         connected().close();
         awaitOpen(0);
         assertThat(onLoop(() -> List.copyOf(node.gone))).hasSize(1);

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.server.net.Sockets;
+import synod.testkit.FourLetters;
 import synod.tree.WatchKind;
 
 @Timeout(60)
@@ -47,13 +48,13 @@ final class FourLetterWordsTest {
     @ParameterizedTest
     @ValueSource(strings = {"ruok", "stat", "mntr", "isro", "conf", "dump", "wchs", "stmk", "sess"})
     void refusesCommandOutsideWhitelist(String word) throws IOException {
-        assertThat(Wire.word(start("srvr"), word))
+        assertThat(FourLetters.ask(start("srvr"), word))
                 .isEqualTo(word + " is not executed because it is not in the whitelist.\n");
     }
 
     @Test
     void alwaysAllowsSrvr() throws IOException {
-        assertThat(Wire.word(start("ruok"), "srvr")).isEqualTo("""
+        assertThat(FourLetters.ask(start("ruok"), "srvr")).isEqualTo("""
                         Zookeeper version: 3.9.5-test, built on 2026-01-01
                         Latency min/avg/max: 0/0.0/0
                         Received: 1
@@ -73,7 +74,7 @@ final class FourLetterWordsTest {
         try (Wire client = new Wire(port)) {
             client.frame(new byte[45]);
             client.frame();
-            String answer = Wire.word(port, "stat");
+            String answer = FourLetters.ask(port, "stat");
             assertThat(answer)
                     .contains("Clients:\n /127.0.0.1:" + client.localPort() + "[1](queued=0,recved=1,sent=1)\n")
                     .containsPattern("\n /127\\.0\\.0\\.1:\\d+\\[0\\]\\(queued=0,recved=1,sent=0\\)\n\nLatency")
@@ -89,24 +90,26 @@ final class FourLetterWordsTest {
             client.frame();
             client.frame(ByteBuffer.allocate(8).putInt(17).putInt(4).array());
             client.frame();
-            assertThat(Wire.word(port, "cons"))
+            assertThat(FourLetters.ask(port, "cons"))
                     .containsPattern(" /127\\.0\\.0\\.1:" + client.localPort()
                             + "\\[1\\]\\(queued=0,recved=2,sent=2,sid=0x1234,lop=GETD,est=\\d+,to=4000,lcxid=0x11,"
                             + "lzxid=0x7,lresp=\\d+,llat=\\d+,minlat=\\d+,avglat=\\d+,maxlat=\\d+\\)\n")
                     .endsWith("\n\n");
-            assertThat(Wire.word(port, "crst")).isEqualTo("Connection stats reset.\n");
-            assertThat(Wire.word(port, "srst")).isEqualTo("Server stats reset.\n");
-            assertThat(Wire.word(port, "cons"))
+            assertThat(FourLetters.ask(port, "crst")).isEqualTo("Connection stats reset.\n");
+            assertThat(FourLetters.ask(port, "srst")).isEqualTo("Server stats reset.\n");
+            assertThat(FourLetters.ask(port, "cons"))
                     .containsPattern("\\(queued=0,recved=0,sent=0,sid=0x1234,lop=NA,est=\\d+,to=4000,"
                             + "lzxid=0xffffffffffffffff,lresp=0,llat=0,minlat=0,avglat=0,maxlat=0\\)\n");
             // After the reset, the server has received only the three commands.
-            assertThat(Wire.word(port, "stat")).contains("recved=0,sent=0").contains("Received: 2\n");
+            assertThat(FourLetters.ask(port, "stat"))
+                    .contains("recved=0,sent=0")
+                    .contains("Received: 2\n");
         }
     }
 
     @Test
     void mntrHasOneMetricPerLine() throws IOException {
-        String answer = Wire.word(start("*"), "mntr");
+        String answer = FourLetters.ask(start("*"), "mntr");
         assertThat(answer.split("\n")).allSatisfy(line -> assertThat(line).matches("zk_[a-z0-9_]+\t.+"));
         assertThat(answer)
                 .startsWith("zk_version\t3.9.5-test, built on 2026-01-01\nzk_server_state\tleader\n")
@@ -118,24 +121,24 @@ final class FourLetterWordsTest {
     @Test
     void answersOtherCommands() throws IOException {
         int port = start("*");
-        assertThat(Wire.word(port, "ruok")).isEqualTo("imok");
-        assertThat(Wire.word(port, "isro")).isEqualTo("rw");
-        assertThat(Wire.word(port, "conf")).isEqualTo("clientPort=1\ntickTime=2000\n");
-        assertThat(Wire.word(port, "dirs")).isEqualTo("datadir_size: 10\nlogdir_size: 20\n");
-        assertThat(Wire.word(port, "envi")).isEqualTo("Environment:\nzookeeper.version=3.9.5-test\nos.name=x\n");
-        assertThat(Wire.word(port, "dump"))
+        assertThat(FourLetters.ask(port, "ruok")).isEqualTo("imok");
+        assertThat(FourLetters.ask(port, "isro")).isEqualTo("rw");
+        assertThat(FourLetters.ask(port, "conf")).isEqualTo("clientPort=1\ntickTime=2000\n");
+        assertThat(FourLetters.ask(port, "dirs")).isEqualTo("datadir_size: 10\nlogdir_size: 20\n");
+        assertThat(FourLetters.ask(port, "envi")).isEqualTo("Environment:\nzookeeper.version=3.9.5-test\nos.name=x\n");
+        assertThat(FourLetters.ask(port, "dump"))
                 .startsWith("SessionTracker dump:\nGlobal Sessions(0):\nConnections dump:\nConnections Sets (1)/(1):\n")
                 .containsPattern("\n1 expire at [A-Z][a-z]{2} [A-Z][a-z]{2} \\d\\d \\d\\d:\\d\\d:\\d0 \\S+ \\d{4}:\n"
                         + "\tip: /127\\.0\\.0\\.1:\\d+ sessionId: 0x0\n$");
-        assertThat(Wire.word(port, "hash")).isEqualTo("80: 17\n100: -5\n");
+        assertThat(FourLetters.ask(port, "hash")).isEqualTo("80: 17\n100: -5\n");
     }
 
     @Test
     void listsWatchesByConnectionAndByPath() throws IOException {
         int port = start("*");
-        assertThat(Wire.word(port, "wchs")).isEqualTo("0 connections watching 0 paths\nTotal watches:0\n");
-        assertThat(Wire.word(port, "wchc")).isEqualTo("\n");
-        assertThat(Wire.word(port, "wchp")).isEqualTo("\n");
+        assertThat(FourLetters.ask(port, "wchs")).isEqualTo("0 connections watching 0 paths\nTotal watches:0\n");
+        assertThat(FourLetters.ask(port, "wchc")).isEqualTo("\n");
+        assertThat(FourLetters.ask(port, "wchp")).isEqualTo("\n");
         try (Wire client = new Wire(port)) {
             client.frame(new byte[45]);
             client.frame();
@@ -150,10 +153,10 @@ final class FourLetterWordsTest {
                         }
                     }))
                     .syncUninterruptibly();
-            assertThat(Wire.word(port, "wchs")).isEqualTo("2 connections watching 2 paths\nTotal watches:3\n");
-            assertThat(Wire.word(port, "wchc").split("(?<=\n)(?=0x|\n)"))
+            assertThat(FourLetters.ask(port, "wchs")).isEqualTo("2 connections watching 2 paths\nTotal watches:3\n");
+            assertThat(FourLetters.ask(port, "wchc").split("(?<=\n)(?=0x|\n)"))
                     .containsExactlyInAnyOrder("0x1234\n\t/a\n\t/b/c\n", "0x0\n\t/a\n", "\n");
-            assertThat(Wire.word(port, "wchp").split("(?<=\n)(?=/|\n)"))
+            assertThat(FourLetters.ask(port, "wchp").split("(?<=\n)(?=/|\n)"))
                     .containsExactlyInAnyOrder("/a\n\t0x0\n\t0x1234\n", "/b/c\n\t0x1234\n", "\n");
         }
     }
@@ -165,7 +168,7 @@ final class FourLetterWordsTest {
     @Test
     void returnsTraceMaskThatWasSet() throws IOException {
         int port = start("*");
-        assertThat(Wire.word(port, "gtmk")).isEqualTo("306");
+        assertThat(FourLetters.ask(port, "gtmk")).isEqualTo("306");
         byte[] word = "stmk".getBytes(StandardCharsets.US_ASCII);
         try (Wire wire = new Wire(port)) {
             wire.send(ByteBuffer.allocate(12).put(word).putLong(-5).array());
@@ -174,17 +177,17 @@ final class FourLetterWordsTest {
         try (Wire wire = new Wire(port)) {
             // The rest of the argument arrives later, and the gateway ignores the bytes after it.
             wire.send(ByteBuffer.allocate(7).put(word).put(new byte[3]).array());
-            assertThat(Wire.word(port, "gtmk")).isEqualTo("-5");
+            assertThat(FourLetters.ask(port, "gtmk")).isEqualTo("-5");
             wire.send(ByteBuffer.allocate(9).putInt(0).put((byte) 9).putInt(77).array());
             assertThat(wire.rest()).isEqualTo("9");
         }
         node.isServing = false;
-        assertThat(Wire.word(port, "gtmk")).isEqualTo("9");
+        assertThat(FourLetters.ask(port, "gtmk")).isEqualTo("9");
     }
 
     @Test
     void refusesCommandBeforeItsArgument() throws IOException {
-        assertThat(Wire.word(start("gtmk"), "stmk"))
+        assertThat(FourLetters.ask(start("gtmk"), "stmk"))
                 .isEqualTo("stmk is not executed because it is not in the whitelist.\n");
     }
 
@@ -203,10 +206,10 @@ final class FourLetterWordsTest {
     void showsReadOnlyMode() throws IOException {
         int port = start("*");
         node.isServing = false;
-        assertThat(Wire.word(port, "isro")).isEqualTo("null");
+        assertThat(FourLetters.ask(port, "isro")).isEqualTo("null");
         node.isReadOnly = true;
-        assertThat(Wire.word(port, "isro")).isEqualTo("ro");
-        assertThat(Wire.word(port, "srvr"))
+        assertThat(FourLetters.ask(port, "isro")).isEqualTo("ro");
+        assertThat(FourLetters.ask(port, "srvr"))
                 .startsWith("Zookeeper version: 3.9.5-test, built on 2026-01-01\n"
                         + "READ-ONLY mode; serving only read-only clients\nLatency");
     }
@@ -215,7 +218,7 @@ final class FourLetterWordsTest {
     void showsThatVoterDoesNotVoteYet() throws IOException {
         int port = start("*");
         node.isRecovering = true;
-        assertThat(Wire.word(port, "srvr")).contains("Mode: leader\nVotes: not yet\nNode count: 5\n");
+        assertThat(FourLetters.ask(port, "srvr")).contains("Mode: leader\nVotes: not yet\nNode count: 5\n");
     }
 
     @Test
@@ -225,19 +228,19 @@ final class FourLetterWordsTest {
             wire.send(new byte[] {(byte) 0xff, (byte) 0xf4, (byte) 0xff, (byte) 0xfd});
             assertThat(wire.isClosedByServer()).isTrue();
         }
-        assertThat(Wire.word(port, "ruok")).isEqualTo("imok");
+        assertThat(FourLetters.ask(port, "ruok")).isEqualTo("imok");
     }
 
     @Test
     void reportsThatServerIsNotServing() throws IOException {
         int port = start("*");
         node.isServing = false;
-        assertThat(Wire.word(port, "srvr")).isEqualTo(NOT_SERVING);
-        assertThat(Wire.word(port, "mntr")).startsWith("zk_version\t").contains("\nzk_packets_received\t");
-        assertThat(Wire.word(port, "conf")).isEqualTo(NOT_SERVING);
-        assertThat(Wire.word(port, "ruok")).isEqualTo("imok");
-        assertThat(Wire.word(port, "isro")).isEqualTo("null");
-        assertThat(Wire.word(port, "envi")).startsWith("Environment:\n");
+        assertThat(FourLetters.ask(port, "srvr")).isEqualTo(NOT_SERVING);
+        assertThat(FourLetters.ask(port, "mntr")).startsWith("zk_version\t").contains("\nzk_packets_received\t");
+        assertThat(FourLetters.ask(port, "conf")).isEqualTo(NOT_SERVING);
+        assertThat(FourLetters.ask(port, "ruok")).isEqualTo("imok");
+        assertThat(FourLetters.ask(port, "isro")).isEqualTo("null");
+        assertThat(FourLetters.ask(port, "envi")).startsWith("Environment:\n");
     }
 
     @Test

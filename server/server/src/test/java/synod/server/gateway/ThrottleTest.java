@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.kernel.HostPort;
 import synod.server.net.Sockets;
+import synod.testkit.FourLetters;
 
 /** Tests of the limits for clients that together send too many requests. */
 @Timeout(60)
@@ -71,7 +72,7 @@ final class ThrottleTest {
     }
 
     private String figure(String name) throws IOException {
-        for (String line : Wire.word(port, "mntr").split("\n", -1)) {
+        for (String line : FourLetters.ask(port, "mntr").split("\n", -1)) {
             if (line.startsWith("zk_" + name + "\t")) {
                 return line.substring(line.indexOf('\t') + 1);
             }

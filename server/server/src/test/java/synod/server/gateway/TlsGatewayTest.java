@@ -28,6 +28,7 @@ import synod.server.process.Background;
 import synod.server.security.ClientCertificate;
 import synod.server.security.SelfMade;
 import synod.server.security.Tls;
+import synod.testkit.FourLetters;
 import synod.tree.Identity;
 
 /** Tests of clients with and without TLS at the ports of one gateway. */
@@ -168,7 +169,7 @@ final class TlsGatewayTest {
             converse(plain);
             converse(secured);
         }
-        assertThat(Wire.word(ports.plain(), "ruok")).isEqualTo("imok");
+        assertThat(FourLetters.ask(ports.plain(), "ruok")).isEqualTo("imok");
         try (Wire word = secure(ports.plain(), MADE)) {
             word.send("ruok".getBytes(StandardCharsets.US_ASCII));
             assertThat(word.rest()).isEqualTo("imok");

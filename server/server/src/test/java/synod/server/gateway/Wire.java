@@ -64,14 +64,6 @@ public final class Wire implements AutoCloseable {
         }
     }
 
-    /** Sends a four-letter command and returns the reply. */
-    public static String word(int port, String word) throws IOException {
-        try (Wire wire = new Wire(port)) {
-            wire.send(word.getBytes(StandardCharsets.US_ASCII));
-            return wire.rest();
-        }
-    }
-
     /** Returns the local port. */
     public int localPort() {
         return socket.getLocalPort();

@@ -47,6 +47,7 @@ import synod.replica.wire.peer.PeerMessage;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.server.process.ExitCode;
+import synod.testkit.Ports;
 
 @Timeout(120)
 final class PeerLinksTest {
@@ -170,12 +171,6 @@ final class PeerLinksTest {
         return folder.resolve(server.toString());
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     private static SortedMap<NodeId, HostPort> peers(NodeId peer, int port) {
         SortedMap<NodeId, HostPort> peers = new TreeMap<>();
         peers.put(peer, new HostPort("127.0.0.1", port));
@@ -215,8 +210,8 @@ final class PeerLinksTest {
 
     @Test
     void linksTwoServersAndCarriesMessagesInOrder() throws Exception {
-        int first = freePort();
-        int second = freePort();
+        int first = Ports.free();
+        int second = Ports.free();
         Side one = side(ONE, first, ENSEMBLE, TWO, second);
         Side two = side(TWO, second, 0, ONE, first);
         assertThat(one.next()).isEqualTo("up n2");
@@ -234,8 +229,8 @@ final class PeerLinksTest {
 
     @Test
     void reconnectsAfterPeerRestart() throws Exception {
-        int first = freePort();
-        int second = freePort();
+        int first = Ports.free();
+        int second = Ports.free();
         Side two = side(TWO, second, 0, ONE, first);
         Side one = side(ONE, first, 0, TWO, second);
         assertThat(two.next()).isEqualTo("up n1");
@@ -249,8 +244,8 @@ final class PeerLinksTest {
 
     @Test
     void closesConnectionOfPeerThatDoesNotRead() throws Exception {
-        int first = freePort();
-        int second = freePort();
+        int first = Ports.free();
+        int second = Ports.free();
         Side one = new Side(starts(ONE), ONE, first, 0, peers(TWO, second), 2 << 20);
         sides.add(one);
         one.links.start();
@@ -268,8 +263,8 @@ final class PeerLinksTest {
 
     @Test
     void closesTheStalestConnectionIfUnfinishedMessagesFillTheMemory() throws Exception {
-        int port = freePort();
-        Side one = new Side(starts(ONE), ONE, port, ENSEMBLE, peers(TWO, freePort()), MAX_FRAME_BYTES);
+        int port = Ports.free();
+        Side one = new Side(starts(ONE), ONE, port, ENSEMBLE, peers(TWO, Ports.free()), MAX_FRAME_BYTES);
         sides.add(one);
         one.links.start();
         try (Socket two = hello(port, said(ENSEMBLE, TWO, ONE));
@@ -323,8 +318,8 @@ final class PeerLinksTest {
     }
 
     private void assertRefused(long ensemble, PeerHello hello, String part) throws Exception {
-        int port = freePort();
-        side(ONE, port, ensemble, TWO, freePort());
+        int port = Ports.free();
+        side(ONE, port, ensemble, TWO, Ports.free());
         try (Socket peer = hello(port, hello)) {
             assertThat(isClosed(peer)).isTrue();
         }
@@ -372,8 +367,8 @@ final class PeerLinksTest {
 
     @Test
     void acceptsServerThatWaitsToBeAdded() throws Exception {
-        int port = freePort();
-        Side one = side(ONE, port, ENSEMBLE, TWO, freePort());
+        int port = Ports.free();
+        Side one = side(ONE, port, ENSEMBLE, TWO, Ports.free());
         for (long itsEnsemble : new long[] {0, ENSEMBLE}) {
             try (Socket newcomer = hello(port, said(itsEnsemble, THREE, ONE))) {
                 assertThat(one.next()).isEqualTo("up n3");
@@ -390,8 +385,8 @@ final class PeerLinksTest {
 
     @Test
     void lowerServerDialsIfTheHigherOneDoesNotKnowIt() throws Exception {
-        int first = freePort();
-        int second = freePort();
+        int first = Ports.free();
+        int second = Ports.free();
         Side two = new Side(starts(TWO), TWO, second, ENSEMBLE, new TreeMap<>(), 64 << 20);
         sides.add(two);
         two.links.start();
@@ -402,9 +397,9 @@ final class PeerLinksTest {
 
     @Test
     void dialsNewMembersAndForgetsFormerOnes() throws Exception {
-        int first = freePort();
-        int second = freePort();
-        int third = freePort();
+        int first = Ports.free();
+        int second = Ports.free();
+        int third = Ports.free();
         Side one = side(ONE, first, ENSEMBLE, TWO, second);
         Side two = side(TWO, second, ENSEMBLE, ONE, first);
         Side three = new Side(starts(THREE), THREE, third, ENSEMBLE, new TreeMap<>(), 64 << 20);
@@ -429,8 +424,8 @@ final class PeerLinksTest {
 
     @Test
     void refusesPeerWithOtherVoters() throws Exception {
-        int port = freePort();
-        side(ONE, port, 0, TWO, freePort());
+        int port = Ports.free();
+        side(ONE, port, 0, TWO, Ports.free());
         VoterList five = VoterList.of(Membership.ofVoters(1, 2, 3, 4, 5));
         VoterList weighted = new VoterList(VOTERS.voters(), new WeightedQuorums(List.of(1, 1, 5)));
         for (VoterList other : List.of(five, weighted)) {
@@ -457,7 +452,7 @@ final class PeerLinksTest {
     @Test
     void waitsLongerAfterEachRefusal() throws Exception {
         try (ServerSocket refusing = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            side(TWO, freePort(), ENSEMBLE, ONE, refusing.getLocalPort());
+            side(TWO, Ports.free(), ENSEMBLE, ONE, refusing.getLocalPort());
             long begun = System.nanoTime();
             for (int dials = 0; dials < 8; dials++) {
                 try (Socket dialled = refusing.accept()) {
@@ -473,14 +468,14 @@ final class PeerLinksTest {
 
     @Test
     void refusesSecondProcessWithTheNumberOfARunningServer() throws Exception {
-        int port = freePort();
-        int second = freePort();
+        int port = Ports.free();
+        int second = Ports.free();
         Side one = side(ONE, port, ENSEMBLE, TWO, second);
         Side two = side(TWO, second, ENSEMBLE, ONE, port);
         assertThat(one.next()).isEqualTo("up n2");
         assertThat(two.next()).isEqualTo("up n1");
 
-        Side duplicate = side(TWO, freePort(), 0, ONE, port);
+        Side duplicate = side(TWO, Ports.free(), 0, ONE, port);
         while (logged().size() < 2) {
             two.send(ONE, new PeerMessage.Barrier(1));
             assertThat(one.next()).isEqualTo(new PeerMessage.Barrier(1));
@@ -496,8 +491,8 @@ final class PeerLinksTest {
 
     @Test
     void logsMalformedBytesOnce() throws Exception {
-        int port = freePort();
-        Side one = side(ONE, port, ENSEMBLE, TWO, freePort());
+        int port = Ports.free();
+        Side one = side(ONE, port, ENSEMBLE, TWO, Ports.free());
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 50; i++) {
             byte[] bytes = new byte[24 + random.nextInt(2000)];
@@ -518,8 +513,8 @@ final class PeerLinksTest {
 
     @Test
     void closesConnectionAfterAlteredMessage() throws Exception {
-        int port = freePort();
-        Side one = side(ONE, port, ENSEMBLE, TWO, freePort());
+        int port = Ports.free();
+        Side one = side(ONE, port, ENSEMBLE, TWO, Ports.free());
         try (Socket peer = hello(port, said(ENSEMBLE, TWO, ONE))) {
             assertThat(one.next()).isEqualTo("up n2");
             new DataInputStream(peer.getInputStream()).readFully(new byte[PeerHello.LENGTH]);
@@ -542,8 +537,8 @@ final class PeerLinksTest {
 
     @Test
     void closesConnectionAfterOversizedFrame() throws Exception {
-        int port = freePort();
-        Side one = side(ONE, port, ENSEMBLE, TWO, freePort());
+        int port = Ports.free();
+        Side one = side(ONE, port, ENSEMBLE, TWO, Ports.free());
         try (Socket peer = hello(port, said(ENSEMBLE, TWO, ONE))) {
             assertThat(one.next()).isEqualTo("up n2");
             new DataOutputStream(peer.getOutputStream()).writeLong((long) Integer.MAX_VALUE << 32);
@@ -558,8 +553,8 @@ final class PeerLinksTest {
     void oldCopyOfFolderGetsNoLink(int number) throws Exception {
         NodeId copied = NodeId.of(number);
         NodeId other = NodeId.of(3 - number);
-        int port = freePort();
-        int otherPort = freePort();
+        int port = Ports.free();
+        int otherPort = Ports.free();
         new StartHistory(starts(copied), Runnable::run, (code, line, cause) -> {});
         Path copy = Files.copy(starts(copied), folder.resolve("copy"));
         Side witness = side(other, otherPort, ENSEMBLE, copied, port);

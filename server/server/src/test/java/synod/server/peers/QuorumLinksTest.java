@@ -16,6 +16,7 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
+import synod.testkit.Ports;
 
 /** Tests the limits for connections between servers with ZAB. */
 @Timeout(120)
@@ -80,7 +81,7 @@ class QuorumLinksTest {
     /** Without this rule, silent strangers could take all connections of the port. */
     @Test
     void onlyConnectionsWithoutAnAnswerAreClosed() throws Exception {
-        int port = freePort();
+        int port = Ports.free();
         ServerLine line = ServerLine.parse(NodeId.of(1), "127.0.0.1:" + port + ":1");
         CompletableFuture<Long> first = new CompletableFuture<>();
         try (Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
@@ -115,12 +116,6 @@ class QuorumLinksTest {
                         .get();
                 assertThat(learner.getInputStream().read()).isEqualTo(2);
             }
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
         }
     }
 

@@ -23,8 +23,8 @@ import synod.check.Operation;
 import synod.check.SessionGuarantees;
 import synod.check.Verdict;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ServerProcess;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
 
 /** Eight clients that write and read ten shared keys and a key of their own, and the audit of their results. */
 public final class Load implements AutoCloseable {

@@ -7,8 +7,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
+import synod.testkit.Http;
 
 /** A Chromium process with one page. */
 final class Browser implements AutoCloseable {
@@ -99,12 +98,7 @@ final class Browser implements AutoCloseable {
     }
 
     private static String pageOf(String address) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "/json/list"))
-                .timeout(MAX_WAIT)
-                .build();
-        String body = HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body();
+        String body = Http.at(address).get("/json/list").body();
         for (JsonNode target : JSON.readTree(body)) {
             if (target.path("type").asText().equals("page")) {
                 return target.path("webSocketDebuggerUrl").asText();

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
 import synod.server.http.AdminRole;
+import synod.testkit.Cluster;
 
 /** Uses the console of one server in Chromium, and checks the results with a client of ZooKeeper. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
-import synod.it.cluster.ServerProcess;
 import synod.server.http.AdminRole;
+import synod.testkit.ServerProcess;
 
 /** Stops servers and changes the members of an ensemble, and reads the console in Chromium. */
 @Tag("full")

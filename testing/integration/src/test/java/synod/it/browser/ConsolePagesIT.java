@@ -26,8 +26,8 @@ import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
-import synod.it.cluster.ServerProcess;
 import synod.server.http.AdminRole;
+import synod.testkit.ServerProcess;
 
 /** Looks at every page of the console, with data and load. It leaves the pictures in {@code target/console}. */
 @Tag("full")

@@ -13,15 +13,15 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.LoginLinks;
 import synod.server.http.TokenFile;
+import synod.testkit.Cluster;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Real servers with HTTP ports and one shared file of tokens. */
 final class ConsoleServers implements AutoCloseable {

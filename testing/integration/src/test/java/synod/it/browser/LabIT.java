@@ -13,11 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.it.cluster.JavaCommand;
 import synod.lab.Lab;
 import synod.lab.Lab.Format;
 import synod.lab.Library;
 import synod.lab.trace.Trace;
+import synod.testkit.JavaCommand;
 
 /** Opens the pages of the lab in a real browser, and runs the command that writes them. */
 final class LabIT {

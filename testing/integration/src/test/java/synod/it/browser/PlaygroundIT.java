@@ -35,13 +35,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.it.browser.PlaygroundPage.Device;
-import synod.it.cluster.JavaCommand;
 import synod.lab.Lab;
 import synod.lab.Library;
 import synod.lab.play.PlayableProtocol;
 import synod.playground.Exercise;
 import synod.playground.Exercises;
 import synod.playground.PlaygroundEngine;
+import synod.testkit.JavaCommand;
 
 /** Writes the site with its command, plays it in a real browser, and compares each run with the JVM. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
+import synod.testkit.Cluster;
 
 /** Item 107: the rendered start script, hook and probes form, grow, shrink and restart an ensemble. */
 @Tag("full")

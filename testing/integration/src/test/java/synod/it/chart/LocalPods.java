@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -28,9 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.JavaCommand;
-import synod.it.cluster.Ports;
+import synod.testkit.Cluster;
+import synod.testkit.Http;
+import synod.testkit.JavaCommand;
+import synod.testkit.Ports;
 
 /**
  * Does the work of Kubernetes and Helm for rendered objects. A pod is a process with the rendered command and environment.
@@ -52,7 +49,6 @@ final class LocalPods implements AutoCloseable {
     private final String common;
     private final SortedMap<Integer, Pod> pods = new TreeMap<>();
     private final List<ProcessHandle> started = new ArrayList<>();
-    private final HttpClient http = HttpClient.newHttpClient();
     private RenderedChart chart;
     private int addresses = 1;
 
@@ -258,14 +254,7 @@ final class LocalPods implements AutoCloseable {
     }
 
     HttpResponse<String> get(int ordinal, int port, String path) throws IOException {
-        URI uri = URI.create("http://" + address(ordinal) + ":" + port + path);
-        try {
-            return http.send(
-                    HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(60)).build(),
-                    HttpResponse.BodyHandlers.ofString());
-        } catch (InterruptedException e) {
-            throw new AssertionError("nothing interrupts the test", e);
-        }
+        return Http.at(address(ordinal) + ":" + port).get(path);
     }
 
     void awaitReady(int ordinal) {

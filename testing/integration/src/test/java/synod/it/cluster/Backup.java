@@ -3,14 +3,12 @@ package synod.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import synod.testkit.Http;
 
 /** Downloads backups over HTTP, as an operator does. */
 public final class Backup {
@@ -35,11 +33,13 @@ public final class Backup {
 
     /** Downloads the state of the server with this admin port to a file, and returns the file. */
     public static Path take(int port, Path file) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/commands/snapshot"))
-                .header("Authorization", SUPER_USER)
-                .timeout(Duration.ofSeconds(60))
-                .build();
-        HttpResponse<Path> answer = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofFile(file));
+        HttpResponse<Path> answer = Http.at(port)
+                .as(SUPER_USER)
+                .send(
+                        "GET",
+                        "/commands/snapshot",
+                        HttpRequest.BodyPublishers.noBody(),
+                        HttpResponse.BodyHandlers.ofFile(file));
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.headers().firstValueAsLong("snapshot_size").orElse(0)).isEqualTo(Files.size(file));
         return file;

@@ -42,11 +42,12 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
+import synod.testkit.SecretSearch;
 
 /** Certificate authority for tests. It publishes revoked certificates as a CRL and over OCSP, on the loopback address. */
 public final class CertificateAuthority implements AutoCloseable {
     /** Password of every store that this class writes. */
-    public static final String SECRET = "made-for-a-test";
+    public static final String SECRET = SecretSearch.OF_KEY_STORES;
 
     private static final GeneralNames HERE = new GeneralNames(new GeneralName[] {
         new GeneralName(GeneralName.iPAddress, "127.0.0.1"), new GeneralName(GeneralName.dNSName, "localhost")

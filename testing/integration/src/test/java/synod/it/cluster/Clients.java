@@ -8,6 +8,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
+import synod.testkit.Cluster;
 
 /** Creates connected instances of ZooKeeper's own client. */
 public final class Clients {

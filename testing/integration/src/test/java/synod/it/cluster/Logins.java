@@ -26,6 +26,9 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.proto.GetSASLRequest;
 import org.apache.zookeeper.proto.SetSASLResponse;
 import org.jspecify.annotations.Nullable;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
+import synod.testkit.TestProcess;
 
 /** SASL users for tests: the JAAS configuration of servers, and clients that log in. */
 public final class Logins {

@@ -17,6 +17,7 @@ import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.RequestHeader;
 import synod.kernel.Bytes;
+import synod.testkit.ServerProcess;
 
 /**
  * Client that sends single requests. It sends no pings and does not reconnect. It can also send invalid requests.

@@ -20,10 +20,10 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Events;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.it.conformance.MultiBody.Part;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Tests of multis and watches in an ensemble: items 115 and 156. */
 @Tag("full")

@@ -4,25 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of the HTTP commands: items 210 and 211. */
 @Tag("full")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@SharesServers
 class AdminIT extends ConformanceTestCase {
     /** Names of each command, followed by the fields of its reply on a single server. */
     private static final List<String> COMMANDS = List.of(
@@ -54,7 +53,6 @@ class AdminIT extends ConformanceTestCase {
             "watch_summary wchs: num_connections num_paths num_total_watches",
             "zabstate: voting zabstate");
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private int port;
 
     AdminIT(Shape shape) {
@@ -75,11 +73,7 @@ class AdminIT extends ConformanceTestCase {
     }
 
     private HttpResponse<String> ask(String method, String path) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofSeconds(30))
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString());
+        return Http.at(port).send(method, path);
     }
 
     private JsonNode get(String command) throws Exception {

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.it.ClusterTestCase;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /**
  * Tests of numbered rules on shared servers. A subclass is a parameterized class on {@link #standalone}, {@link

@@ -11,15 +11,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of configured connection limits, each on a separate server. */
 @Tag("full")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@SharesServers
 class ConnectionLimitsIT extends ConformanceTestCase {
     private static final int LIMIT = 3;
 

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.it.conformance.MultiBody.Part;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Tests of containers and znodes with a time to live: items 76 to 90. */
 @Tag("full")

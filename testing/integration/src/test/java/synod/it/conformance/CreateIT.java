@@ -28,14 +28,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of create: error codes, flags and concurrent requests. */
 @Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@SharesServers
 class CreateIT extends ConformanceTestCase {
     private static final int PERSISTENT = CreateMode.PERSISTENT.toFlag();
 

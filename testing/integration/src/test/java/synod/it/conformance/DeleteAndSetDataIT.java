@@ -17,13 +17,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Shape;
 import synod.it.conformance.MultiBody.Part;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of delete and setData, in particular the order of their checks: items 67 to 75. */
 @Tag("full")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@SharesServers
 class DeleteAndSetDataIT extends RawSessionTestCase {
     private static final List<ACL> NOBODY = acl(Perms.ALL, "digest", "somebody:else");
     private static final List<ACL> ALL_BUT_DELETE = acl(Perms.ALL & ~Perms.DELETE, "world", "anyone");

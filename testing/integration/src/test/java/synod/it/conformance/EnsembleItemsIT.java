@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Tests of clients that use several servers: items 215, 217 and 220. */
 @Tag("full")

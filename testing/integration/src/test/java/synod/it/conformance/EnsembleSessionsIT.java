@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Tests of sessions that move between the servers of an ensemble. */
 @Tag("full")

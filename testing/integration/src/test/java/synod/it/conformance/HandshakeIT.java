@@ -17,14 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of new sessions and reconnects on one server. */
 @Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@SharesServers
 class HandshakeIT extends ConformanceTestCase {
     HandshakeIT(Shape shape) {
         super(shape);

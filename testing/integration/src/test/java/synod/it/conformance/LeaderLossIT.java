@@ -15,14 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of clients during a change of leader, and of observers: items 216, 226, 227 and 230. */
 @Tag("full")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#ensembles")
+@SharesServers
 class LeaderLossIT extends ConformanceTestCase {
     LeaderLossIT(Shape shape) {
         super(shape);

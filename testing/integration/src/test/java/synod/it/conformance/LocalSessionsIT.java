@@ -20,15 +20,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of local sessions and their upgrade: items 223, 224 and 225. */
 @Tag("full")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#ensembles")
+@SharesServers
 class LocalSessionsIT extends ConformanceTestCase {
     private static final List<String> LOCAL = List.of("localSessionsEnabled=true");
     private static final List<String> UPGRADING =

@@ -6,30 +6,28 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Tests of metrics and HTTP commands with a quorum, without one, and on a read-only server. */
 @Tag("full")
@@ -75,7 +73,6 @@ class MonitoringIT {
             "system_properties",
             "zabstate");
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private final Map<ServerProcess, Integer> adminPorts = new HashMap<>();
     private final Shape shape;
 
@@ -98,17 +95,10 @@ class MonitoringIT {
     }
 
     private HttpResponse<String> ask(ServerProcess server, String method, String command) {
-        URI uri = URI.create("http://127.0.0.1:" + adminPorts.get(server) + "/commands/" + command);
-        HttpRequest request = HttpRequest.newBuilder(uri)
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofSeconds(30))
-                .build();
         try {
-            return http.send(request, HttpResponse.BodyHandlers.ofString());
+            return Http.at(Objects.requireNonNull(adminPorts.get(server))).send(method, "/commands/" + command);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
         }
     }
 

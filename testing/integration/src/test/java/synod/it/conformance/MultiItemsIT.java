@@ -26,14 +26,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Shape;
 import synod.it.conformance.MultiBody.Part;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of multi and multiRead: items 101 to 114 and 116 to 122. */
 @Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@SharesServers
 class MultiItemsIT extends RawSessionTestCase {
     private static final int BAD_ARGUMENTS = Code.BADARGUMENTS.intValue();
     private static final int BAD_VERSION = Code.BADVERSION.intValue();

@@ -41,7 +41,7 @@ import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.jspecify.annotations.Nullable;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
+import synod.testkit.ServerProcess;
 
 /**
  * Session on one connection that encodes its requests itself. It keeps the events of its watches until the test takes

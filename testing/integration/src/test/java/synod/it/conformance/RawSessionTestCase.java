@@ -8,8 +8,8 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Tests with two sessions on the same server: {@code zk}, and {@code other} for changes by another client. */
 abstract class RawSessionTestCase extends ConformanceTestCase {

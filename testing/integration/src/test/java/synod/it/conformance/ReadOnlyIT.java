@@ -25,16 +25,18 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Events;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of read-only servers: items 157, 221 and 222, and part of 208. */
 @Tag("full")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#ensembles")
+@SharesServers
 class ReadOnlyIT extends ConformanceTestCase {
     private static final List<String> OPTIONS = List.of("-Dreadonlymode.enabled=true");
 

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Shape;
 import synod.it.conformance.MultiBody.Part;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
 
 /** Tests of reads: items 91 to 100. */
 @Tag("larger")

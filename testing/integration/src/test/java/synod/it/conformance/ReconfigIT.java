@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Tests of membership changes: items 218, 219 and 229. */
 @Tag("full")

@@ -14,14 +14,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Tests of settings that restrict clients: items 184 and 188 to 190. */
 @Tag("full")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@SharesServers
 class ServerRulesIT extends ConformanceTestCase {
     ServerRulesIT(Shape shape) {
         super(shape);

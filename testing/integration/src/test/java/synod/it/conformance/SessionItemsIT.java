@@ -32,10 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Events;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** Tests of the life of a session on one server. */
 @Tag("full")

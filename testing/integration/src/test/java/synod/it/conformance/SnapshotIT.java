@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.ZooDefs.Perms;
@@ -23,14 +20,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+import synod.testkit.Shape;
+import synod.testkit.SharesServers;
 
 /** Test of the HTTP commands {@code snapshot} and {@code restore}: item 212. It also compares the error texts. */
 @Tag("full")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@SharesServers
 class SnapshotIT extends ConformanceTestCase {
     private static final String ADMIN = "digest admin:secret";
 
@@ -48,7 +48,6 @@ class SnapshotIT extends ConformanceTestCase {
             "super",
             "Basic Ym9zczpzZWNyZXQ=");
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private int port;
 
     SnapshotIT(Shape shape) {
@@ -73,18 +72,14 @@ class SnapshotIT extends ConformanceTestCase {
     }
 
     private HttpResponse<byte[]> ask(String method, String command, @Nullable String authorization) throws Exception {
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + port + "/commands/" + command))
-                .method(
-                        method,
-                        method.equals("POST")
-                                ? HttpRequest.BodyPublishers.ofByteArray(new byte[100_000])
-                                : HttpRequest.BodyPublishers.noBody())
-                .timeout(Duration.ofSeconds(60));
-        if (authorization != null) {
-            request.header("Authorization", authorization);
-        }
-        return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        Http http = authorization == null ? Http.at(port) : Http.at(port).as(authorization);
+        return http.send(
+                method,
+                "/commands/" + command,
+                method.equals("POST")
+                        ? HttpRequest.BodyPublishers.ofByteArray(new byte[100_000])
+                        : HttpRequest.BodyPublishers.noBody(),
+                HttpResponse.BodyHandlers.ofByteArray());
     }
 
     /** Sends a request and checks the status and the error text, which is null if there is no error. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.Shape;
+import synod.testkit.Shape;
 
 /** Tests of the Stat after each operation. */
 @Tag("full")

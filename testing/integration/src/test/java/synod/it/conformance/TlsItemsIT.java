@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Shape;
 
 /** Test of client certificates as identities: item 191. */
 @Tag("full")

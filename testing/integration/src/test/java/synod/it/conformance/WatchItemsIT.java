@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Shape;
+import synod.testkit.Shape;
 
 /** Tests of watches: events, their order, and removal: items 123 to 147. */
 @Tag("larger")

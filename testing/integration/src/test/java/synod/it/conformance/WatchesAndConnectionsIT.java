@@ -24,9 +24,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Events;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /**
  * Tests of watches after a reconnect, and of events that need permissions: items 148 to 155 and 158 to 162.

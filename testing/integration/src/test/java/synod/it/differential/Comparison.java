@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import synod.it.cluster.Cluster;
+import synod.testkit.Cluster;
 
 /** Runs scenes on the tested product, and collects the differences from the answers of Apache ZooKeeper. */
 final class Comparison {

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /**
  * Sends the same requests to Apache ZooKeeper and to each tested product, with one server and with three. Everything in the
@@ -27,7 +27,7 @@ import synod.it.cluster.Shape;
  */
 @Tag("full")
 @ParameterizedClass
-@MethodSource("synod.it.cluster.Shape#all")
+@MethodSource("synod.testkit.Shape#all")
 @ExtendWith(ClusterLogs.class)
 class DifferentialIT {
     private static final int SCRIPTS = Integer.getInteger("synod.it.scripts", 5);

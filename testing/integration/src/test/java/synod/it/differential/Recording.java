@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import synod.it.cluster.Cluster;
+import synod.testkit.Cluster;
 
 /**
  * Recorded answers of a single Apache ZooKeeper server. A test compares Synod with them without starting Apache ZooKeeper.

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.awaitility.Awaitility;
-import synod.it.cluster.Cluster;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
 import synod.kernel.Bytes;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
 
 /** Runs a scene on one cluster, and records all replies and events as text. */
 final class SceneRun implements AutoCloseable {

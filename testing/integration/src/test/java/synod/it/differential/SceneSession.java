@@ -10,10 +10,10 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.jspecify.annotations.Nullable;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
 import synod.kernel.Bytes;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
 
 /** A session in a scene, with its connection. The session still exists when the server has closed the connection. */
 final class SceneSession {

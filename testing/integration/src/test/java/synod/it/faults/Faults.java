@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFullException;
+import synod.testkit.Waiting;
 
 /** Current faults of one server's disks and clock. Thread-safe. */
 final class Faults {

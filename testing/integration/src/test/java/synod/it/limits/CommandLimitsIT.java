@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.JavaCommand;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.JavaCommand;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** Commands with a heap of 256 MiB and large inputs. */
 @Tag("full")

@@ -30,12 +30,12 @@ import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.client.lock.LockServiceException;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Floods and the limits for single clients, on a server with a small heap. */
 @Tag("full")

@@ -33,14 +33,14 @@ import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
+import synod.testkit.Cluster;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Greedy clients of the HTTP ports and the lock port, against a server with a heap of 256 MiB and 512 file descriptors. */
 @Tag("full")

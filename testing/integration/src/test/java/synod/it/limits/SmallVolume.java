@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import synod.it.cluster.ServerProcess;
+import synod.testkit.ServerProcess;
 
 /** A file system in memory, mounted as the data folder of a server. The test is skipped if this user must not mount one. */
 final class SmallVolume implements AutoCloseable {

@@ -34,10 +34,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.ClusterTestCase;
 import synod.it.Events;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Tries to read and change a znode and its children without permission, on Apache ZooKeeper and on Synod. */
 @Tag("full")

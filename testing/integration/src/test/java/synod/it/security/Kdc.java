@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.apache.kerby.kerberos.kerb.KrbException;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
-import synod.it.cluster.Ports;
+import synod.testkit.Ports;
 
 /** Key distribution center of Kerberos in this process. */
 final class Kdc implements AutoCloseable {

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.Commands.Outcome;
 import synod.it.cluster.CertificateAuthority;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
 import synod.it.cluster.Logins;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** Secures the lock service with {@code synod locks acl}, on a server with TLS that requires SASL. */
 @Tag("full")

@@ -32,11 +32,7 @@ import synod.client.tls.Password;
 import synod.client.tls.StoreFile;
 import synod.client.tls.StoreType;
 import synod.it.cluster.CertificateAuthority;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
 import synod.it.cluster.Logins;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
 import synod.it.security.RawLockClient.Answer;
 import synod.locks.v1.Access;
 import synod.locks.v1.AcquireRequest;
@@ -60,6 +56,10 @@ import synod.locks.v1.RotateKeyRequest;
 import synod.locks.v1.Session;
 import synod.locks.v1.SetAccessRequest;
 import synod.locks.v1.SetContentRequest;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** Calls every method of the lock port as every kind of caller, with a call of its own and in a stream. */
 @Tag("full")

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.cluster.Backup;
 import synod.it.cluster.CertificateAuthority;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Each server has a certificate for its own host name. The same issuer has signed those of clients. */
 @Tag("full")

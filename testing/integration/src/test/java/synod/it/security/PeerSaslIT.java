@@ -22,17 +22,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.it.zab.TreeCopy;
 import synod.kernel.Bytes;
 import synod.server.security.PeerExchange;
 import synod.server.security.PeerLogins;
 import synod.server.security.PeerSaslSettings;
 import synod.server.security.ServerHosts;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Servers log in at each other with SASL, also at servers of Apache ZooKeeper. */
 @Tag("full")

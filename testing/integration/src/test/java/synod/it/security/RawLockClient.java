@@ -26,11 +26,11 @@ import synod.client.Auth;
 import synod.client.SaslMechanism;
 import synod.client.lock.LockClientSettings;
 import synod.client.tls.ClientTls;
-import synod.it.cluster.Cluster;
 import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.OpenSessionRequest;
 import synod.locks.v1.StreamCall;
 import synod.locks.v1.StreamResult;
+import synod.testkit.Cluster;
 
 /** A client of the lock port that sends exactly the calls of the test, as {@code locks.proto} describes them. */
 final class RawLockClient implements AutoCloseable {

@@ -63,15 +63,15 @@ import synod.client.tls.StoreType;
 import synod.it.cluster.Backup;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /**
  * Calls every port and every route of a server as every kind of caller, and compares the results with the tables in {@code

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.Commands.Outcome;
 import synod.it.cluster.CertificateAuthority;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.JavaCommand;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
+import synod.testkit.Cluster;
+import synod.testkit.JavaCommand;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** Commands against a server with TLS and SASL, with files as Kafka's guides and the editors of Windows write them. */
 @Tag("full")

@@ -3,10 +3,6 @@ package synod.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,11 +27,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.Backup;
 import synod.it.cluster.CertificateAuthority;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.Shape;
 
 /** Compares the default of every security key of a running server with that of Apache ZooKeeper. */
 @Tag("full")
@@ -127,12 +124,9 @@ class SecurityDefaultsIT {
         Files.writeString(file, given);
         Files.writeString(file.resolveSibling("data").resolve("myid"), "1");
         cluster.startAndWait();
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + admin + "/commands/initial_configuration"))
-                .header("Authorization", "digest super:test")
-                .build();
-        String body = HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofString())
+        String body = Http.at(admin)
+                .as("digest super:test")
+                .get("/commands/initial_configuration")
                 .body();
 
         Map<String, String> defaults = settings(

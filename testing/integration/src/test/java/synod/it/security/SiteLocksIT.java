@@ -33,14 +33,14 @@ import synod.client.lock.SessionExpiredException;
 import synod.it.Commands;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.server.DetachCommand;
 import synod.server.SeedCommand;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** A lock has one holder, also if another ensemble takes the place of the one that has granted it. */
 @Tag("full")

@@ -31,12 +31,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
 import synod.wire.zookeeper.ConnectRequest;
 import synod.wire.zookeeper.RequestEncoder;
 

@@ -27,15 +27,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import synod.feature.migration.SavedState;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.it.thirdparty.SteadyWriters;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.session.Sessions;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /**
  * Moves an ensemble of Apache ZooKeeper to Synod and back with {@code bin/synod migrate}, while clients write. The test prints

@@ -3,10 +3,6 @@ package synod.it.zab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,10 +11,11 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import synod.it.Commands;
 import synod.it.cluster.Backup;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
+import synod.testkit.Cluster;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
 
 /** The work of an operator on the machines of an ensemble that is being moved. */
 final class MigrationSteps {
@@ -27,7 +24,6 @@ final class MigrationSteps {
 
     private final Cluster cluster;
     private final List<Integer> adminPorts;
-    private final HttpClient http = HttpClient.newHttpClient();
 
     MigrationSteps(Cluster cluster) {
         this.cluster = cluster;
@@ -87,12 +83,11 @@ final class MigrationSteps {
 
     /** Runs an HTTP command, and returns its answer without blanks after the names. */
     String ask(ServerProcess server, String command) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + adminPorts.get(server.id() - 1) + "/commands/" + command);
-        HttpRequest request = HttpRequest.newBuilder(uri)
-                .header("Authorization", "digest super:test")
-                .timeout(Cluster.MAX_WAIT)
-                .build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString()).body().replaceAll("\" ?: ", "\":");
+        return Http.at(adminPorts.get(server.id() - 1))
+                .as("digest super:test")
+                .get("/commands/" + command)
+                .body()
+                .replaceAll("\" ?: ", "\":");
     }
 
     /** Waits for a leader that can switch. */

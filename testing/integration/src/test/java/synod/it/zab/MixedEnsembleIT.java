@@ -8,10 +8,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.audit.Load;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
 
 /**
  * Kills, pauses and cuts off the servers of mixed ensembles under load. No acknowledged write and no session may be lost, and all

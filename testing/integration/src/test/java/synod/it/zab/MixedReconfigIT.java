@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
 import synod.it.thirdparty.SteadyWriters;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
 
 /** Changes the members of an ensemble of both products, with a leader of each. */
 @Tag("full")

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ClusterLogs;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
 import synod.it.thirdparty.SteadyWriters;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Kills a server at each step of a switch of the protocol, while clients write. */
 @Tag("full")

@@ -11,7 +11,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import synod.it.cluster.Clients;
-import synod.it.cluster.ServerProcess;
+import synod.testkit.ServerProcess;
 
 /** All znodes of one server, as its clients see them. */
 public final class TreeCopy {

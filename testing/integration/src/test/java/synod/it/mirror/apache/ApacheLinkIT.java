@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.ServerProcess;
 import synod.service.mirror.state.PathRange;
 import synod.service.mirror.state.SourceFence.State;
 import synod.service.mirror.state.SourceFence.Step;
 import synod.service.mirror.tasks.MirrorMessage;
 import synod.service.mirror.tasks.MirrorMessage.Reason;
+import synod.testkit.Cluster;
+import synod.testkit.ServerProcess;
 import synod.tree.Paths;
 
 /** Runs the link alone against each version of Apache ZooKeeper, with a model in place of the mirror. */

@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import synod.feature.mirror.apache.ApacheSources;
-import synod.it.cluster.Cluster;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.MemoryBudget;
@@ -38,6 +37,7 @@ import synod.service.mirror.tasks.MirrorMessage;
 import synod.service.mirror.tasks.MirrorMessage.Reason;
 import synod.service.zookeeper.session.SessionRows;
 import synod.service.zookeeper.tree.ZnodeRow;
+import synod.testkit.Cluster;
 import synod.tree.Paths;
 
 /** A mirror in a map, which a test drives message by message. It checks that each entry and each hash fits its znodes. */

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import synod.it.Commands;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Ports;
-import synod.it.cluster.Product;
-import synod.it.cluster.ServerProcess;
-import synod.it.cluster.Shape;
+import synod.testkit.Cluster;
+import synod.testkit.Ports;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
 
 /** Servers of Synod that are prepared as {@code docs/move/with-a-mirror.md} says, and the commands of their operator. */
 final class NewEnsemble implements AutoCloseable {

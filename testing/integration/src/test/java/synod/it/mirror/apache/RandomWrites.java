@@ -11,7 +11,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
-import synod.it.cluster.Cluster;
+import synod.testkit.Cluster;
 
 /** Writes of all kinds to a few paths below {@code /busy}, so that znodes often change between two reads of a mirror. */
 final class RandomWrites implements AutoCloseable {

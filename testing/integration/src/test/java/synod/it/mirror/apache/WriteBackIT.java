@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.it.Commands;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Product;
+import synod.testkit.Cluster;
+import synod.testkit.Product;
 
 /** Item 70 of the mirrors: after a switch, {@code mirror write-back} keeps Apache ZooKeeper equal to Synod. */
 @Tag("full")

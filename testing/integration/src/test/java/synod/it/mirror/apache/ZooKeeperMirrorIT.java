@@ -38,11 +38,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
-import synod.it.cluster.Cluster;
-import synod.it.cluster.Product;
 import synod.it.cluster.RawClient;
-import synod.it.cluster.ServerProcess;
-import synod.it.faults.Link;
+import synod.testkit.Cluster;
+import synod.testkit.Link;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
 
 /**
  * Moves ensembles of Apache ZooKeeper to Synod with the commands of {@code docs/move/with-a-mirror.md}. Clients reach the

@@ -1,43 +1,56 @@
-package synod.it.cluster;
+package synod.testkit;
 
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.function.Executable;
 import org.opentest4j.TestAbortedException;
 
 /**
  * Prints the logs of the servers when a test fails, and removes the folders of tests that passed. {@link #shared} keeps
- * servers that the tests of a class share until the end of the class.
+ * servers that the tests of a class share until the end of the class, or longer with {@link SharesServers}.
  */
-public final class ClusterLogs implements AfterEachCallback, AfterAllCallback {
+public final class ClusterLogs implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final int LINES = 60;
 
     private static final List<Cluster> OPENED = new ArrayList<>();
-    private static final Map<Shape, Cluster> SHARED = new LinkedHashMap<>();
+    private static final Map<Kind, Cluster> SHARED = new LinkedHashMap<>();
+
+    /** The users of the shared servers: the name of a test class, or of a package. */
+    private static final AtomicReference<String> USERS = new AtomicReference<>("");
+
+    private record Kind(String users, Shape shape, List<String> javaOptions) {}
 
     static synchronized void opened(Cluster cluster) {
         OPENED.add(cluster);
     }
 
     /**
-     * Returns servers of this shape with the usual settings. The first test of a class starts them.
+     * Returns servers of this shape with the usual settings. The first test that needs them starts them.
      *
      * @param javaOptions further options of the servers' JVMs, the same for all tests of a class
      */
     public static synchronized Cluster shared(Shape shape, List<String> javaOptions) {
-        Cluster cluster = SHARED.get(shape);
-        if (cluster == null) {
-            cluster = Cluster.start(shape, 500, List.of(), javaOptions);
-            SHARED.put(shape, cluster);
-        }
-        return cluster;
+        return SHARED.computeIfAbsent(
+                new Kind(String.valueOf(USERS.get()), shape, javaOptions),
+                absent -> Cluster.start(shape, 500, List.of(), javaOptions));
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        Class<?> tests = context.getRequiredTestClass();
+        USERS.set(tests.isAnnotationPresent(SharesServers.class) ? tests.getPackageName() : tests.getName());
+        // JUnit closes this after the last class.
+        context.getRoot().getStore(Namespace.GLOBAL).put(ClusterLogs.class, (AutoCloseable) () -> discardExcept(""));
     }
 
     @Override
@@ -65,13 +78,17 @@ public final class ClusterLogs implements AfterEachCallback, AfterAllCallback {
 
     @Override
     public void afterAll(ExtensionContext context) {
-        synchronized (ClusterLogs.class) {
-            SHARED.clear();
-            List<Executable> ends =
-                    OPENED.stream().<Executable>map(cluster -> cluster::discard).toList();
-            OPENED.clear();
-            Assertions.assertAll(ends);
-        }
+        discardExcept(context.getRequiredTestClass().getPackageName());
+    }
+
+    /** Discards all servers, except those that the classes of this package share. Idle servers would slow down other tests. */
+    private static synchronized void discardExcept(String users) {
+        SHARED.keySet().removeIf(kind -> !kind.users().equals(users));
+        List<Cluster> unused = OPENED.stream()
+                .filter(cluster -> !SHARED.containsValue(cluster))
+                .toList();
+        OPENED.removeAll(unused);
+        Assertions.assertAll(unused.stream().<Executable>map(cluster -> cluster::discard));
     }
 
     private static void finish(Cluster cluster, boolean failed) {

@@ -1,4 +1,4 @@
-package synod.it.faults;
+package synod.testkit;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package synod.it.cluster;
+package synod.testkit;
 
 import java.io.File;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class ServerProcess {
     private List<String> javaOptions = List.of("-Xmx256m");
     private boolean isLogRead = true;
     private List<String> launcher = List.of();
-    private @Nullable Path changedClasses;
+    private @Nullable String classpath;
 
     ServerProcess(Product product, int id, Path folder, int clientPort) {
         this.product = product;
@@ -102,9 +102,7 @@ public final class ServerProcess {
         if (isAlive()) {
             throw new IllegalStateException("server " + id + " runs already");
         }
-        List<String> command = changedClasses == null
-                ? JavaCommand.of()
-                : JavaCommand.withClasspath(changedClasses + File.pathSeparator + JavaCommand.CLASSPATH);
+        List<String> command = classpath == null ? JavaCommand.of() : JavaCommand.withClasspath(classpath);
         command.addAll(0, launcher);
         command.addAll(javaOptions);
         if (isLogRead) {
@@ -151,7 +149,12 @@ public final class ServerProcess {
      * @param changed a folder with the classes that differ from the present release; null for the present release
      */
     public void install(@Nullable Path changed) {
-        changedClasses = changed;
+        classpath = changed == null ? null : changed + File.pathSeparator + JavaCommand.CLASSPATH;
+    }
+
+    /** Uses this class path instead of that of the tests, from the next start on. */
+    public void useClasspath(String other) {
+        classpath = other;
     }
 
     /** Writes the production log to a pipe without a reader, from the next start on. */
@@ -239,12 +242,12 @@ public final class ServerProcess {
 
     /** Returns the reply to a four-letter command, if there is one. */
     public Optional<String> ask(String word) {
-        return FourLetters.ask(clientPort, word);
+        return ask(word.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Returns the reply to a four-letter command with further bytes after it, if there is one. */
     public Optional<String> ask(byte[] word) {
-        return FourLetters.ask(clientPort, word);
+        return FourLetters.probe(clientPort, word);
     }
 
     /** Returns standalone, leader, follower or observer, or an empty text if the server does not serve clients. */

@@ -1,4 +1,4 @@
-package synod.it.cluster;
+package synod.testkit;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Ports {
     private static final int COUNT = 4_000;
-    private static final int FIRST = 12_000 + COUNT * (TestProcess.NUMBER % 4);
+    private static final int FIRST = 12_000 + COUNT * (TestProcess.NUMBER % 5);
 
     /** Starts at a position that depends on the process id, so that parallel test runs use different ports. */
     private static final AtomicInteger NEXT =

@@ -1,4 +1,4 @@
-package synod.it.cluster;
+package synod.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
-import synod.it.faults.PeerNet;
 
 /** The servers of one ensemble, or one standalone server, in a fresh folder. */
 public final class Cluster implements AutoCloseable {

@@ -1,4 +1,4 @@
-package synod.it.cluster;
+package synod.testkit;
 
 import java.io.File;
 import java.io.IOException;
@@ -28,20 +28,23 @@ public final class JavaCommand {
             File.pathSeparator,
             Stream.concat(JARS.stream(), ENTRIES.stream()).distinct().toList());
 
-    private static final String ARCHIVE_OPTION = createArchive();
+    /** Creates the archive at its first use, so that tests with another class path do not. */
+    private static final class Archive {
+        static final String OPTION = createArchive();
+    }
 
     private JavaCommand() {}
 
     /** Returns a command to which the caller may add. The arguments are options for Java, a main class, and its arguments. */
     public static List<String> of(String... arguments) {
-        List<String> command = withClasspath(CLASSPATH, ARCHIVE_OPTION);
+        List<String> command = withClasspath(CLASSPATH, Archive.OPTION);
         command.addAll(List.of(arguments));
         return command;
     }
 
     /** Returns the command of {@code bin/synod}. It lacks the resources of the tests, which would configure its log. */
     public static List<String> ofSynod() {
-        return withClasspath(String.join(File.pathSeparator, JARS), ARCHIVE_OPTION, "-Xmx128m", "synod.cli.Main");
+        return withClasspath(String.join(File.pathSeparator, JARS), Archive.OPTION, "-Xmx128m", "synod.cli.Main");
     }
 
     /** Returns a command with other classes, which cannot use the archive. */

@@ -1,4 +1,4 @@
-package synod.it.cluster;
+package synod.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,11 +9,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Searches the log of a server for the secrets that the tests use: item 61 of the operations. */
-final class SecretSearch {
+public final class SecretSearch {
+    /** The password of the key stores of tests. */
+    public static final String OF_KEY_STORES = "made-for-a-test";
+
     private static final Pattern SECRET = Pattern.compile(String.join(
             "|",
             // Key stores, and the digest of the super user.
-            CertificateAuthority.SECRET,
+            OF_KEY_STORES,
             "D/InIHSb7y",
             // Logins with digest, and with SASL.
             "\\w:(secret|pass1|builder|wonder|guess)\\b",

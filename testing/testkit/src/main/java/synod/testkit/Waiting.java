@@ -1,13 +1,13 @@
-package synod.it.faults;
+package synod.testkit;
 
 import java.util.concurrent.locks.LockSupport;
 
 /** Delays that are faults themselves. Tests must not use them to wait for a condition. */
-final class Waiting {
+public final class Waiting {
     private Waiting() {}
 
     /** @param nanos of {@link System#nanoTime} */
-    static void until(long nanos) {
+    public static void until(long nanos) {
         for (long left = nanos - System.nanoTime(); left > 0; left = nanos - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }
