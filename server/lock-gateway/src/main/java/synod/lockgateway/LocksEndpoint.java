@@ -240,15 +240,6 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
 
     @Override
     public void release(ReleaseRequest request, StreamObserver<ReleaseReply> observer) {
-        if (request.getEarly()) {
-            send(
-                    LockOperation.RELEASE_EARLY,
-                    request.getSession(),
-                    LockRequest.handle(new LockRequest.Handle(request.getNode(), request.getHandle())),
-                    observer,
-                    reply -> ReleaseReply.getDefaultInstance());
-            return;
-        }
         submit(
                 request.getSession(),
                 new LockCommand.Release(request.getSession().getId(), request.getHandle(), request.getNode()),

@@ -155,7 +155,7 @@ final class PendingCalls {
 
     private static boolean isUrgent(LockRequest request) {
         return switch (request.operation()) {
-            case KEEP_ALIVE, RELEASE_EARLY, CLOSE_NODE -> true;
+            case KEEP_ALIVE, CLOSE_NODE -> true;
             case COMMAND -> request.fields().length() <= SHORT_REQUEST_BYTES;
             case OPEN_SESSION, READ, LIST, ACQUIRE, CHECK, LOCKS, SEQUENCER, KEYS, USAGE -> false;
         };
@@ -165,7 +165,7 @@ final class PendingCalls {
     private static boolean isLongRead(LockOperation operation) {
         return switch (operation) {
             case READ, LIST, LOCKS, USAGE, KEYS -> true;
-            case OPEN_SESSION, KEEP_ALIVE, RELEASE_EARLY, CLOSE_NODE, COMMAND, ACQUIRE, CHECK, SEQUENCER -> false;
+            case OPEN_SESSION, KEEP_ALIVE, CLOSE_NODE, COMMAND, ACQUIRE, CHECK, SEQUENCER -> false;
         };
     }
 

@@ -34,7 +34,7 @@ final class RepeatedFailures {
     /** Returns null for calls that are never delayed, such as KeepAlives and requests for locks. */
     static @Nullable Attempt attempt(LockRequest request) {
         return switch (request.operation()) {
-            case READ, LIST, COMMAND, RELEASE_EARLY ->
+            case READ, LIST, COMMAND ->
                 new Attempt(
                         request.session(), request.operation(), request.fields().hashCode());
             case OPEN_SESSION, KEEP_ALIVE, CLOSE_NODE, ACQUIRE, CHECK, LOCKS, SEQUENCER, KEYS, USAGE -> null;

@@ -13,10 +13,9 @@ final class LockPlantedBugTest {
 
     private static final String CACHES = "CacheInvalidation";
     private static final String CLIENTS = "LockClients";
-    private static final String RELEASES = "EarlyReleases";
 
     static Stream<PlantedBug> bugs() {
-        return Stream.of(ofState(), ofFences(), ofMaster(), ofEarlyReleases()).flatMap(bugs -> bugs);
+        return Stream.of(ofState(), ofFences(), ofMaster()).flatMap(bugs -> bugs);
     }
 
     /** Also removes the assertions, so that the checker of the simulation has to find the bug. */
@@ -127,41 +126,17 @@ final class LockPlantedBugTest {
                         CLIENTS,
                         "log.awaitRead(remember(call));",
                         "onReadable(remember(call));"),
+                PlantedBug.of(
+                        "a new master serves before all sessions know it",
+                        MASTER,
+                        "return uninformed == 0 && openReleases == 0;",
+                        "return true;"),
                 PlantedBug.of("clients cache a node that is changing", CACHES, "changing.containsKey(path) || ", ""),
                 PlantedBug.of(
                         "a late copy of a request acquires a lock",
                         CLIENTS,
                         "if (isActive && lease != null && lease.isClosed(acquire.handle())) {",
                         "if (isActive && lease != null && acquire.handle() < 0) {"));
-    }
-
-    private static Stream<PlantedBug> ofEarlyReleases() {
-        return Stream.of(
-                PlantedBug.of(
-                        "LK9: a command overtakes an early release",
-                        RELEASES,
-                        "call.releasesBefore = added;\n        flush();\n        log.accept",
-                        "log.accept"),
-                PlantedBug.of(
-                        "LK9: a read overtakes an early release",
-                        RELEASES,
-                        "call.releasesBefore = added;\n        flush();\n        reads.addLast",
-                        "reads.addLast"),
-                PlantedBug.of(
-                        "LK9: a new master keeps the lock of a lost release",
-                        RELEASES,
-                        "add(new LockCommand.Release(session, hold.handle(), node.instance()));",
-                        ""),
-                PlantedBug.of(
-                        "LK9: a new master serves before all sessions have listed their handles",
-                        MASTER,
-                        "return uninformed == 0;",
-                        "return true;"),
-                PlantedBug.of(
-                        "a lock with a fence is released early",
-                        RELEASES,
-                        "hold.delayMillis() > 0 || table.fenceVersion(node) >= 0",
-                        "hold.delayMillis() < 0"));
     }
 
     @ParameterizedTest

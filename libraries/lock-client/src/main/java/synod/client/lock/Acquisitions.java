@@ -116,13 +116,10 @@ final class Acquisitions {
     }
 
     private void releaseNow(Handles.Handle handle) throws InterruptedException {
-        // This comes first: if the master fails after an early reply, its successor releases what the client does not
-        // list.
+        // This comes first: if the master fails, its successor releases what the client does not list.
         handles.remove(handle);
-        ReleaseRequest.Builder request = ReleaseRequest.newBuilder()
-                .setNode(handle.getNode())
-                .setHandle(handle.getHandle())
-                .setEarly(true);
+        ReleaseRequest.Builder request =
+                ReleaseRequest.newBuilder().setNode(handle.getNode()).setHandle(handle.getHandle());
         try {
             calls.repeat(
                     (stub, session) -> stub.release(request.setSession(session).build()));

@@ -85,7 +85,7 @@ final class LimitedCalls implements CallLimits.Limited {
     /** Returns true for the calls that keep or end a session, or give something back. */
     private static boolean isVital(LockOperation operation, ByteReader in) throws MalformedBytesException {
         return switch (operation) {
-            case KEEP_ALIVE, RELEASE_EARLY, CLOSE_NODE -> true;
+            case KEEP_ALIVE, CLOSE_NODE -> true;
             case COMMAND -> {
                 LockCommand.Kind kind = LockCommandCodec.read(in).kind();
                 yield kind == LockCommand.Kind.RELEASE || kind == LockCommand.Kind.END_SESSION;

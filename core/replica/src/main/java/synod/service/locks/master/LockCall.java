@@ -23,11 +23,9 @@ final class LockCall {
     /** True if the command withdraws a request for a lock whose time is over. */
     boolean isGivingUp;
 
-    /** True if the command is one of the {@link EarlyReleases}. */
-    boolean isEarlyRelease;
-
-    /** The number of this master's early releases that must be applied before this call. */
-    long releasesBefore;
+    /** The master that does not open before this command is applied; null for most calls. */
+    @Nullable
+    LockMaster awaitedBy;
 
     /** The time at which the client does not want to wait for the lock any longer. */
     long untilNanos = Long.MAX_VALUE;

@@ -55,7 +55,6 @@ final class LockClients implements ClientSide, LockObserver {
     private @Nullable LockMaster master;
     private long now;
     private long lastCall;
-    private long lastCallBeforeMaster;
     private boolean isLeading;
 
     /** Waits for the state that contains everything up to this server's leadership; 0 if nothing waits. */
@@ -221,10 +220,8 @@ final class LockClients implements ClientSide, LockObserver {
                     submit(LockCall.of(caller).waiting(limitMillis, now), acquire.withWaiting(limitMillis != 0));
                 }
             }
-            case RELEASE_EARLY -> release(caller, in.readLong(), in.readLong());
-            case READ, LIST, KEYS -> await(reading(caller, reads.answer(operation, in)));
-            case CHECK, LOCKS, SEQUENCER, USAGE ->
-                caller.master().releases.read(reading(caller, reads.answer(operation, in)));
+            case READ, LIST, KEYS, CHECK, LOCKS, SEQUENCER, USAGE ->
+                await(reading(caller, reads.answer(operation, in)));
             case CLOSE_NODE -> {
                 lease.endUse(in.readLong());
                 caller.master().onUnused();
@@ -254,19 +251,24 @@ final class LockClients implements ClientSide, LockObserver {
         lease.isUrgent = in.readBoolean();
         caller.master().onKeepAlive(lease, caller.connection(), caller.call(), acknowledged, now);
         if (hasHandles && lease.knowsMaster && !knewMaster) {
-            caller.master().releases.releaseOthers(lease.session, handles);
+            releaseOthers(caller.master(), lease.session, handles);
         }
     }
 
-    private void release(LockCaller caller, long instance, long handle) {
-        SessionLease lease = caller.lease();
-        LockCommand.Release release = new LockCommand.Release(lease.session, handle, instance);
-        boolean isRepeated = lease.isClosed(handle);
-        lease.closeHandle(handle);
-        if (!isRepeated && caller.master().releases.offer(release, calls.isEmpty())) {
-            await(reading(caller, (session, same) -> answers.send(same, LockStatus.OK, 0)));
-        } else {
-            submit(LockCall.of(caller), release);
+    /**
+     * Releases the locks that a client does not know of. The previous master may have lost the release after a late request.
+     * During an upgrade, it may even have confirmed a release that the log lacks. So the new master opens only after these releases.
+     */
+    private void releaseOthers(LockMaster current, long session, Set<LockRequest.Handle> known) {
+        for (LockNode node : table.locked(session)) {
+            for (LockHold hold : node.lock().of(session)) {
+                if (!known.contains(new LockRequest.Handle(node.instance(), hold.handle()))) {
+                    LockCall call = new LockCall(0, 0, null);
+                    call.awaitedBy = current;
+                    current.openReleases++;
+                    submit(call, new LockCommand.Release(session, hold.handle(), node.instance()));
+                }
+            }
         }
     }
 
@@ -299,28 +301,16 @@ final class LockClients implements ClientSide, LockObserver {
         return lastCall;
     }
 
-    private @Nullable LockCall take(long waiter) {
-        LockCall call = calls.remove(waiter);
-        if (call != null && master != null && waiter > lastCallBeforeMaster) {
-            master.releases.onAnswered(call);
-        }
-        return call;
-    }
-
     private void await(LockCall call) {
         log.awaitRead(remember(call));
     }
 
     private void submit(LockCall call, LockCommand command) {
         if (master != null) {
-            master.releases.submit(call, command);
+            call.isSubmitted = true;
+            LockCommandCodec.write(log.begin(), master.epoch(), command);
+            log.submit(remember(call));
         }
-    }
-
-    private void append(long epoch, LockCall call, LockCommand command) {
-        call.isSubmitted = true;
-        LockCommandCodec.write(log.begin(), epoch, command);
-        log.submit(remember(call));
     }
 
     @Override
@@ -361,11 +351,8 @@ final class LockClients implements ClientSide, LockObserver {
     public void onReadable(long waiter) {
         if (waiter == takeover) {
             takeover = 0;
-            lastCallBeforeMaster = lastCall;
             long epoch = log.turn().leadership();
-            EarlyReleases releases =
-                    new EarlyReleases(table, (call, command) -> append(epoch, call, command), this::await);
-            master = new LockMaster(table, epoch, now, releases, maxBytes, duties);
+            master = new LockMaster(table, epoch, now, maxBytes, duties);
             succession.onMaster();
             answers.setEpoch(epoch);
             List<EarlyRequest> waiting = List.copyOf(early);
@@ -373,7 +360,7 @@ final class LockClients implements ClientSide, LockObserver {
             waiting.forEach(request -> onRequest(request.client(), request.connection(), request.bytes()));
             return;
         }
-        LockCall call = take(waiter);
+        LockCall call = calls.remove(waiter);
         if (call != null && call.read != null) {
             call.read.run();
         }
@@ -401,12 +388,15 @@ final class LockClients implements ClientSide, LockObserver {
                 && command instanceof LockCommand.DeleteUnused delete) {
             current.deleting.remove(delete.instance());
         }
-        LockCall call = log.waiter() == 0 ? null : take(log.waiter());
+        LockCall call = log.waiter() == 0 ? null : calls.remove(log.waiter());
         if (call == null) {
             return;
         }
         if (call.change != null) {
             call.change.end();
+        }
+        if (call.awaitedBy != null) {
+            call.awaitedBy.openReleases--;
         }
         if (call.isGivingUp) {
             boolean hasGivenUp = status != LockStatus.OTHER_LEADERSHIP;

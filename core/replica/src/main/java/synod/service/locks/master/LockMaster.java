@@ -72,13 +72,15 @@ final class LockMaster {
     /** The ephemeral nodes whose deletion has begun. Clients cannot open them any more. */
     final TreeSet<Long> deleting = new TreeSet<>();
 
-    final EarlyReleases releases;
     final MasterMemory memory;
 
     private long scanAt;
 
     /** The number of sessions that have not acknowledged this master. */
     private int uninformed;
+
+    /** The number of releases of forgotten handles that the state does not have yet. */
+    int openReleases;
 
     private boolean isStalled;
     private boolean isSweepDue = true;
@@ -89,11 +91,10 @@ final class LockMaster {
      * @param epoch the leadership of the log
      * @param maxBytes the limit of the {@link MasterMemory}
      */
-    LockMaster(LockTable table, long epoch, long now, EarlyReleases releases, long maxBytes, Actions actions) {
+    LockMaster(LockTable table, long epoch, long now, long maxBytes, Actions actions) {
         this.memory = new MasterMemory(maxBytes);
         this.table = table;
         this.epoch = epoch;
-        this.releases = releases;
         this.actions = actions;
         this.scanAt = now;
         this.changes = new FrequentChanges(now);
@@ -122,9 +123,9 @@ final class LockMaster {
         return epoch;
     }
 
-    /** Returns true if every session knows this master, so that it serves all requests. */
+    /** Returns true if every session knows this master and has only the locks that it knows of. Then the master serves all requests. */
     boolean isOpen() {
-        return uninformed == 0;
+        return uninformed == 0 && openReleases == 0;
     }
 
     @Nullable
@@ -153,7 +154,6 @@ final class LockMaster {
     /** Sends all waiting calls that the log does not have to the next master. */
     void resign(LockAnswers answers) {
         leases.values().forEach(lease -> lease.refuseWaiting(answers, LockStatus.NOT_MASTER));
-        releases.reads().forEach(read -> answers.send(read.connection, read.number, LockStatus.NOT_MASTER, 0));
         for (LockCall call : held) {
             if (!call.isSubmitted) {
                 answers.send(call.connection, call.number, LockStatus.NOT_MASTER, 0);
@@ -255,7 +255,6 @@ final class LockMaster {
             return;
         }
         scanAt = now + SCAN_NANOS;
-        releases.flush();
         if (!isLeaseValid) {
             isStalled = true;
             return;

@@ -27,9 +27,7 @@ public enum LockOperation {
     /** Reads the keys for sequencers. */
     KEYS(11),
     /** Lists the resources that each principal uses. */
-    USAGE(12),
-    /** Releases a lock whose handle the client lists in no later KeepAlive. The master may answer before the log has it. */
-    RELEASE_EARLY(13);
+    USAGE(12);
 
     private final int code;
 

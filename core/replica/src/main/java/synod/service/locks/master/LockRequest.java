@@ -21,7 +21,7 @@ import synod.service.locks.state.SigningKey;
  * read, list   = wishes:1  length:4  path
  * close node   = instance:8
  * check        = length:4  sequencer
- * sequencer    = instance:8 handle:8; also for an early release
+ * sequencer    = instance:8 handle:8
  * keys, usage  = nothing
  * locks        = instance after which the list begins:8
  * </pre>
@@ -157,7 +157,7 @@ public record LockRequest(LockOperation operation, long session, long key, long 
         return out.toBytes();
     }
 
-    /** Returns the fields that name a handle: to get its sequencer, or to release its lock early. */
+    /** Returns the fields that name a handle, to get its sequencer. */
     public static Bytes handle(Handle handle) {
         ByteWriter out = new ByteWriter(2 * Long.BYTES);
         out.writeLong(handle.instance());

@@ -3,7 +3,7 @@ package synod.service.locks.state;
 import synod.kernel.InvariantViolationException;
 
 /** Rules of the lock service. Production code asserts each of them. {@code LockRulesTest} has tests for LK1 to LK7,
- * which concern the state, and {@code LockMasterTest} and {@code EarlyReleasesTest} for the others. */
+ * which concern the state, and {@code LockMasterTest} for LK8. */
 public enum LockRule {
     /** Mutual exclusion. */
     ONE_WRITER(
@@ -41,9 +41,7 @@ public enum LockRule {
     LEASE_KEPT(
             "LK8",
             "A master ends a silent session only after all leases that any master has granted to it.",
-            "Burrows, The Chubby lock service 2.8, 2.9"),
-    /** The master can confirm a release before the log has it. */
-    RELEASE_KEPT("LK9", "A confirmed release is applied before all later calls for locks.", "decision 0049");
+            "Burrows, The Chubby lock service 2.8, 2.9");
 
     private final String id;
     private final String sentence;

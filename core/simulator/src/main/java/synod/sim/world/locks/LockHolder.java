@@ -79,12 +79,7 @@ final class LockHolder implements LockConnection.Owner {
                 connection.proceed();
             });
         } else if (released != 0) {
-            // The master must not answer early, because this lock has a fence and a lock delay.
-            connection.request(
-                    LockOperation.RELEASE_EARLY,
-                    LockRequest.handle(new LockRequest.Handle(instance, released)),
-                    0,
-                    this::onReleased);
+            submit(new LockCommand.Release(session, released, instance), this::onReleased);
         } else if (instance == 0) {
             submit(new LockCommand.Create(session, LOCK, false, false, Bytes.EMPTY, null), this::onCreated);
         } else if (acquisition == 0 && connection.isSafe()) {

@@ -16,7 +16,7 @@ import synod.sim.world.World;
 import synod.tree.Paths;
 
 /**
- * A client with a lock that nobody else wants, which the master can release early. After the reply to a release, the lock must be
+ * A client with a lock that nobody else wants. After the reply to a release, the lock must be
  * free for the next request, and its sequencer must be invalid for every client.
  */
 final class SoleHolder implements LockConnection.Owner {
@@ -95,8 +95,8 @@ final class SoleHolder implements LockConnection.Owner {
     }
 
     private void release(Sequencer held) {
-        Bytes fields = LockRequest.handle(new LockRequest.Handle(instance, handle));
-        connection.request(LockOperation.RELEASE_EARLY, fields, 0, reply -> {
+        Bytes fields = LockRequest.command(new LockCommand.Release(connection.session(), handle, instance));
+        connection.request(LockOperation.COMMAND, fields, 0, reply -> {
             releases.add(held);
             releasing = null;
             handle++;
@@ -109,7 +109,7 @@ final class SoleHolder implements LockConnection.Owner {
             if (reply.value() != 0) {
                 throw new ViolationException(released + " is valid after its release was confirmed");
             }
-            world.count("early release checked");
+            world.count("release checked");
             pause();
         });
     }

@@ -26,7 +26,7 @@ final class LockSimTest {
             "guarded write refused",
             "lock client paused",
             "lock deleted",
-            "early release checked",
+            "release checked",
             "file read from a cache",
             "lock session lost");
 
