@@ -78,12 +78,6 @@ public final class Services {
         return services;
     }
 
-    /** Returns the services that the lab uses. Its script for browsers then needs no code of the others. */
-    public static Services treeAndLocks(ZooKeeperSettings settings) {
-        Services services = new Services(settings);
-        return services.with(services.lockService(settings, table -> {}));
-    }
-
     private LockService lockService(ZooKeeperSettings settings, Consumer<LockTable> onLoaded) {
         return new LockService(
                 new ZnodeFences(zookeeper::state),

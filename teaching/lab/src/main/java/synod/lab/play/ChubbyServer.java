@@ -50,7 +50,7 @@ final class ChubbyServer extends LabPorts implements ChubbyProcess {
 
     ChubbyServer(ReplicaSettings settings, SimDisk disk, long now, long coin) {
         this.settings = settings;
-        ReplicaStart start = new ReplicaStart(settings, Services.treeAndLocks(settings.zookeeper()));
+        ReplicaStart start = new ReplicaStart(settings, Services.all(settings.zookeeper()));
         storage = NodeStorage.open(disk, disk, JournalSettings.tiny(), start);
         replica = start.start(storage.opened(), this, now, 0, coin);
     }

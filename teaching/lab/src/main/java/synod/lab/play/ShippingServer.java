@@ -87,7 +87,7 @@ final class ShippingServer extends LabPorts
         this.run = run;
         this.settings = settings;
         this.disks = disks;
-        ReplicaStart start = new ReplicaStart(settings, Services.treeAndLocks(settings.zookeeper()));
+        ReplicaStart start = new ReplicaStart(settings, Services.all(settings.zookeeper()));
         storage = NodeStorage.open(disks.get(0), disks.get(0), JournalSettings.tiny(), start);
         replica = start.start(storage.opened(), this, run.now(), millis(run.now()), run.coin());
         shownValues = values();

@@ -1,7 +1,5 @@
 package synod.playground.teavm;
 
-import java.util.Set;
-import java.util.stream.Stream;
 import org.teavm.model.BasicBlock;
 import org.teavm.model.ClassHolder;
 import org.teavm.model.ClassHolderTransformer;
@@ -10,8 +8,6 @@ import org.teavm.model.Instruction;
 import org.teavm.model.MethodHolder;
 import org.teavm.model.MethodReference;
 import org.teavm.model.ValueType;
-import org.teavm.model.emit.ProgramEmitter;
-import org.teavm.model.emit.ValueEmitter;
 import org.teavm.model.instructions.InvocationType;
 import org.teavm.model.instructions.InvokeInstruction;
 import org.teavm.model.instructions.NullConstantInstruction;
@@ -21,42 +17,9 @@ import org.teavm.model.instructions.NullConstantInstruction;
  * {@code VarHandle} only as a big-endian view of a byte array.
  */
 public final class CallRedirection implements ClassHolderTransformer {
-    /**
-     * The servers of the lab keep their members and their protocol. Their clients do not log in, and send none of these reads. In the
-     * script these methods only throw, so that the code behind them stays out of it.
-     */
-    private static final Set<String> UNUSED = Set.of(
-            "synod.replica.members.MemberChanges.judge",
-            "synod.replica.members.MemberChanges.open",
-            "synod.replica.migration.LogSwitcher.leave",
-            "synod.replica.migration.LogSwitcher.propose",
-            "synod.service.zookeeper.clients.ClientWatches.setAgain",
-            "synod.service.zookeeper.clients.Logins.prove",
-            "synod.service.zookeeper.clients.Logins.step",
-            "synod.service.zookeeper.clients.Reads.answerEphemerals",
-            "synod.service.zookeeper.clients.Reads.multiRead",
-            "synod.service.zookeeper.clients.Reconfigurations.take");
-
     @Override
     public void transformClass(ClassHolder type, ClassHolderTransformerContext context) {
         for (MethodHolder method : type.getMethods()) {
-            if (isAppendOfAFraction(method)) {
-                // TeaVM generates the calls in the toString methods of records later, so the method itself is replaced.
-                ProgramEmitter body = ProgramEmitter.create(method, context.getHierarchy());
-                ValueEmitter text = body.var(0, StringBuilder.class);
-                body.invoke(
-                                ScriptStrings.class,
-                                "append",
-                                StringBuilder.class,
-                                text,
-                                body.var(1, method.parameterType(0)))
-                        .returnValue();
-            }
-            if (UNUSED.contains(type.getName() + "." + method.getName())) {
-                ProgramEmitter body = ProgramEmitter.create(method, context.getHierarchy());
-                body.construct(UnsupportedOperationException.class, body.constant(method.getName()))
-                        .raise();
-            }
             if (type.getName().startsWith("synod.") && method.hasProgram()) {
                 for (BasicBlock block : method.getProgram().getBasicBlocks()) {
                     for (Instruction instruction : block) {
@@ -67,12 +30,6 @@ public final class CallRedirection implements ClassHolderTransformer {
                 }
             }
         }
-    }
-
-    private static boolean isAppendOfAFraction(MethodHolder method) {
-        return Stream.of(double.class, float.class)
-                .map(number -> new MethodReference(StringBuilder.class, "append", number, StringBuilder.class))
-                .anyMatch(method.getReference()::equals);
     }
 
     private static void redirect(InvokeInstruction call) {

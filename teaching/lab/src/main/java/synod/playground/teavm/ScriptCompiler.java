@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.teavm.backend.javascript.JSModuleType;
-import org.teavm.backend.javascript.codegen.MinifyingAliasProvider;
 import org.teavm.tooling.ConsoleTeaVMToolLog;
 import org.teavm.tooling.TeaVMProblemRenderer;
 import org.teavm.tooling.TeaVMTargetType;
@@ -39,7 +38,6 @@ public final class ScriptCompiler {
         if (!Files.exists(stamp) || !Files.readString(stamp).equals(inputs)) {
             Files.deleteIfExists(stamp);
             compile(classPath, script);
-            Files.writeString(script, MinifyingAliasProvider.finish(Files.readString(script)));
             Files.writeString(stamp, inputs);
         }
         return script;

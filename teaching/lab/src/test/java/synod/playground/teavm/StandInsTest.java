@@ -15,7 +15,7 @@ import org.teavm.classlib.java.util.THexFormat;
 import org.teavm.classlib.java.util.TSplittableRandom;
 import org.teavm.classlib.java.util.zip.TCRC32C;
 
-/** Compares the replacements for the browser with the JDK. Regular expressions need a browser: see {@code PlaygroundIT}. */
+/** Compares the replacements for the browser with the JDK. */
 class StandInsTest {
     private final SplittableRandom random = new SplittableRandom(1);
 

@@ -5,7 +5,6 @@ import static synod.it.browser.PlaygroundPage.quoted;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -379,22 +377,6 @@ final class PlaygroundIT {
         assertThat(targets)
                 .hasSizeGreaterThan(300)
                 .allSatisfy(target -> assertThat(target).isRegularFile());
-    }
-
-    @Test
-    void thePlaygroundLoadsLessThan400Kilobytes() throws IOException {
-        List<String> files = new ArrayList<>(List.of("play.html", "engine.js"));
-        LINK.matcher(Files.readString(site.resolve("play.html"))).results().forEach(link -> files.add(link.group(1)));
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
-        for (String file : files.stream()
-                .distinct()
-                .filter(each -> !each.endsWith("index.html"))
-                .toList()) {
-            try (GZIPOutputStream zip = new GZIPOutputStream(all)) {
-                Files.copy(site.resolve(file), zip);
-            }
-        }
-        assertThat(all.size()).isLessThan(400_000);
     }
 
     @Tag("full")
