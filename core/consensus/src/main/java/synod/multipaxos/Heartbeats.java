@@ -70,6 +70,9 @@ final class Heartbeats {
     private boolean isReleased;
     private long dueAt;
 
+    private long tickedAt;
+    private long resumedAt;
+
     Heartbeats(MembershipIndex members, PaxosSettings settings, Acceptor acceptor, Ballot ballot, long now) {
         this.members = members;
         this.settings = settings;
@@ -84,6 +87,8 @@ final class Heartbeats {
         this.membershipSlots = new long[members.voters().size()];
         this.confirmedSentAt = now;
         this.dueAt = now;
+        this.tickedAt = now;
+        this.resumedAt = now;
     }
 
     long dueAt() {
@@ -209,7 +214,7 @@ final class Heartbeats {
     }
 
     /** Returns true if an accept quorum has followed this leader after {@code time}. This node always does. */
-    boolean isFollowedSince(long time) {
+    private boolean isFollowedSince(long time) {
         long set = members.bit(members.self());
         for (int i = 0; i < followedAt.length; i++) {
             set |= followedAt[i] > time ? 1L << i : 0;
@@ -336,5 +341,20 @@ final class Heartbeats {
     @Override
     public String toString() {
         return "round " + round + ", answered " + Arrays.toString(ackedRound);
+    }
+
+    /** Notes that this node runs. */
+    void onTick(long now) {
+        if (now - tickedAt >= settings.electionTimeoutNanos()) {
+            // This node was paused. The answers of that time are about to arrive.
+            resumedAt = now;
+        }
+        tickedAt = now;
+    }
+
+    /** Returns true if no quorum has followed for too long, while this node was running. */
+    boolean isQuorumLost(long now) {
+        long silentSince = now - settings.quorumTimeoutNanos();
+        return resumedAt <= silentSince && !isFollowedSince(silentSince);
     }
 }

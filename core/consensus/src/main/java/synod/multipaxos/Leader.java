@@ -17,8 +17,8 @@ import synod.paxos.Ballot;
  * proposals, sends heartbeats, and transfers the leadership.
  */
 final class Leader {
-    /** A healthy disk is at least this many times faster than a slow link. */
-    private static final int DISK_SPEEDUP = 16;
+    /** A wish to hand over to a voter, which ends at a time. */
+    private record Transfer(NodeId successor, long until) {}
 
     private final MembershipIndex members;
     private final PaxosSettings settings;
@@ -29,6 +29,7 @@ final class Leader {
     private final ProposalWindow window;
     private final ProposalSender sender;
     private final FollowerPace pace;
+    private final LeaderDisk disk;
     private final Ballot ballot;
 
     /** The inherited values and the first own one that wait for room in the window, in the order of their slots. */
@@ -53,26 +54,11 @@ final class Leader {
     /** Time to send the watermark alone, unless a proposal carries it earlier. */
     private long watermarkAt = Long.MAX_VALUE;
 
-    private long repeatAt = Long.MAX_VALUE;
-
-    /** Every slot up to this one is durable on this node. */
-    private long ownDurable;
-
-    private long tickedAt;
-    private long resumedAt;
-
     /** Generation of each voter in its last vote, by index. */
     private final long[] generations;
 
-    /** Time at which this node's own disk last completed a write, or got a write after a pause. */
-    private long ownWaitingSince;
-
-    /** Size of the values that this node's disk got since it last had nothing to write. */
-    private long ownWaitingBytes;
-
-    private boolean isHandingOver;
-    private @Nullable NodeId successor;
-    private long handOverUntil;
+    /** Null unless this node waits to hand over. */
+    private @Nullable Transfer transfer;
 
     Leader(
             MembershipIndex members,
@@ -99,10 +85,7 @@ final class Leader {
         this.sender = new ProposalSender(members, settings, acceptor, learner, window, ballot);
         this.pace = new FollowerPace(settings, members.voters().size(), window.next());
         this.generations = new long[members.voters().size()];
-        this.ownDurable = learner.chosenUpTo();
-        this.ownWaitingSince = now;
-        this.tickedAt = now;
-        this.resumedAt = now;
+        this.disk = new LeaderDisk(settings, learner.chosenUpTo(), now);
         this.membershipSlot = members.slot();
         MembershipRule.ONE_MEMBERSHIP_PER_SLOT.require(learner.chosenUpTo() >= membershipSlot, membershipSlot);
         MembershipRule.HIGHER_BALLOT.require(ballot.isAbove(members.ballot()), membershipSlot);
@@ -123,7 +106,7 @@ final class Leader {
 
     boolean hasRoom() {
         return isEstablished
-                && !isHandingOver
+                && transfer == null
                 && !isMembershipProposed
                 && !learner.memory().isFull()
                 && pace.hasRoom()
@@ -132,8 +115,8 @@ final class Leader {
     }
 
     long deadline() {
-        long due = Math.min(heartbeats.dueAt(), Math.min(watermarkAt, window.isEmpty() ? Long.MAX_VALUE : repeatAt));
-        return isHandingOver ? Math.min(due, handOverUntil) : due;
+        long due = Math.min(heartbeats.dueAt(), Math.min(watermarkAt, sender.repeatAt()));
+        return transfer == null ? due : Math.min(due, transfer.until());
     }
 
     // ---- proposing
@@ -157,7 +140,7 @@ final class Leader {
         // The heartbeat goes first, so that it does not wait behind large values.
         heartbeats.beat(now, learner.chosenUpTo(), out);
         proposeInherited(now, out);
-        repeatAt = now + settings.retransmitNanos();
+        sender.planRepeat(now);
     }
 
     /** Proposes inherited values while the window has room for their bytes. */
@@ -191,7 +174,7 @@ final class Leader {
             throw LogRule.WINDOW_BOUNDED.broken("would propose with " + window.size() + " slots open");
         }
         if (window.isEmpty()) {
-            repeatAt = now + settings.retransmitNanos();
+            sender.planRepeat(now);
         }
         long slot = accept(now, value, out);
         pace.onProposed(now, slot, value);
@@ -286,11 +269,7 @@ final class Leader {
     }
 
     private long accept(long now, Value value, Effects<Message, Record, Value> out) {
-        if (window.next() - 1 == ownDurable) {
-            ownWaitingSince = now;
-            ownWaitingBytes = 0;
-        }
-        ownWaitingBytes += value.weight();
+        disk.onWrite(now, window.next(), value.weight());
         long slot = window.open(value.weight(), now);
         acceptor.accept(ballot, slot, value, out);
         return slot;
@@ -314,9 +293,7 @@ final class Leader {
         heartbeats.onHeard(now, from);
         heartbeats.onFollowed(now, from);
         if (from.equals(members.self())) {
-            ownDurable = Math.max(ownDurable, accepted.lastSlot());
-            ownWaitingSince = now;
-            ownWaitingBytes = Math.min(ownWaitingBytes, window.weight());
+            disk.onDurable(now, accepted.lastSlot(), window.weight());
         }
         generations[index] = from.equals(members.self())
                 ? Long.MAX_VALUE
@@ -346,7 +323,7 @@ final class Leader {
             heartbeats.beat(now, learner.chosenUpTo(), out);
         }
         if (window.isEmpty()) {
-            if (isHandingOver) {
+            if (transfer != null) {
                 heartbeats.beat(now, learner.chosenUpTo(), out);
             } else if (!members.others().isEmpty()) {
                 // The next tick sends it. A proposal in the same batch of events carries it earlier.
@@ -446,7 +423,7 @@ final class Leader {
 
     /** Notes a time in which this node did not run, and so could not hear its peers or its disk. */
     void onPause(long nanos) {
-        ownWaitingSince += nanos;
+        disk.onPause(nanos);
         heartbeats.onPause(nanos);
         pace.onPause(nanos);
     }
@@ -454,28 +431,22 @@ final class Leader {
     /** Does what is due. Returns the reason to stop leading, or null. */
     @Nullable
     StepDownReason onTick(long now, Effects<Message, Record, Value> out) {
-        if (now - tickedAt >= settings.electionTimeoutNanos()) {
-            // This node was paused. The answers of that time are about to arrive.
-            resumedAt = now;
-        }
-        tickedAt = now;
         pace.onTick(now);
-        long silentSince = now - settings.quorumTimeoutNanos();
-        if (resumedAt <= silentSince && !heartbeats.isFollowedSince(silentSince)) {
+        heartbeats.onTick(now);
+        if (heartbeats.isQuorumLost(now)) {
             return StepDownReason.QUORUM_LOST;
         }
         // If slots are chosen only with this node's disk, another leader would have to wait for it too.
-        long diskNanos = settings.electionTimeoutNanos() + settings.transferNanos(ownWaitingBytes / DISK_SPEEDUP);
-        if (learner.chosenUpTo() > ownDurable && now - ownWaitingSince >= diskNanos) {
+        if (disk.isStalled(now, learner.chosenUpTo())) {
             NodeId best = bestSuccessor(now);
             if (best != null) {
                 handOver(best, out);
             }
             return StepDownReason.DISK_STALLED;
         }
-        if (isHandingOver && now >= handOverUntil) {
-            isHandingOver = false;
-            out.note(new ConsensusNote.TransferFailed(successor));
+        if (transfer != null && now >= transfer.until()) {
+            out.note(new ConsensusNote.TransferFailed(transfer.successor()));
+            transfer = null;
         }
         if (now >= heartbeats.dueAt()) {
             heartbeats.beat(now, learner.chosenUpTo(), out);
@@ -488,8 +459,8 @@ final class Leader {
                 out.sendAhead(peer, new Message.Chosen(ballot, learner.chosenUpTo()));
             }
         }
-        if (!window.isEmpty() && now >= repeatAt) {
-            repeatAt = now + settings.retransmitNanos();
+        if (now >= sender.repeatAt()) {
+            sender.planRepeat(now);
             for (NodeId voter : members.otherVoters()) {
                 sender.repeat(now, voter, heartbeats.answeredSentAt(voter), out);
             }
@@ -528,18 +499,15 @@ final class Leader {
             out.note(new ConsensusNote.TransferFailed(to));
             return;
         }
-        isHandingOver = true;
-        successor = chosen;
-        handOverUntil = now + 4 * settings.electionTimeoutNanos();
+        transfer = new Transfer(chosen, now + 4 * settings.electionTimeoutNanos());
         heartbeats.beat(now, learner.chosenUpTo(), out);
     }
 
     /** Returns the voter to hand over to now, or null. */
     @Nullable
     NodeId readySuccessor() {
-        NodeId to = successor;
-        boolean isReady =
-                isHandingOver && to != null && window.isEmpty() && heartbeats.progressOf(to) >= learner.chosenUpTo();
+        NodeId to = transfer == null ? null : transfer.successor();
+        boolean isReady = to != null && window.isEmpty() && heartbeats.progressOf(to) >= learner.chosenUpTo();
         return isReady ? to : null;
     }
 

@@ -22,6 +22,8 @@ final class ProposalSender {
     /** Time of the last repetition to each voter, by index. */
     private final long[] repeatedAt;
 
+    private long repeatAt = Long.MAX_VALUE;
+
     ProposalSender(
             MembershipIndex members,
             PaxosSettings settings,
@@ -131,5 +133,15 @@ final class ProposalSender {
                 slot++;
             }
         }
+    }
+
+    /** Returns the time to repeat unanswered proposals; {@link Long#MAX_VALUE} if there are none. */
+    long repeatAt() {
+        return window.isEmpty() ? Long.MAX_VALUE : repeatAt;
+    }
+
+    /** Starts the wait before the next repetition. */
+    void planRepeat(long now) {
+        repeatAt = now + settings.retransmitNanos();
     }
 }

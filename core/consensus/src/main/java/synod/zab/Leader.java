@@ -34,19 +34,12 @@ final class Leader {
     /** The last proposal that each follower, and this server, has acknowledged. */
     private final Map<NodeId, Long> acknowledged = new TreeMap<>();
 
-    /** Epoch and end of the own history at the start. No voter of the quorum may have a newer history. */
-    private final long firstEpoch;
-
-    private final long firstZxid;
+    private final EpochDiscovery discovery;
 
     /** Epoch of this leadership. It is a candidate until a quorum has connected. */
     private long epoch;
 
-    private final Set<NodeId> connected = new TreeSet<>();
-    private final Set<NodeId> promised = new TreeSet<>();
     private final Set<NodeId> synced = new TreeSet<>();
-    private boolean isEpochFixed;
-    private boolean isDiscovered;
     private boolean isEstablished;
     private long committed;
 
@@ -64,10 +57,9 @@ final class Leader {
         this.epochs = epochs;
         this.history = history;
 
-        this.firstEpoch = epochs.current();
-        this.firstZxid = history.last();
+        this.discovery = new EpochDiscovery(epochs.current(), history.last());
         this.epoch = epochs.accepted() + 1;
-        this.connected.add(self);
+        discovery.connected.add(self);
         this.quorumDeadline = now + settings.initNanos();
         this.nextTick = now + settings.tickNanos() / 2;
     }
@@ -164,7 +156,7 @@ final class Leader {
         }
         link.deadline = now + settings.initNanos() + settings.syncNanos();
         links.put(from, link);
-        if (isEpochFixed
+        if (discovery.isEpochFixed
                 && message.acceptedEpoch() > epoch
                 && members.active().membership().contains(from)) {
             // A failed leader has given that epoch to this member, which could otherwise never join again.
@@ -172,13 +164,13 @@ final class Leader {
             failure = from + " has promised a higher epoch";
             return;
         }
-        if (isEpochFixed) {
+        if (discovery.isEpochFixed) {
             out.send(from, new Message.LeaderInfo(link.connection, epoch));
             return;
         }
         epoch = Math.max(epoch, message.acceptedEpoch() + 1);
         if (!link.isObserver) {
-            connected.add(from);
+            discovery.connected.add(from);
         }
         checkConnected(now, out);
     }
@@ -194,13 +186,13 @@ final class Leader {
     }
 
     private void checkConnected(long now, Effects<Message, Record, Transaction> out) {
-        if (!members.isQuorum(connected::contains)) {
+        if (!members.isQuorum(discovery.connected::contains)) {
             return;
         }
-        isEpochFixed = true;
+        discovery.isEpochFixed = true;
         quorumDeadline = now + settings.initNanos();
         epochs.accept(epoch, out);
-        promised.add(self);
+        discovery.promised.add(self);
         links.forEach((learner, link) -> out.send(learner, new Message.LeaderInfo(link.connection, epoch)));
         checkPromised(now, out);
     }
@@ -210,7 +202,7 @@ final class Leader {
         if (link == null) {
             return;
         }
-        if (!isEpochFixed || link.phase != LearnerLink.Phase.CONNECTED) {
+        if (!discovery.isEpochFixed || link.phase != LearnerLink.Phase.CONNECTED) {
             reject(from, link, message + " in phase " + link.phase, out);
             return;
         }
@@ -221,30 +213,29 @@ final class Leader {
         }
         link.phase = LearnerLink.Phase.PROMISED;
         link.peerZxid = message.zxid();
-        if (isDiscovered) {
+        if (discovery.isComplete) {
             synchronize(now, from, link, out);
             return;
         }
         if (message.currentEpoch() == Message.EpochAck.ALREADY_PROMISED) {
             return;
         }
-        boolean isNewer = message.currentEpoch() > firstEpoch
-                || (message.currentEpoch() == firstEpoch && message.zxid() > firstZxid);
+        boolean isNewer = discovery.isNewer(message.currentEpoch(), message.zxid());
         if (isNewer && members.active().mayLead(from)) {
             failure = from + " has a newer history";
             return;
         }
         if (message.zxid() != Zxid.UNKNOWN && !link.isObserver) {
-            promised.add(from);
+            discovery.promised.add(from);
             checkPromised(now, out);
         }
     }
 
     private void checkPromised(long now, Effects<Message, Record, Transaction> out) {
-        if (!members.isQuorum(promised::contains)) {
+        if (!members.isQuorum(discovery.promised::contains)) {
             return;
         }
-        isDiscovered = true;
+        discovery.isComplete = true;
         quorumDeadline = now + settings.initNanos();
         committed = history.last();
         if (members.newest().version() == 0) {
@@ -297,7 +288,7 @@ final class Leader {
     void onAck(long now, NodeId from, Message.Ack message, Effects<Message, Record, Transaction> out) {
         long zxid = message.zxid();
         if (from.equals(self)) {
-            if (Zxid.epoch(zxid) == epoch && isDiscovered) {
+            if (Zxid.epoch(zxid) == epoch && discovery.isComplete) {
                 count(zxid, self, out);
             }
             return;

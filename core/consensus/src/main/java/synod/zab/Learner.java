@@ -24,13 +24,19 @@ final class Learner {
         SERVING
     }
 
+    /**
+     * The result of the election that starts this role.
+     *
+     * @param asksForSnapshot true if the last synchronization has failed because this server needs a snapshot
+     */
+    record Assignment(NodeId leader, boolean isObserver, boolean asksForSnapshot) {}
+
     private final NodeId leader;
-    private final boolean isObserver;
+    private final Assignment assignment;
     private final MemberVersions members;
     private final ZabSettings settings;
     private final Epochs epochs;
     private final ZabHistory history;
-    private final boolean asksForSnapshot;
 
     private Phase phase = Phase.WAITING_TO_CONNECT;
     private long connection;
@@ -59,28 +65,22 @@ final class Learner {
     private @Nullable String failure;
     private @Nullable NodeId successor;
 
-    /**
-     * @param connection number of the previous connection of this server
-     * @param asksForSnapshot true if the last synchronization has failed because this server needs a snapshot
-     */
+    /** @param connection number of the previous connection of this server */
     Learner(
             long now,
-            NodeId leader,
-            boolean isObserver,
+            Assignment assignment,
             MemberVersions members,
             ZabSettings settings,
             Epochs epochs,
             ZabHistory history,
-            long connection,
-            boolean asksForSnapshot) {
-        this.leader = leader;
-        this.isObserver = isObserver;
+            long connection) {
+        this.leader = assignment.leader();
+        this.assignment = assignment;
         this.members = members;
         this.settings = settings;
         this.epochs = epochs;
         this.history = history;
         this.connection = connection;
-        this.asksForSnapshot = asksForSnapshot;
         this.deadline = now;
     }
 
@@ -130,7 +130,7 @@ final class Learner {
                     new Message.LearnerInfo(
                             connection,
                             epochs.accepted(),
-                            isObserver,
+                            assignment.isObserver(),
                             members.active().version()));
         } else {
             fail("the leader sends nothing", out);
@@ -166,7 +166,7 @@ final class Learner {
         }
         phase = Phase.PROMISED;
         deadline = now + settings.initNanos();
-        if (asksForSnapshot) {
+        if (assignment.asksForSnapshot()) {
             // The leader must not count this answer, because it hides the transactions of this server.
             out.send(leader, new Message.EpochAck(connection, Message.EpochAck.ALREADY_PROMISED, Zxid.UNKNOWN));
             return;
@@ -271,7 +271,7 @@ final class Learner {
         for (Transaction transaction : pending) {
             if (transaction.zxid() > history.last()) {
                 log(transaction, out);
-            } else if (!isObserver) {
+            } else if (!assignment.isObserver()) {
                 out.send(leader, new Message.Ack(connection, transaction.zxid()));
             }
             // New members must be durable before the answer to a later proposal.
@@ -293,7 +293,7 @@ final class Learner {
         }
         if (successor != null || !members.active().mayLead(leader)) {
             fail("the new members have another leader", out);
-        } else if (members.isObserver(self) != isObserver) {
+        } else if (members.isObserver(self) != assignment.isObserver()) {
             successor = leader;
             fail("this server has a new role", out);
         }
@@ -361,7 +361,7 @@ final class Learner {
 
     private void log(Transaction transaction, Effects<Message, Record, Transaction> out) {
         history.append(transaction, out);
-        if (!isObserver) {
+        if (!assignment.isObserver()) {
             out.send(leader, new Message.Ack(connection, transaction.zxid()));
         }
     }

@@ -244,14 +244,12 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
                 boolean isObserver = election.state() == ServerState.OBSERVING;
                 learner = new Learner(
                         now,
-                        election.leader(),
-                        isObserver,
+                        new Learner.Assignment(election.leader(), isObserver, needsSnapshot),
                         members,
                         settings,
                         epochs,
                         history,
-                        connection,
-                        needsSnapshot);
+                        connection);
                 learner.onTick(now, out);
             }
         }

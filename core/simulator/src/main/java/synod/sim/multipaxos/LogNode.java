@@ -38,23 +38,31 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         static final State EMPTY = new State(0, 0, null);
     }
 
-    /** A disk that was taken out of this machine. */
-    private record SpareDisk(int number, List<Record> journal, State snapshot, boolean isBlank, Damage damage) {}
+    /** The content of a disk. */
+    private static final class Disk {
+        final int number;
+        final List<Record> journal = new ArrayList<>();
+        State snapshot = State.EMPTY;
+        boolean isBlank = true;
+        Damage damage = Damage.NONE;
+
+        Disk(int number) {
+            this.number = number;
+        }
+    }
 
     private final PaxosSettings settings;
     private final int snapshotSlots;
     private final ReadChecker reads;
 
     // On disk.
-    private final List<Record> journal = new ArrayList<>();
-    private State snapshot = State.EMPTY;
-    private boolean isBlank = true;
+    private Disk disk = new Disk(0);
     private boolean mayBeDamaged;
     private boolean wasDamaged;
-    private Damage damage = Damage.NONE;
-    private int diskNumber;
     private int lastDiskNumber;
-    private @Nullable SpareDisk spare;
+
+    /** A disk that was taken out of this machine. */
+    private @Nullable Disk spare;
 
     /** True if the core has refused the disk. The operator then starts it with an empty one. */
     private boolean isDiskRefused;
@@ -100,7 +108,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
 
     /** Returns a number that is different for each disk of this machine. */
     int diskNumber() {
-        return diskNumber;
+        return disk.number;
     }
 
     boolean isLeaseValid() {
@@ -111,8 +119,8 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
 
     @Override
     void restore() {
-        VoteLedger.Restored found = new VoteLedger.Restored(snapshot.slot);
-        for (Record entry : journal) {
+        VoteLedger.Restored found = new VoteLedger.Restored(disk.snapshot.slot);
+        for (Record entry : disk.journal) {
             switch (entry.kind()) {
                 case PROMISED -> found.promised(((Record.Promised) entry).ballot());
                 case ACCEPTED -> {
@@ -130,14 +138,14 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
         }
         cluster.ledger().restored(number, found, wasDamaged);
         wasDamaged = false;
-        state = snapshot;
+        state = disk.snapshot;
         Restored restored = new Restored(
-                cluster.configuredMembership(this, isBlank),
-                snapshot.slot,
-                snapshot.membership,
-                recordsAfter(snapshot.slot),
-                damage,
-                isBlank,
+                cluster.configuredMembership(this, disk.isBlank),
+                disk.snapshot.slot,
+                disk.snapshot.membership,
+                recordsAfter(disk.snapshot.slot),
+                disk.damage,
+                disk.isBlank,
                 cluster.coin(this));
         core = MultiPaxos.restore(id, settings, restored, nowNanos());
         persisted = 0;
@@ -148,7 +156,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
 
     private List<Record> recordsAfter(long snapshotSlot) {
         List<Record> recordsAfter = new ArrayList<>();
-        for (Record entry : journal) {
+        for (Record entry : disk.journal) {
             if (!(entry instanceof Record.Accepted accepted) || accepted.slot() > snapshotSlot) {
                 recordsAfter.add(entry);
             }
@@ -174,8 +182,8 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     }
 
     private void store(Record entry) {
-        isBlank = false;
-        journal.add(entry);
+        disk.isBlank = false;
+        disk.journal.add(entry);
         VoteLedger ledger = cluster.ledger();
         switch (entry.kind()) {
             case PROMISED -> ledger.promised(number, ((Record.Promised) entry).ballot());
@@ -205,7 +213,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     @Override
     void end(long now) {
         flush();
-        boolean isDue = state.slot - snapshot.slot >= snapshotSlots && !isSaving && !isFetching;
+        boolean isDue = state.slot - disk.snapshot.slot >= snapshotSlots && !isSaving && !isFetching;
         if (isDue) {
             save();
         }
@@ -453,10 +461,10 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     private void install(State newer) {
         cluster.ledger().snapshot(number, newer.slot);
         cluster.memberships().onStored(this, newer.slot);
-        snapshot = newer;
+        disk.snapshot = newer;
         List<Record> recordsAfter = recordsAfter(newer.slot);
-        journal.clear();
-        journal.addAll(recordsAfter);
+        disk.journal.clear();
+        disk.journal.addAll(recordsAfter);
     }
 
     /** Fetches the snapshot of another node, and restarts with it. */
@@ -469,13 +477,13 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             isFetching = false;
             LogNode other = (LogNode) cluster.nodes().get(from.value() - 1);
             boolean isReachable = other.isUp() && !cluster.network().isCut(from.value(), number);
-            if (isReachable && other.snapshot.slot > state.slot) {
-                cluster.note(this, "has fetched a snapshot of slot " + other.snapshot.slot);
+            if (isReachable && other.disk.snapshot.slot > state.slot) {
+                cluster.note(this, "has fetched a snapshot of slot " + other.disk.snapshot.slot);
                 for (Record entry : unsynced) {
                     store(entry);
                 }
                 unsynced.clear();
-                install(other.snapshot);
+                install(other.disk.snapshot);
                 cluster.restart(this);
             }
         });
@@ -495,47 +503,39 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     @Override
     @Nullable
     String damage() {
-        if (journal.isEmpty()) {
+        if (disk.journal.isEmpty()) {
             return null;
         }
         wasDamaged = true;
-        int place = cluster.diskRandom().nextInt(journal.size());
-        Record entry = journal.get(place);
+        int place = cluster.diskRandom().nextInt(disk.journal.size());
+        Record entry = disk.journal.get(place);
         if (entry instanceof Record.Accepted accepted && cluster.diskRandom().nextBoolean()) {
-            journal.set(place, new Record.Accepted(accepted.ballot(), accepted.slot(), Value.DAMAGED));
-            damage = damage == Damage.NONE ? Damage.VALUES : damage;
+            disk.journal.set(place, new Record.Accepted(accepted.ballot(), accepted.slot(), Value.DAMAGED));
+            disk.damage = disk.damage == Damage.NONE ? Damage.VALUES : disk.damage;
             return "the value of slot " + accepted.slot();
         }
-        journal.remove(place);
-        damage = Damage.RECORDS;
+        disk.journal.remove(place);
+        disk.damage = Damage.RECORDS;
         return entry.toString();
     }
 
     /** Takes the disk out. A machine with a bad disk may get its previous disk back instead of an empty one. */
     @Override
     void loseDisk() {
-        SpareDisk previous = spare;
-        spare = new SpareDisk(diskNumber, List.copyOf(journal), snapshot, isBlank, damage);
+        Disk previous = spare;
+        spare = disk;
         eraseDisk();
         if (previous != null
                 && mayBeDamaged
                 && cluster.changesMembership()
                 && cluster.diskRandom().nextBoolean()) {
             cluster.note(this, "gets its previous disk back");
-            diskNumber = previous.number;
-            journal.addAll(previous.journal);
-            snapshot = previous.snapshot;
-            isBlank = previous.isBlank;
-            damage = previous.damage;
+            disk = previous;
         }
     }
 
     private void eraseDisk() {
-        diskNumber = ++lastDiskNumber;
-        journal.clear();
-        snapshot = State.EMPTY;
-        isBlank = true;
-        damage = Damage.NONE;
+        disk = new Disk(++lastDiskNumber);
         wasDamaged = true;
     }
 }

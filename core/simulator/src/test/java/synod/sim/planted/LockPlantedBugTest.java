@@ -100,8 +100,8 @@ final class LockPlantedBugTest {
                 PlantedBug.of(
                         "a client counts the waiting time twice",
                         MASTER,
-                        "lease.untilNanos - lease.arrivedNanos",
-                        "lease.untilNanos + askedNanos - 2 * lease.arrivedNanos"),
+                        "lease.untilNanos - lease.keepAlive.arrivedNanos",
+                        "lease.untilNanos + askedNanos - 2 * lease.keepAlive.arrivedNanos"),
                 PlantedBug.of(
                                 "a new holder has the generation of the former one",
                                 "NodeLock",

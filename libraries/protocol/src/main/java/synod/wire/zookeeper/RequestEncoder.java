@@ -118,21 +118,9 @@ public final class RequestEncoder {
                 out.writeSized(((ClientRequest.Sasl) request).token());
             }
             case SET_WATCHES -> setWatches(out, (ClientRequest.SetWatches) request);
-            case ADD_WATCH -> {
-                ClientRequest.AddWatch add = (ClientRequest.AddWatch) request;
-                out.writeInt(OpCode.ADD_WATCH);
-                pathAndNumber(out, add.path(), add.recursive() ? 1 : 0);
-            }
-            case CHECK_WATCHES -> {
-                ClientRequest.CheckWatches check = (ClientRequest.CheckWatches) request;
-                out.writeInt(OpCode.CHECK_WATCHES);
-                pathAndNumber(out, check.path(), check.watchKind().code());
-            }
-            case REMOVE_WATCHES -> {
-                ClientRequest.RemoveWatches remove = (ClientRequest.RemoveWatches) request;
-                out.writeInt(OpCode.REMOVE_WATCHES);
-                pathAndNumber(out, remove.path(), remove.watchKind().code());
-            }
+            case ADD_WATCH -> addWatch(out, (ClientRequest.AddWatch) request);
+            case CHECK_WATCHES -> checkWatches(out, (ClientRequest.CheckWatches) request);
+            case REMOVE_WATCHES -> removeWatches(out, (ClientRequest.RemoveWatches) request);
             case RECONFIG -> reconfig(out, (ClientRequest.Reconfig) request);
             case SERVICE_CALL -> {
                 out.writeInt(OpCode.SERVICE_CALL);
@@ -141,6 +129,21 @@ public final class RequestEncoder {
             }
             case REFUSED, UNKNOWN -> throw neverSent(request);
         }
+    }
+
+    private static void addWatch(ByteWriter out, ClientRequest.AddWatch add) {
+        out.writeInt(OpCode.ADD_WATCH);
+        pathAndNumber(out, add.path(), add.recursive() ? 1 : 0);
+    }
+
+    private static void checkWatches(ByteWriter out, ClientRequest.CheckWatches check) {
+        out.writeInt(OpCode.CHECK_WATCHES);
+        pathAndNumber(out, check.path(), check.watchKind().code());
+    }
+
+    private static void removeWatches(ByteWriter out, ClientRequest.RemoveWatches remove) {
+        out.writeInt(OpCode.REMOVE_WATCHES);
+        pathAndNumber(out, remove.path(), remove.watchKind().code());
     }
 
     private static void setWatches(ByteWriter out, ClientRequest.SetWatches set) {

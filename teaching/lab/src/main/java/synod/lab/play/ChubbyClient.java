@@ -32,6 +32,15 @@ final class ChubbyClient implements ChubbyProcess {
     private static final long ELECTION_NANOS = 600 * MILLISECOND;
     private static final long NEVER = Long.MAX_VALUE;
 
+    /** The session as the client knows it. */
+    private static final class Session {
+        long id;
+        long epoch;
+        long lastEvent;
+        long leaseEnd;
+    }
+
+    private final Session session = new Session();
     private final String name;
     private final List<NodeId> servers;
     private final LongSupplier numbers;
@@ -40,10 +49,6 @@ final class ChubbyClient implements ChubbyProcess {
     private String state = "new";
     private int server;
     private long now;
-    private long session;
-    private long epoch;
-    private long lastEvent;
-    private long leaseEnd;
     private long instance;
     private long handle = 1;
     private @Nullable Sequencer held;
@@ -73,7 +78,7 @@ final class ChubbyClient implements ChubbyProcess {
 
     /** Returns true if the client can rely on the lock at this time. */
     boolean holds(long time) {
-        return held != null && time < leaseEnd;
+        return held != null && time < session.leaseEnd;
     }
 
     @Override
@@ -88,7 +93,7 @@ final class ChubbyClient implements ChubbyProcess {
             }
             return;
         }
-        if (state.equals("safe") && now >= leaseEnd) {
+        if (state.equals("safe") && now >= session.leaseEnd) {
             become("jeopardy");
         }
         if (input.message() instanceof ChubbyMessage.Action action) {
@@ -124,9 +129,9 @@ final class ChubbyClient implements ChubbyProcess {
     }
 
     private void proceed() {
-        if (keepAlive == 0 && !state.equals("expired") && (session != 0 || !actions.isEmpty())) {
+        if (keepAlive == 0 && !state.equals("expired") && (session.id != 0 || !actions.isEmpty())) {
             keepAliveSent = now;
-            keepAlive = session == 0
+            keepAlive = session.id == 0
                     ? send(
                             "OpenSession",
                             "",
@@ -134,9 +139,9 @@ final class ChubbyClient implements ChubbyProcess {
                             LockRequest.openSession(LockSession.MIN_LEASE_MILLIS, Paths.of(name)))
                     : send(
                             "KeepAlive",
-                            lastEvent == 0 ? "" : "seen " + lastEvent,
+                            session.lastEvent == 0 ? "" : "seen " + session.lastEvent,
                             LockOperation.KEEP_ALIVE,
-                            LockRequest.keepAlive(lastEvent, List.of(), null, !state.equals("safe")));
+                            LockRequest.keepAlive(session.lastEvent, List.of(), null, !state.equals("safe")));
         }
         while (call == 0 && state.equals("safe") && !actions.isEmpty()) {
             hasNewEvent = false;
@@ -152,7 +157,9 @@ final class ChubbyClient implements ChubbyProcess {
         if (instance == 0) {
             return action.verb().equals("create")
                     ? command(
-                            "Create", "", new LockCommand.Create(session, PATH, false, false, Paths.of("empty"), null))
+                            "Create",
+                            "",
+                            new LockCommand.Create(session.id, PATH, false, false, Paths.of("empty"), null))
                     : send("Open", "", LockOperation.READ, LockRequest.read(PATH, 0));
         }
         return switch (action.verb()) {
@@ -162,18 +169,18 @@ final class ChubbyClient implements ChubbyProcess {
                         "",
                         LockOperation.ACQUIRE,
                         LockRequest.acquire(
-                                new LockCommand.Acquire(session, handle, instance, Mode.EXCLUSIVE, true, 0, false),
+                                new LockCommand.Acquire(session.id, handle, instance, Mode.EXCLUSIVE, true, 0, false),
                                 LockRequest.NO_LIMIT));
             case "release" -> {
                 held = null;
-                yield command("Release", "", new LockCommand.Release(session, handle, instance));
+                yield command("Release", "", new LockCommand.Release(session.id, handle, instance));
             }
             case "write" ->
                 command(
                         "SetContent",
                         action.argument(),
                         new LockCommand.SetContent(
-                                session, instance, Paths.of(action.argument()), LockCommand.ANY_GENERATION));
+                                session.id, instance, Paths.of(action.argument()), LockCommand.ANY_GENERATION));
             case "read" -> {
                 if (cached == null) {
                     yield send("Read", "", LockOperation.READ, LockRequest.read(PATH, LockRequest.CACHE));
@@ -195,7 +202,7 @@ final class ChubbyClient implements ChubbyProcess {
         out.send(
                 servers.get(server),
                 new ChubbyMessage.Frame(
-                        kind, detail, new LockRequest(operation, session, 0, epoch, fields).encode(number)));
+                        kind, detail, new LockRequest(operation, session.id, 0, session.epoch, fields).encode(number)));
         return number;
     }
 
@@ -224,8 +231,8 @@ final class ChubbyClient implements ChubbyProcess {
             case NOT_MASTER -> tryNextServer(RETRY_NANOS);
             case TAKING_OVER, WAITING -> retryAt = now + RETRY_NANOS;
             case OTHER_LEADERSHIP -> {
-                lastEvent = reply.epoch() > epoch ? 0 : lastEvent;
-                epoch = Math.max(epoch, reply.epoch());
+                session.lastEvent = reply.epoch() > session.epoch ? 0 : session.lastEvent;
+                session.epoch = Math.max(session.epoch, reply.epoch());
             }
             case NO_SESSION -> {
                 held = null;
@@ -239,20 +246,20 @@ final class ChubbyClient implements ChubbyProcess {
     }
 
     private void onLease(LockReply reply) throws MalformedBytesException {
-        if (session == 0) {
-            session = reply.value();
-            epoch = reply.epoch();
-            leaseEnd = keepAliveSent + LEASE_NANOS;
+        if (session.id == 0) {
+            session.id = reply.value();
+            session.epoch = reply.epoch();
+            session.leaseEnd = keepAliveSent + LEASE_NANOS;
         } else {
-            leaseEnd = Math.max(leaseEnd, keepAliveSent + reply.value());
+            session.leaseEnd = Math.max(session.leaseEnd, keepAliveSent + reply.value());
             for (LockReply.Event event : reply.readEvents()) {
-                lastEvent = event.number();
+                session.lastEvent = event.number();
                 hasNewEvent = true;
                 cached = null;
                 out.deliver(0, "empties cache");
             }
         }
-        if (now < leaseEnd && !state.equals("expired")) {
+        if (now < session.leaseEnd && !state.equals("expired")) {
             become("safe");
         }
     }
@@ -284,7 +291,8 @@ final class ChubbyClient implements ChubbyProcess {
         return Math.min(
                 retryAt,
                 Math.min(
-                        keepAlive == 0 ? NEVER : keepAliveSent + LEASE_NANOS, state.equals("safe") ? leaseEnd : NEVER));
+                        keepAlive == 0 ? NEVER : keepAliveSent + LEASE_NANOS,
+                        state.equals("safe") ? session.leaseEnd : NEVER));
     }
 
     @Override

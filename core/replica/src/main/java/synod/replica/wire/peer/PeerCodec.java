@@ -62,14 +62,7 @@ public final class PeerCodec {
             case LIMITS -> write((PeerMessage.Limits) message, out);
             case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
             case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
-            case CHANGE_MEMBERS -> {
-                PeerMessage.ChangeMembers change = (PeerMessage.ChangeMembers) message;
-                out.writeByte(CHANGE_MEMBERS);
-                out.writeLong(change.token());
-                out.writeBoolean(change.isCheck());
-                out.writeLong(change.replacedSlot());
-                ValueCodec.encode(change.members(), out);
-            }
+            case CHANGE_MEMBERS -> write((PeerMessage.ChangeMembers) message, out);
             case MEMBERS_ANSWER -> {
                 PeerMessage.MembersAnswer answer = (PeerMessage.MembersAnswer) message;
                 out.writeByte(MEMBERS_ANSWER);
@@ -81,33 +74,9 @@ public final class PeerCodec {
                 out.writeByte(LISTED_SERVERS);
                 out.writeSized(listed.text());
             }
-            case SERVER_REPORT -> {
-                PeerMessage.ServerReport report = (PeerMessage.ServerReport) message;
-                out.writeByte(SERVER_REPORT);
-                out.writeBoolean(report.isShort());
-                out.writeBoolean(report.isSick());
-                out.writeLong(report.fsyncMicros());
-                out.writeLong(report.backupMillis());
-            }
-            case SWITCH_REPORT -> {
-                PeerMessage.SwitchReport report = (PeerMessage.SwitchReport) message;
-                out.writeByte(SWITCH_REPORT);
-                out.writeLong(report.diskId());
-                out.writeBoolean(report.isInSync());
-                out.writeBoolean(report.knowsMembers());
-                out.writeBoolean(report.hasStoredSwitch());
-            }
-            case PROGRESS -> {
-                PeerMessage.Progress progress = (PeerMessage.Progress) message;
-                out.writeByte(PROGRESS);
-                out.writeLong(progress.appliedSlot());
-                out.writeLong(progress.completeSlot());
-                out.writeBoolean(progress.isVoting());
-                out.writeBoolean(progress.isFileNew());
-                out.writeLong(progress.requestNanos());
-                out.writeBoolean(progress.isCatchingUp());
-                out.writeSized(progress.release());
-            }
+            case SERVER_REPORT -> write((PeerMessage.ServerReport) message, out);
+            case SWITCH_REPORT -> write((PeerMessage.SwitchReport) message, out);
+            case PROGRESS -> write((PeerMessage.Progress) message, out);
             case TRANSFER -> {
                 NodeId to = ((PeerMessage.Transfer) message).to();
                 out.writeByte(TRANSFER);
@@ -117,6 +86,41 @@ public final class PeerCodec {
                 }
             }
         }
+    }
+
+    private static void write(PeerMessage.ChangeMembers change, ByteWriter out) {
+        out.writeByte(CHANGE_MEMBERS);
+        out.writeLong(change.token());
+        out.writeBoolean(change.isCheck());
+        out.writeLong(change.replacedSlot());
+        ValueCodec.encode(change.members(), out);
+    }
+
+    private static void write(PeerMessage.ServerReport report, ByteWriter out) {
+        out.writeByte(SERVER_REPORT);
+        out.writeBoolean(report.isShort());
+        out.writeBoolean(report.isSick());
+        out.writeLong(report.fsyncMicros());
+        out.writeLong(report.backupMillis());
+    }
+
+    private static void write(PeerMessage.SwitchReport report, ByteWriter out) {
+        out.writeByte(SWITCH_REPORT);
+        out.writeLong(report.diskId());
+        out.writeBoolean(report.isInSync());
+        out.writeBoolean(report.knowsMembers());
+        out.writeBoolean(report.hasStoredSwitch());
+    }
+
+    private static void write(PeerMessage.Progress progress, ByteWriter out) {
+        out.writeByte(PROGRESS);
+        out.writeLong(progress.appliedSlot());
+        out.writeLong(progress.completeSlot());
+        out.writeBoolean(progress.isVoting());
+        out.writeBoolean(progress.isFileNew());
+        out.writeLong(progress.requestNanos());
+        out.writeBoolean(progress.isCatchingUp());
+        out.writeSized(progress.release());
     }
 
     private static void write(PeerMessage.Touches touches, ByteWriter out) {

@@ -60,7 +60,12 @@ final class LockAnswers {
 
     /** Answers the waiting KeepAlive of a session. */
     void sendLease(SessionLease lease, long nanos) {
-        send(lease.connection, lease.call, LockStatus.OK, nanos, fields -> writeEvents(fields, lease));
+        send(
+                lease.keepAlive.connection,
+                lease.keepAlive.call,
+                LockStatus.OK,
+                nanos,
+                fields -> writeEvents(fields, lease));
     }
 
     private void send(long connection, long call, LockStatus status, long value, Consumer<ByteWriter> fields) {

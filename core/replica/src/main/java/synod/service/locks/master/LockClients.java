@@ -191,8 +191,8 @@ final class LockClients implements ClientSide, LockObserver {
         switch (operation) {
             case OPEN_SESSION -> throw new IllegalStateException("handled by the caller");
             case KEEP_ALIVE -> {
-                if (lease.connection != 0) {
-                    answers.send(lease.connection, lease.call, LockStatus.WAITING, 0);
+                if (lease.keepAlive.connection != 0) {
+                    answers.send(lease.keepAlive.connection, lease.keepAlive.call, LockStatus.WAITING, 0);
                 }
                 keepAlive(caller, in);
             }
@@ -248,7 +248,7 @@ final class LockClients implements ClientSide, LockObserver {
             handles.add(new LockRequest.Handle(in.readLong(), in.readLong()));
         }
         boolean knewMaster = lease.knowsMaster;
-        lease.isUrgent = in.readBoolean();
+        lease.keepAlive.isUrgent = in.readBoolean();
         caller.master().onKeepAlive(lease, caller.connection(), caller.call(), acknowledged, now);
         if (hasHandles && lease.knowsMaster && !knewMaster) {
             releaseOthers(caller.master(), lease.session, handles);
@@ -556,11 +556,14 @@ final class LockClients implements ClientSide, LockObserver {
         @Override
         public void confirm(SessionLease lease) {
             LockMaster current = master;
-            long connection = lease.connection;
-            long call = lease.call;
+            long connection = lease.keepAlive.connection;
+            long call = lease.keepAlive.call;
             long asked = now;
             await(new LockCall(connection, call, () -> {
-                if (current != null && current == master && lease.call == call && lease.connection == connection) {
+                if (current != null
+                        && current == master
+                        && lease.keepAlive.call == call
+                        && lease.keepAlive.connection == connection) {
                     answers.sendLease(lease, current.grant(lease, asked));
                     lease.onAnswered();
                 }

@@ -214,17 +214,17 @@ final class LockMaster {
         if (lease.knowsMaster && !knewMaster) {
             uninformed--;
         }
-        lease.connection = connection;
-        lease.call = call;
-        lease.arrivedNanos = now;
-        lease.isConfirming = false;
+        lease.keepAlive.connection = connection;
+        lease.keepAlive.call = call;
+        lease.keepAlive.arrivedNanos = now;
+        lease.keepAlive.isConfirming = false;
         answerIfDue(lease, now);
     }
 
     private void answerIfDue(SessionLease lease, long now) {
-        boolean isDue = lease.isUrgent || !lease.events.isEmpty() || now >= lease.answerNanos();
-        if (isDue && lease.connection != 0 && !lease.isConfirming && !lease.isEnding) {
-            lease.isConfirming = true;
+        boolean isDue = lease.keepAlive.isUrgent || !lease.events.isEmpty() || now >= lease.answerNanos();
+        if (isDue && lease.keepAlive.connection != 0 && !lease.keepAlive.isConfirming && !lease.isEnding) {
+            lease.keepAlive.isConfirming = true;
             actions.confirm(lease);
         }
     }
@@ -240,7 +240,7 @@ final class LockMaster {
             lease.extend(askedNanos, stretch.use(askedNanos));
             schedule(lease, askedNanos);
         }
-        return Math.max(0, lease.untilNanos - lease.arrivedNanos);
+        return Math.max(0, lease.untilNanos - lease.keepAlive.arrivedNanos);
     }
 
     long deadline() {
@@ -265,7 +265,7 @@ final class LockMaster {
             isStalled = false;
             for (SessionLease lease : leases.values()) {
                 // The client does not know of this extension, and still expects its answer at the earlier time.
-                lease.isUrgent = true;
+                lease.keepAlive.isUrgent = true;
                 lease.extend(now, stretch.use(now));
             }
         }
@@ -294,7 +294,7 @@ final class LockMaster {
             }
         }
         answerIfDue(lease, now);
-        if (now >= lease.untilNanos && !lease.isEnding && (!lease.isConfirming || lease.isBehind())) {
+        if (now >= lease.untilNanos && !lease.isEnding && (!lease.keepAlive.isConfirming || lease.isBehind())) {
             expire(lease, now);
         }
         schedule(lease, now);

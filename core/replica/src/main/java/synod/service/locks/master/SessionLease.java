@@ -2,7 +2,6 @@ package synod.service.locks.master;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -17,8 +16,6 @@ import synod.service.zookeeper.access.BytesComparator;
 /** The lease of one session at the master, with everything that the master remembers for its client. */
 final class SessionLease {
     private static final long MILLISECOND = 1_000_000L;
-    private static final int MIN_KEPT_HANDLES = 32;
-    private static final int MAX_KEPT_HANDLES = 1_024;
 
     /**
      * One event.
@@ -60,18 +57,7 @@ final class SessionLease {
     /** True if the log may already contain the end of the session. */
     boolean isEnding;
 
-    /** The waiting KeepAlive: its connection, its call number and the time of its arrival. There is none if this is 0. */
-    long connection;
-
-    long call;
-    long arrivedNanos;
-
-    /** True if the client wants an answer at once. */
-    boolean isUrgent;
-
-    /** True while the master confirms its leadership for the answer. */
-    boolean isConfirming;
-
+    final WaitingKeepAlive keepAlive = new WaitingKeepAlive();
     final ArrayDeque<Event> events = new ArrayDeque<>();
 
     /** The ephemeral nodes that the client uses. */
@@ -85,14 +71,7 @@ final class SessionLease {
 
     final List<WaitingRequest> waiting = new ArrayList<>();
 
-    /** The last handles that were released or did not get their lock. A late copy of their requests must have no effect. */
-    private long[] closed = new long[0];
-
-    private int closedCount;
-
-    /** The index of the oldest closed handle. */
-    private int oldestClosed;
-
+    private final ClosedHandles closed = new ClosedHandles();
     private final MasterMemory memory;
     private long bytes;
     private boolean isForgotten;
@@ -132,8 +111,8 @@ final class SessionLease {
     /** An answer with all events leaves. */
     void onAnswered() {
         sentEvent = lastEvent;
-        connection = 0;
-        isConfirming = false;
+        keepAlive.connection = 0;
+        keepAlive.isConfirming = false;
     }
 
     void add(LockEventKind kind, Bytes path, CacheInvalidation.@Nullable HeldChange change) {
@@ -192,33 +171,21 @@ final class SessionLease {
         if (isClosed(handle)) {
             return;
         }
-        if (closedCount == closed.length && closedCount < MAX_KEPT_HANDLES && oldestClosed == 0) {
-            int more = Math.max(MIN_KEPT_HANDLES, closedCount);
-            if (closedCount == 0 || memory.fitsHandles(bytes, (long) Long.BYTES * more)) {
-                count((long) Long.BYTES * more);
-                closed = Arrays.copyOf(closed, closedCount + more);
-            }
+        int more = closed.wantedPlaces();
+        if (more > 0 && (closed.isEmpty() || memory.fitsHandles(bytes, (long) Long.BYTES * more))) {
+            count((long) Long.BYTES * more);
+            closed.grow(more);
         }
-        if (closedCount < closed.length) {
-            closed[closedCount++] = handle;
-        } else {
-            closed[oldestClosed] = handle;
-            oldestClosed = (oldestClosed + 1) % closedCount;
-        }
+        closed.add(handle);
     }
 
     boolean isClosed(long handle) {
-        for (int i = 0; i < closedCount; i++) {
-            if (closed[i] == handle) {
-                return true;
-            }
-        }
-        return false;
+        return closed.contains(handle);
     }
 
     /** Answers the waiting KeepAlive and the waiting requests for locks. */
     void refuseWaiting(LockAnswers answers, LockStatus status) {
-        answers.send(connection, call, status, 0);
+        answers.send(keepAlive.connection, keepAlive.call, status, 0);
         waiting.forEach(request -> answers.send(request.connection(), request.call(), status, 0));
     }
 

@@ -50,14 +50,7 @@ public final class LockCommandCodec {
     public static void writeWithoutLeadership(ByteWriter out, LockCommand command) {
         out.writeByte(command.kind().code);
         switch (command.kind()) {
-            case OPEN_SESSION -> {
-                LockCommand.OpenSession open = (LockCommand.OpenSession) command;
-                out.writeLong(open.key());
-                out.writeBoolean(open.isSuper());
-                writeStrings(out, open.principals());
-                out.writeSized(open.label());
-                out.writeInt(open.leaseMillis());
-            }
+            case OPEN_SESSION -> writeOpenSession(out, (LockCommand.OpenSession) command);
             case END_SESSION -> {
                 LockCommand.EndSession end = (LockCommand.EndSession) command;
                 out.writeLong(end.session());
@@ -80,14 +73,7 @@ public final class LockCommandCodec {
                 writeThree(out, set.session(), set.instance(), set.expected());
                 writeAcl(out, set.acl());
             }
-            case ACQUIRE -> {
-                LockCommand.Acquire acquire = (LockCommand.Acquire) command;
-                writeThree(out, acquire.session(), acquire.handle(), acquire.instance());
-                writeMode(out, acquire.mode());
-                out.writeBoolean(acquire.mayWait());
-                out.writeInt(acquire.delayMillis());
-                out.writeBoolean(acquire.wantsFence());
-            }
+            case ACQUIRE -> writeAcquire(out, (LockCommand.Acquire) command);
             case RELEASE -> {
                 LockCommand.Release release = (LockCommand.Release) command;
                 writeThree(out, release.session(), release.handle(), release.instance());
@@ -110,6 +96,22 @@ public final class LockCommandCodec {
                 writeWithoutLeadership(out, fenced.change());
             }
         }
+    }
+
+    private static void writeOpenSession(ByteWriter out, LockCommand.OpenSession open) {
+        out.writeLong(open.key());
+        out.writeBoolean(open.isSuper());
+        writeStrings(out, open.principals());
+        out.writeSized(open.label());
+        out.writeInt(open.leaseMillis());
+    }
+
+    private static void writeAcquire(ByteWriter out, LockCommand.Acquire acquire) {
+        writeThree(out, acquire.session(), acquire.handle(), acquire.instance());
+        writeMode(out, acquire.mode());
+        out.writeBoolean(acquire.mayWait());
+        out.writeInt(acquire.delayMillis());
+        out.writeBoolean(acquire.wantsFence());
     }
 
     private static LockCommand.Kind readKind(ByteReader in) throws MalformedBytesException {
