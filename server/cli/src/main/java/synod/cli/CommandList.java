@@ -16,46 +16,18 @@ final class CommandList implements IHelpSectionRenderer {
     private static final int WIDTH = 80;
     private static final int INDENT = 2;
 
-    /** Stands for the commands that no other group contains. */
-    private static final List<String> OTHERS = List.of();
+    private final List<Verb> verbs;
 
-    private static final List<Group> GROUPS = List.of(
-            new Group(
-                    "Servers",
-                    List.of(
-                            "server",
-                            "ensemble",
-                            "login",
-                            "status",
-                            "doctor",
-                            "seed",
-                            "backup",
-                            "snapshot",
-                            "recover",
-                            "detach",
-                            "member",
-                            "migrate",
-                            "mirror",
-                            "upgrade",
-                            "limits",
-                            "ladder",
-                            "top",
-                            "token")),
-            new Group("Znodes and sessions (also in synod shell)", OTHERS),
-            new Group("Locks", List.of("lock", "locks", "guard")),
-            new Group("Protocols and measurements", List.of("sim", "lab", "tx", "bench")),
-            new Group("Command line", List.of("shell", "completion", "help")));
-
-    private record Group(String title, List<String> commands) {}
+    CommandList(List<Verb> verbs) {
+        this.verbs = verbs;
+    }
 
     @Override
     public String render(Help help) {
-        Set<String> others = new LinkedHashSet<>(help.subcommands().keySet());
-        GROUPS.forEach(group -> group.commands().forEach(others::remove));
         StringBuilder text = new StringBuilder();
-        for (Group group : GROUPS) {
-            text.append(String.format("%n%s:%n", group.title()));
-            text.append(table(help, group.commands().isEmpty() ? others : group.commands()));
+        for (Verb.Group group : Verb.Group.values()) {
+            List<String> names = verbs.stream().filter(verb -> verb.group() == group).map(Verb::name).toList();
+            text.append(String.format("%n%s:%n", group.title())).append(table(help, names));
         }
         return text.toString();
     }

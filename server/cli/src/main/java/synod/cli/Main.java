@@ -1,5 +1,8 @@
 package synod.cli;
 
+import synod.cli.shell.ClientCommands;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -13,24 +16,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
-import synod.cli.admin.BackupVerb;
-import synod.cli.admin.DoctorVerb;
-import synod.cli.admin.LadderVerb;
-import synod.cli.admin.LimitsVerb;
-import synod.cli.admin.LoginVerb;
-import synod.cli.admin.MemberVerb;
-import synod.cli.admin.MigrateVerb;
-import synod.cli.admin.MirrorVerb;
-import synod.cli.admin.TokenVerb;
-import synod.cli.admin.TopVerb;
-import synod.cli.admin.UpgradeVerb;
-import synod.cli.locks.LockVerb;
-import synod.cli.locks.LocksVerb;
 import synod.cli.shell.UnknownVerb;
-import synod.cli.shell.Verbs;
-import synod.cli.transfer.RecoverVerb;
-import synod.cli.transfer.SnapshotVerb;
-import synod.cli.tx.TxVerb;
 import synod.server.Logs;
 import synod.server.Release;
 
@@ -40,33 +26,6 @@ import synod.server.Release;
         description = "A coordination service: ZooKeeper's client protocol on a Multi-Paxos log.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
-        subcommands = {
-            ServerVerb.class,
-            EnsembleVerb.class,
-            DoctorVerb.class,
-            LoginVerb.class,
-            SeedVerb.class,
-            DetachVerb.class,
-            MemberVerb.class,
-            MigrateVerb.class,
-            MirrorVerb.class,
-            UpgradeVerb.class,
-            LimitsVerb.class,
-            LadderVerb.class,
-            TopVerb.class,
-            TokenVerb.class,
-            BackupVerb.class,
-            SnapshotVerb.class,
-            LockVerb.class,
-            LocksVerb.class,
-            RecoverVerb.class,
-            SimVerb.class,
-            LabVerb.class,
-            TxVerb.class,
-            BenchVerb.class,
-            CompletionVerb.class,
-            CommandLine.HelpCommand.class
-        },
         footer = {
             "",
             "Examples:",
@@ -85,32 +44,6 @@ import synod.server.Release;
             "SYNOD_OPTS contains options for Java. JAVA_HOME selects the Java installation."
         })
 public final class Main implements Runnable {
-    /** Commands that need neither the shell nor its libraries. */
-    private static final List<String> OTHERS = List.of(
-            "server",
-            "ensemble",
-            "doctor",
-            "login",
-            "seed",
-            "detach",
-            "member",
-            "migrate",
-            "mirror",
-            "upgrade",
-            "limits",
-            "ladder",
-            "top",
-            "token",
-            "backup",
-            "snapshot",
-            "lock",
-            "locks",
-            "recover",
-            "sim",
-            "lab",
-            "bench",
-            "tx");
-
     // Picocli sets it before run() is called.
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -131,18 +64,19 @@ public final class Main implements Runnable {
     }
 
     static int run(String... args) {
+        Verb named = args.length == 0 ? null : find(Verbs.ALL, args[0]);
         // Java has replaced the bytes that the locale cannot decode, so a znode would get other data than the user
         // typed.
-        if (args.length > 0 && Verbs.isVerb(args[0]) && String.join("", args).indexOf('\ufffd') >= 0) {
+        if (isClient(named) && String.join("", args).indexOf('\ufffd') >= 0) {
             System.err.println("synod: an argument is not text in the encoding of the locale, "
                     + System.getProperty("native.encoding")
                     + ". For UTF-8, set LC_ALL=C.UTF-8. Other data can come from --file or the standard input");
             return CommandLine.ExitCode.USAGE;
         }
         // A single command starts faster if the other commands are not created.
-        boolean isSingle = args.length > 0 && (Verbs.isVerb(args[0]) || OTHERS.contains(args[0]));
-        try (Verbs verbs = new Verbs()) {
-            return line(verbs, isSingle ? args[0]::equals : verb -> true).execute(args);
+        List<Verb> needed = named == null || named.kind() == Verb.Kind.ABOUT_OTHERS ? Verbs.ALL : List.of(named);
+        try (ClientCommands commands = new ClientCommands(Verbs.ofShell(Verbs.ALL))) {
+            return line(needed, commands).execute(args);
         } catch (UncheckedIOException e) {
             // The reader has closed the pipe, for example "| head".
             System.err.println("synod: " + e.getMessage());
@@ -152,18 +86,35 @@ public final class Main implements Runnable {
         }
     }
 
-    static CommandLine line() {
-        return line(new Verbs(), verb -> true);
+    /** Returns the verb that {@code synod NAME} runs, or null. */
+    private static @Nullable Verb find(List<Verb> verbs, String name) {
+        for (Verb verb : verbs) {
+            if (verb.name().equals(name) && verb.command() != null) {
+                return verb;
+            }
+        }
+        return null;
     }
 
-    private static CommandLine line(Verbs verbs, Predicate<String> isWanted) {
+    private static boolean isClient(@Nullable Verb verb) {
+        return verb != null && verb.kind() == Verb.Kind.CLIENT;
+    }
+
+    /** Returns a command line with these verbs. Sessions that they open end with the process. */
+    public static CommandLine line(List<Verb> verbs) {
+        return line(verbs, new ClientCommands(Verbs.ofShell(verbs)));
+    }
+
+    private static CommandLine line(List<Verb> verbs, ClientCommands commands) {
         CommandLine line = new CommandLine(new Main());
+        // Picocli passes the next settings to the commands that exist. Clients are added later, and keep their own handlers.
+        add(line, verbs, commands, false);
         line.setExecutionExceptionHandler((failure, command, result) -> {
             if (OutOfMemory.isCauseOf(failure)) {
                 return OutOfMemory.report();
             }
             // A command of a group can have the name of a shell command, as in "token create".
-            if (line.equals(command.getParent()) && Verbs.isVerb(command.getCommandName())) {
+            if (line.equals(command.getParent()) && isClient(find(verbs, command.getCommandName()))) {
                 return command.getExecutionExceptionHandler().handleExecutionException(failure, command, result);
             }
             PrintWriter err = command.getErr();
@@ -178,10 +129,19 @@ public final class Main implements Runnable {
         line.setParameterExceptionHandler(new UnknownVerbs(line.getParameterExceptionHandler()));
         // An argument such as @body.json is data, or it belongs to the command of "synod lock".
         line.setExpandAtFiles(false);
-        verbs.addTo(line, isWanted);
+        add(line, verbs, commands, true);
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList());
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(verbs));
         return line;
+    }
+
+    private static void add(CommandLine line, List<Verb> verbs, ClientCommands commands, boolean areClients) {
+        for (Verb verb : verbs) {
+            Function<ClientCommands, CommandLine> command = verb.command();
+            if (command != null && isClient(verb) == areClients) {
+                line.addSubcommand(verb.name(), command.apply(commands));
+            }
+        }
     }
 
     @Override

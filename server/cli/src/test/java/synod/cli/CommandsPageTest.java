@@ -31,13 +31,13 @@ final class CommandsPageTest {
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("\\|", -1)[1])
                 .collect(Collectors.joining());
-        assertThat(Main.line().getSubcommands().keySet())
+        assertThat(Main.line(Verbs.ALL).getSubcommands().keySet())
                 .allSatisfy(name -> assertThat(firstColumns).containsPattern("`" + name + "[ `]"));
     }
 
     @Test
     void pagesUseOnlyExistingCommandsAndOptions() throws IOException {
-        CommandLine program = Main.line();
+        CommandLine program = Main.line(Verbs.ALL);
         int uses = 0;
         try (Stream<Path> files = Files.walk(DOCS)) {
             for (Path page :

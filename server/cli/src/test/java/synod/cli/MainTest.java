@@ -1,5 +1,6 @@
 package synod.cli;
 
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class MainTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... words) {
-        CommandLine line = Main.line();
+        CommandLine line = Main.line(Verbs.ALL);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(words);
@@ -38,7 +39,7 @@ final class MainTest {
     @Test
     void lockPassesArgumentsWithAtSignUnchanged(@TempDir Path folder) throws IOException {
         String argument = "@" + Files.writeString(folder.resolve("body.json"), "secret");
-        assertThat(Main.line()
+        assertThat(Main.line(Verbs.ALL)
                         .parseArgs("lock", "a", "--", "curl", argument)
                         .subcommand()
                         .<List<String>>matchedPositionalValue(1, List.of()))
@@ -53,6 +54,28 @@ final class MainTest {
         assertThat(err.toString()).contains("put -- before the command");
     }
 
+    @CommandLine.Command(name = "greet", description = "Greets.")
+    static final class GreetVerb implements Callable<Integer> {
+        @Override
+        public Integer call() {
+            return 42;
+        }
+    }
+
+    @Test
+    void newVerbNeedsOnlyItsLineInTheList() {
+        List<Verb> verbs = new ArrayList<>(Verbs.ALL);
+        verbs.add(Verb.of("greet", Verb.Group.LOCKS, GreetVerb.class));
+        CommandLine line = Main.line(verbs).setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
+
+        assertThat(line.execute("greet")).isEqualTo(42);
+        assertThat(line.getUsageMessage()).containsPattern("(?s)Locks:.*greet +Greets.*Protocols and");
+        assertThat(line.execute("completion", "bash")).isZero();
+        assertThat(out.toString()).contains("greet");
+        assertThat(line.execute("gret")).isEqualTo(2);
+        assertThat(err.toString()).contains("did you mean synod greet?");
+    }
+
     @Test
     void listsEveryCommandOnce() {
         run("--help");
@@ -65,7 +88,7 @@ final class MainTest {
                 .toList();
         assertThat(listed)
                 .containsExactlyInAnyOrderElementsOf(
-                        Main.line().getSubcommands().keySet());
+                        Main.line(Verbs.ALL).getSubcommands().keySet());
     }
 
     @ParameterizedTest
@@ -77,7 +100,7 @@ final class MainTest {
 
     @Test
     void everyCommandOfAGroupHasHelp() {
-        CommandLine line = Main.line().setOut(new PrintWriter(out));
+        CommandLine line = Main.line(Verbs.ALL).setOut(new PrintWriter(out));
         line.getSubcommands()
                 .forEach((name, group) -> group.getSubcommands()
                         .keySet()
@@ -88,7 +111,7 @@ final class MainTest {
 
     @Test
     void errorOfACommandInAGroupIsReported() throws Exception {
-        CommandLine line = Main.line().setErr(new PrintWriter(new StringWriter()));
+        CommandLine line = Main.line(Verbs.ALL).setErr(new PrintWriter(new StringWriter()));
         CommandLine create =
                 line.parseArgs("token", "create", "me").asCommandLineList().get(2);
 
@@ -100,7 +123,7 @@ final class MainTest {
     @Test
     void limitsHelpToEightyColumns() {
         List<String> tooLong = new ArrayList<>();
-        collectLongLines(Main.line(), tooLong);
+        collectLongLines(Main.line(Verbs.ALL), tooLong);
         assertThat(tooLong).isEmpty();
     }
 

@@ -28,7 +28,7 @@ import synod.tree.Stat;
             "  acl /app ip:10.0.0.0/8:rw digest:bob:qu9X...=:all",
             "  acl --version 0 /app world:anyone:r"
         })
-final class AclVerb implements Callable<Integer> {
+public final class AclVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(index = "0", paramLabel = "PATH", description = "The znode.")
@@ -49,7 +49,7 @@ final class AclVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    AclVerb(VerbContext context) {
+    public AclVerb(VerbContext context) {
         this.context = context;
     }
 

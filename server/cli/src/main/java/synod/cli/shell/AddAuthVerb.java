@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
         name = "addauth",
         description = "Adds an identity to this session. The shell does not store the command in its history.",
         footer = {"", "Examples:", "  addauth digest bob:secret", "  addauth digest:bob:secret"})
-final class AddAuthVerb implements Callable<Integer> {
+public final class AddAuthVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(
@@ -21,7 +21,7 @@ final class AddAuthVerb implements Callable<Integer> {
     @Parameters(index = "1", arity = "0..1", paramLabel = "DATA", description = "For example user:password.")
     private String data = "";
 
-    AddAuthVerb(VerbContext context) {
+    public AddAuthVerb(VerbContext context) {
         this.context = context;
     }
 

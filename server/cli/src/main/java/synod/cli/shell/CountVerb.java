@@ -13,7 +13,7 @@ import synod.client.Call;
         name = "count",
         description = "Prints the number of znodes below a znode.",
         footer = {"", "Examples:", "  count /", "  count /app"})
-final class CountVerb implements Callable<Integer> {
+public final class CountVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "The znode; default: /.")
@@ -22,7 +22,7 @@ final class CountVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    CountVerb(VerbContext context) {
+    public CountVerb(VerbContext context) {
         this.context = context;
     }
 

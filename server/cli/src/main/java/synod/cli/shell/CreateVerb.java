@@ -29,7 +29,7 @@ import synod.client.ServerError;
             "  create --ttl 60000 /app/note               expires after 60 s without a write",
             "  create --acl auth::all --acl world:anyone:r /app/mine"
         })
-final class CreateVerb implements Callable<Integer> {
+public final class CreateVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Mixin
@@ -47,7 +47,7 @@ final class CreateVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    CreateVerb(VerbContext context) {
+    public CreateVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -28,7 +28,7 @@ import synod.client.ServerErrorException;
             "  delete --recursive --dry-run /app    only lists the znodes",
             "  delete --recursive /app"
         })
-final class DeleteVerb implements Callable<Integer> {
+public final class DeleteVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", description = "The znode.")
@@ -48,7 +48,7 @@ final class DeleteVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    DeleteVerb(VerbContext context) {
+    public DeleteVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -16,7 +16,7 @@ import synod.client.Call;
         name = "ephemerals",
         description = "Lists the ephemeral znodes of this session.",
         footer = {"", "Examples:", "  ephemerals", "  ephemerals /app     only paths that start with /app"})
-final class EphemeralsVerb implements Callable<Integer> {
+public final class EphemeralsVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "Start of the paths; default: /.")
@@ -25,7 +25,7 @@ final class EphemeralsVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    EphemeralsVerb(VerbContext context) {
+    public EphemeralsVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -29,13 +29,13 @@ import synod.tree.Stat;
             "Examples:",
             "  export /app"
         })
-final class ExportVerb implements Callable<Integer> {
+public final class ExportVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", description = "The znode.")
     private String path = "";
 
-    ExportVerb(VerbContext context) {
+    public ExportVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -21,7 +21,7 @@ import synod.client.Call;
             "  get --watch /app/config      waits for the next change (not in the shell)",
             "  get --json /app/config"
         })
-final class GetVerb implements Callable<Integer> {
+public final class GetVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", description = "The znode.")
@@ -40,7 +40,7 @@ final class GetVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    GetVerb(VerbContext context) {
+    public GetVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -35,7 +35,7 @@ import synod.tree.Paths;
             "  guard add /app/report --lock jobs/report",
             "  guard remove /app/report"
         })
-final class GuardVerb implements Callable<Integer> {
+public final class GuardVerb implements Callable<Integer> {
     private static final String ROOT = "/synod/guards";
     private static final List<AccessRule> READABLE = List.of(AccessRule.parse("world:anyone:r"));
 
@@ -53,7 +53,7 @@ final class GuardVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object per guard.")
     private boolean isJson;
 
-    GuardVerb(VerbContext context) {
+    public GuardVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -25,7 +25,7 @@ import synod.client.text.UnreadableTextException;
             "  import app.json",
             "  import app.json --delete --apply"
         })
-final class ImportVerb implements Callable<Integer> {
+public final class ImportVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "FILE", description = "Output of export.")
@@ -37,7 +37,7 @@ final class ImportVerb implements Callable<Integer> {
     @Option(names = "--apply", description = "Changes the znodes.")
     private boolean isApplied;
 
-    ImportVerb(VerbContext context) {
+    public ImportVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -24,7 +24,7 @@ import synod.tree.Stat;
             "  ls -l /app                    with sizes, versions and types",
             "  ls --watch /app/members       waits until a child is created or deleted"
         })
-final class LsVerb implements Callable<Integer> {
+public final class LsVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "The znode; default: /.")
@@ -43,7 +43,7 @@ final class LsVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    LsVerb(VerbContext context) {
+    public LsVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -34,7 +34,7 @@ import synod.wire.zookeeper.ReplyDecoder;
             "  multi --file changes.txt",
             "  synod multi - < changes.txt"
         })
-final class MultiVerb implements Callable<Integer> {
+public final class MultiVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "OPERATION", arity = "0..*", description = "Operation in quotes; - reads standard input.")
@@ -46,7 +46,7 @@ final class MultiVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    MultiVerb(VerbContext context) {
+    public MultiVerb(VerbContext context) {
         this.context = context;
     }
 

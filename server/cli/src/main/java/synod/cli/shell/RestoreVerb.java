@@ -24,7 +24,7 @@ import synod.server.files.TransferException;
             "  restore /app --from monday.backup",
             "  restore /app --from monday.backup --apply"
         })
-final class RestoreVerb implements Callable<Integer> {
+public final class RestoreVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", description = "The znode.")
@@ -37,7 +37,7 @@ final class RestoreVerb implements Callable<Integer> {
     @Option(names = "--apply", description = "Changes the znodes.")
     private boolean isApplied;
 
-    RestoreVerb(VerbContext context) {
+    public RestoreVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -30,7 +30,7 @@ import synod.client.Servers;
             "  session",
             "  session 0x100004e2a1b0003"
         })
-final class SessionVerb implements Callable<Integer> {
+public final class SessionVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(arity = "0..1", paramLabel = "ID", description = "Id of a session, as in the logs.")
@@ -39,7 +39,7 @@ final class SessionVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object; with an ID, one for each server.")
     private boolean isJson;
 
-    SessionVerb(VerbContext context) {
+    public SessionVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -22,7 +22,7 @@ import synod.tree.Stat;
             "  set --file app.yaml /app/config",
             "  date | synod set /app/started -"
         })
-final class SetVerb implements Callable<Integer> {
+public final class SetVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Mixin
@@ -34,7 +34,7 @@ final class SetVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    SetVerb(VerbContext context) {
+    public SetVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -1,5 +1,7 @@
 package synod.cli.shell;
 
+import java.util.function.Function;
+import java.util.Map;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,11 +24,11 @@ final class Shell implements VerbContext, Client.Listener {
     private boolean isLeaving;
 
     /** @param isTerminal true if a person reads the output */
-    Shell(Printer out, Printer err, boolean isTerminal) {
+    Shell(Map<String, Function<VerbContext, Object>> verbs, Printer out, Printer err, boolean isTerminal) {
         this.out = out;
         this.err = err;
         this.isTerminal = isTerminal;
-        this.verbs = Verbs.shellLine(this);
+        this.verbs = ClientCommands.shellLine(verbs, this);
     }
 
     CommandLine verbs() {
@@ -93,7 +95,7 @@ final class Shell implements VerbContext, Client.Listener {
 
     private int execute(List<String> words) {
         if (!verbs.getSubcommands().containsKey(words.get(0))) {
-            err.line(UnknownVerb.inShell(words.get(0)));
+            err.line(UnknownVerb.inShell(words.get(0), verbs.getSubcommands().keySet()));
             return CommandLine.ExitCode.USAGE;
         }
         StringWriter output = new StringWriter();
@@ -119,7 +121,7 @@ final class Shell implements VerbContext, Client.Listener {
         }
         CommandLine command = verbs.getSubcommands().get(words.get(0));
         if (command == null) {
-            err.line(UnknownVerb.inShell(words.get(0)));
+            err.line(UnknownVerb.inShell(words.get(0), verbs.getSubcommands().keySet()));
             return CommandLine.ExitCode.USAGE;
         }
         out.text(command.getUsageMessage());

@@ -1,5 +1,7 @@
 package synod.cli.shell;
 
+import java.util.function.Function;
+import java.util.Map;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -34,6 +36,7 @@ import synod.client.text.UnreadableTextException;
             "  printf 'create /a\\nset /a 1\\n' | synod shell"
         })
 final class ShellVerb implements Callable<Integer> {
+    private final Map<String, Function<VerbContext, Object>> verbs;
     private final boolean isInteractive;
     private final boolean isTerminal;
 
@@ -54,7 +57,8 @@ final class ShellVerb implements Callable<Integer> {
     @Option(names = "--no-history", description = "Does not store the history.")
     private boolean hasNoHistory;
 
-    ShellVerb(boolean isInteractive, boolean isTerminal) {
+    ShellVerb(Map<String, Function<VerbContext, Object>> verbs, boolean isInteractive, boolean isTerminal) {
+        this.verbs = verbs;
         this.isInteractive = isInteractive;
         this.isTerminal = isTerminal && isInteractive;
     }
@@ -63,7 +67,7 @@ final class ShellVerb implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Printer out = new Printer(new FileOutputStream(FileDescriptor.out));
         Printer err = new Printer(new FileOutputStream(FileDescriptor.err));
-        Shell shell = new Shell(out, err, isTerminal);
+        Shell shell = new Shell(verbs, out, err, isTerminal);
         try (Client client = connection.connect(shell);
                 LineSource lines = lines(shell, client, out)) {
             int code = shell.run(lines, client, isInteractive || keepsGoing);

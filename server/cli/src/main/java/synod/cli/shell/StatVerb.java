@@ -23,7 +23,7 @@ import synod.tree.Stat;
             "  stat --watch /app/leader      waits until it is created, changed or deleted",
             "  stat --json /app/config"
         })
-final class StatVerb implements Callable<Integer> {
+public final class StatVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", description = "The znode.")
@@ -37,7 +37,7 @@ final class StatVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    StatVerb(VerbContext context) {
+    public StatVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -37,7 +37,7 @@ import synod.client.Transport;
             "  status --all",
             "  status --json | jq 'select(.error) | .server'"
         })
-final class StatusVerb implements Callable<Integer> {
+public final class StatusVerb implements Callable<Integer> {
     /** Exit code if only some servers serve clients. */
     private static final int DEGRADED = 1;
 
@@ -55,7 +55,7 @@ final class StatusVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object for each server, on a line of its own.")
     private boolean isJson;
 
-    StatusVerb(VerbContext context) {
+    public StatusVerb(VerbContext context) {
         this.context = context;
     }
 

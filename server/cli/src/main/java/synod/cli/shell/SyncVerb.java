@@ -13,7 +13,7 @@ import synod.client.Call;
         name = "sync",
         description = "Waits until the connected server has applied all earlier writes of all clients.",
         footer = {"", "Examples:", "  sync", "  sync /app"})
-final class SyncVerb implements Callable<Integer> {
+public final class SyncVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Path in the request. It has no effect.")
@@ -22,7 +22,7 @@ final class SyncVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    SyncVerb(VerbContext context) {
+    public SyncVerb(VerbContext context) {
         this.context = context;
     }
 

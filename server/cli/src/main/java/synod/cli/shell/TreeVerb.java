@@ -23,7 +23,7 @@ import synod.tree.Stat;
             "  tree --max-children 10 /app   at most 10 children of each znode",
             "  tree --json /app"
         })
-final class TreeVerb implements Callable<Integer> {
+public final class TreeVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Root of the tree; default: /.")
@@ -45,7 +45,7 @@ final class TreeVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object, with all children.")
     private boolean isJson;
 
-    TreeVerb(VerbContext context) {
+    public TreeVerb(VerbContext context) {
         this.context = context;
     }
 

@@ -58,8 +58,8 @@ public final class UnknownVerb {
     }
 
     /** Returns the message for an unknown command in the shell. */
-    static String inShell(String word) {
-        return message(word, "", Verbs.names(), "help lists all commands");
+    static String inShell(String word, Collection<String> verbs) {
+        return message(word, "", verbs, "help lists all commands");
     }
 
     /**

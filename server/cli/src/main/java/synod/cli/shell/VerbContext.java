@@ -7,7 +7,7 @@ import synod.client.Servers;
 import synod.client.Transport;
 
 /** Gives a command its client, its input and its output. */
-interface VerbContext {
+public interface VerbContext {
     /** Returns the client. The first call opens the connection. */
     Client client() throws InterruptedException;
 

@@ -24,7 +24,7 @@ import synod.client.WatchList;
             "  watch --list                   in the shell: lists the watches",
             "  watch --remove /app            in the shell"
         })
-final class WatchVerb implements Callable<Integer> {
+public final class WatchVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "The znode. It does not need to exist yet.")
@@ -47,7 +47,7 @@ final class WatchVerb implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object for each event, on a line of its own.")
     private boolean isJson;
 
-    WatchVerb(VerbContext context) {
+    public WatchVerb(VerbContext context) {
         this.context = context;
     }
 

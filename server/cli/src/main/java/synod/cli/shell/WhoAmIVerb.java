@@ -16,13 +16,13 @@ import synod.client.ClientIdentity;
         name = "whoami",
         description = "Prints the identities that the server knows for this connection.",
         footer = {"", "Example:", "  whoami"})
-final class WhoAmIVerb implements Callable<Integer> {
+public final class WhoAmIVerb implements Callable<Integer> {
     private final VerbContext context;
 
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean isJson;
 
-    WhoAmIVerb(VerbContext context) {
+    public WhoAmIVerb(VerbContext context) {
         this.context = context;
     }
 

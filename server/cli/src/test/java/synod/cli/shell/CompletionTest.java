@@ -1,5 +1,6 @@
 package synod.cli.shell;
 
+import synod.cli.Verbs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.OutputStream;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class CompletionTest {
     private final Completion completion = new Completion(
-            new Shell(new Printer(OutputStream.nullOutputStream()), new Printer(OutputStream.nullOutputStream()), false)
+            new Shell(Verbs.ofShell(Verbs.ALL), new Printer(OutputStream.nullOutputStream()), new Printer(OutputStream.nullOutputStream()), false)
                     .verbs(),
             (path, prefix, max) -> {
                 Map<String, Boolean> found = new TreeMap<>(Map.of(

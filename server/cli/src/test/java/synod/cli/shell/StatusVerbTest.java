@@ -1,5 +1,6 @@
 package synod.cli.shell;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -29,10 +30,10 @@ final class StatusVerbTest {
     }
 
     private int run(String... words) {
-        try (Verbs verbs = new Verbs()) {
+        try (ClientCommands commands = new ClientCommands(Map.of())) {
             ConnectionOptions options = new ConnectionOptions();
             SingleCommand context = new SingleCommand(options, new ByteArrayInputStream(new byte[0]), out, out, false);
-            return verbs.singleCommand("status", options, context).execute(words);
+            return commands.single(StatusVerb::new, options, context).execute(words);
         }
     }
 

@@ -1,5 +1,8 @@
 package synod.cli.shell;
 
+import java.util.List;
+import synod.cli.Verb;
+import synod.cli.Verbs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -12,11 +15,13 @@ final class UnknownVerbTest {
             + " getAcl getAllChildrenNumber getEphemerals history listquota ls printwatches quit reconfig redo"
             + " removewatches set setAcl setquota stat sync version whoami ls2 rmr";
 
+    private static final List<String> NAMES = Verbs.ALL.stream().filter(verb -> verb.command() != null).map(Verb::name).toList();
+
     @Test
     void supportsOrExplainsEveryCommandOfZooKeepersShell() {
         for (String command : ZOOKEEPER.split(" ", -1)) {
-            if (!Verbs.isVerb(command)) {
-                assertThat(UnknownVerb.atCommandLine(command, Verbs.names()))
+            if (!NAMES.contains(command)) {
+                assertThat(UnknownVerb.atCommandLine(command, NAMES))
                         .startsWith("unknown command \"" + command + "\"; ")
                         .doesNotContain("did you mean", "lists all commands");
             }
@@ -36,14 +41,14 @@ final class UnknownVerbTest {
             dance     | synod --help lists all commands
             """)
     void suggestsTheNearestCommand(String word, String hint) {
-        assertThat(UnknownVerb.atCommandLine(word, Verbs.names()))
+        assertThat(UnknownVerb.atCommandLine(word, NAMES))
                 .isEqualTo("unknown command \"" + word + "\"; " + hint);
     }
 
     @Test
     void omitsTheProgramNameInTheShell() {
-        assertThat(UnknownVerb.inShell("getAcl")).endsWith("; use: acl PATH");
-        assertThat(UnknownVerb.inShell("gte")).endsWith("; did you mean get?");
-        assertThat(UnknownVerb.inShell("dance")).endsWith("; help lists all commands");
+        assertThat(UnknownVerb.inShell("getAcl", NAMES)).endsWith("; use: acl PATH");
+        assertThat(UnknownVerb.inShell("gte", NAMES)).endsWith("; did you mean get?");
+        assertThat(UnknownVerb.inShell("dance", NAMES)).endsWith("; help lists all commands");
     }
 }

@@ -1,5 +1,10 @@
 package synod.cli.shell;
 
+import java.util.function.Function;
+import java.util.List;
+import java.util.Map;
+import synod.cli.Verb;
+import synod.cli.Verbs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -14,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import synod.cli.Main;
 
 /** Commands without a server. */
 final class VerbsTest {
@@ -21,10 +27,11 @@ final class VerbsTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     private int run(String verb, String... words) {
-        try (Verbs verbs = new Verbs()) {
+        Map<String, Function<VerbContext, Object>> all = Verbs.ofShell(Verbs.ALL);
+        try (ClientCommands commands = new ClientCommands(all)) {
             ConnectionOptions options = new ConnectionOptions();
             SingleCommand context = new SingleCommand(options, new ByteArrayInputStream(new byte[0]), out, err, false);
-            CommandLine command = verbs.singleCommand(verb, options, context);
+            CommandLine command = commands.single(Objects.requireNonNull(all.get(verb)), options, context);
             return command.execute(words);
         }
     }
@@ -124,17 +131,12 @@ final class VerbsTest {
                 "status"
             })
     void describesEveryCommandWithExamplesAndExitCodes(String verb) {
-        try (Verbs verbs = new Verbs()) {
-            CommandLine root =
-                    new CommandLine(CommandLine.Model.CommandSpec.create().name("synod"));
-            verbs.addTo(root, verb::equals);
-            assertThat(root.getSubcommands()).containsOnlyKeys(verb);
-            assertThat(Objects.requireNonNull(root.getSubcommands().get(verb)).getUsageMessage())
-                    .contains("Usage: synod " + verb)
-                    .contains("Example")
-                    .contains("Exit codes:")
-                    .contains("For --server, --auth, --tls and others, see synod shell --help")
-                    .doesNotContain("--tls-trust");
-        }
+        List<Verb> only = Verbs.ALL.stream().filter(each -> each.name().equals(verb)).toList();
+        assertThat(Objects.requireNonNull(Main.line(only).getSubcommands().get(verb)).getUsageMessage())
+                .contains("Usage: synod " + verb)
+                .contains("Example")
+                .contains("Exit codes:")
+                .contains("For --server, --auth, --tls and others, see synod shell --help")
+                .doesNotContain("--tls-trust");
     }
 }
