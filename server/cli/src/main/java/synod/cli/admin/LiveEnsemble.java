@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import synod.cli.shell.ConnectionOptions;
-import synod.cli.shell.ServerStatus;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.Event;
@@ -18,6 +16,20 @@ import synod.client.Servers;
 
 /** A session with each server of an ensemble, which may run Apache ZooKeeper or Synod. */
 final class LiveEnsemble implements AutoCloseable {
+    /** The way to the servers, with the user's TLS settings and logins. */
+    public interface Access {
+        Servers servers();
+
+        /**
+         * Asks a server for its role and version. The id of the result is 0.
+         *
+         * @throws NotConnectedException if the server does not serve clients
+         */
+        LiveServer ask(Servers.Address address);
+
+        Client connect(Servers.Address address, Client.Listener listener) throws IOException, InterruptedException;
+    }
+
     private static final int SERVER_SHIFT = 56;
     private static final Client.Listener NO_EVENTS = new Client.Listener() {
         @Override
@@ -41,18 +53,18 @@ final class LiveEnsemble implements AutoCloseable {
      *
      * @throws NotConnectedException if one of them does not serve clients
      */
-    static LiveEnsemble open(ConnectionOptions options) throws IOException, InterruptedException {
-        List<ServerStatus> all = new ArrayList<>();
-        for (Servers.Address address : options.servers().all()) {
-            all.add(ask(options, address));
+    static LiveEnsemble open(Access access) throws IOException, InterruptedException {
+        List<LiveServer> all = new ArrayList<>();
+        for (Servers.Address address : access.servers().all()) {
+            all.add(access.ask(address));
         }
         LiveEnsemble ensemble = new LiveEnsemble();
         try {
-            for (ServerStatus status : all) {
-                Client client = options.connect(status.server(), NO_EVENTS);
-                ensemble.clients.put(status.server().toString(), client);
+            for (LiveServer server : all) {
+                Client client = access.connect(server.address(), NO_EVENTS);
+                ensemble.clients.put(server.address().toString(), client);
                 // With ZAB, the id of a session begins with the number of its first server.
-                ensemble.servers.add(LiveServer.of(status, (int) (client.sessionId() >>> SERVER_SHIFT)));
+                ensemble.servers.add(server.withId((int) (client.sessionId() >>> SERVER_SHIFT)));
             }
             return ensemble;
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -61,14 +73,6 @@ final class LiveEnsemble implements AutoCloseable {
         }
     }
 
-    /** Asks a server for its state, and fails unless it serves clients. */
-    static ServerStatus ask(ConnectionOptions options, Servers.Address address) {
-        ServerStatus status = ServerStatus.ask(address, options.transport(), options.replyTimeoutMillis());
-        if (status.error() != null) {
-            throw new NotConnectedException(address + ": " + status.error());
-        }
-        return status;
-    }
 
     List<LiveServer> servers() {
         return servers;

@@ -1,6 +1,5 @@
 package synod.cli.admin;
 
-import synod.cli.shell.ServerStatus;
 import synod.client.Servers;
 
 /**
@@ -13,12 +12,8 @@ import synod.client.Servers;
 record LiveServer(Servers.Address address, int id, String role, String version) {
     private static final String SYNOD = "-synod-";
 
-    static LiveServer of(ServerStatus status, int id) {
-        return new LiveServer(
-                status.server(),
-                id,
-                String.valueOf(status.role()),
-                status.figures().getOrDefault("Zookeeper version", ""));
+    LiveServer withId(int otherId) {
+        return new LiveServer(address, otherId, role, version);
     }
 
     boolean isSynod() {

@@ -73,7 +73,7 @@ public final class MigrateVerb {
             return fail(e, AdminException.NOT_CONNECTED);
         } catch (UsageException | IOException e) {
             return fail(e, AdminException.USAGE);
-        } catch (TransferException | ServerErrorException | LoginFailedException e) {
+        } catch (TransferException | RollingReplacement.StoppedException | ServerErrorException | LoginFailedException e) {
             return fail(e, AdminException.FAILED);
         }
     }
@@ -92,7 +92,7 @@ public final class MigrateVerb {
             @Mixin ConnectionOptions servers,
             @Option(names = "--config", required = true, paramLabel = "FILE", description = CONFIG) List<Path> files)
             throws InterruptedException {
-        return run(() -> new RollingReplacement(servers, out()).check(files, false));
+        return run(() -> new RollingReplacement(new OptionsAccess(servers), out()).check(files, false));
     }
 
     @Command(
@@ -130,7 +130,7 @@ public final class MigrateVerb {
                         AdminException.USAGE,
                         "name the zoo.cfg of a server with --config: running servers do not show all their settings");
             }
-            RollingReplacement replacement = new RollingReplacement(servers, out());
+            RollingReplacement replacement = new RollingReplacement(new OptionsAccess(servers), out());
             replacement.check(files == null ? List.of() : files, isBack);
             replacement.run(isBack, command, seconds);
         });
@@ -142,11 +142,7 @@ public final class MigrateVerb {
             mixinStandardHelpOptions = true,
             abbreviateSynopsis = true)
     int compare(@Mixin ConnectionOptions servers) throws InterruptedException {
-        return run(() -> {
-            try (LiveEnsemble ensemble = LiveEnsemble.open(servers)) {
-                new RollingReplacement(servers, out()).compare(ensemble);
-            }
-        });
+        return run(() -> new RollingReplacement(new OptionsAccess(servers), out()).compare());
     }
 
     @Command(

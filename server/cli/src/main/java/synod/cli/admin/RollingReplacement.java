@@ -7,27 +7,35 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.cli.shell.ConnectionOptions;
 import synod.client.NotConnectedException;
 
 /** Replaces the servers of an ensemble one at a time. It keeps no state, so a second run continues an interrupted one. */
 final class RollingReplacement {
+    /** The replacement must not continue. The message is for the user. */
+    static final class StoppedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        StoppedException(String message) {
+            super(message);
+        }
+    }
+
     private static final long POLL_MILLIS = 200;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int SHOWN_DIFFERENCES = 20;
 
-    private final ConnectionOptions options;
+    private final LiveEnsemble.Access access;
     private final PrintWriter out;
     private long progressAt;
 
-    RollingReplacement(ConnectionOptions options, PrintWriter out) {
-        this.options = options;
+    RollingReplacement(LiveEnsemble.Access access, PrintWriter out) {
+        this.access = access;
         this.out = out;
     }
 
     /** Prints the servers, the findings and the steps. Fails if the ensemble cannot be moved. */
     void check(List<Path> files, boolean isBack) throws IOException, InterruptedException {
-        try (LiveEnsemble ensemble = LiveEnsemble.open(options)) {
+        try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
             String row = "%-"
                     + ensemble.clients().keySet().stream()
                             .mapToInt(String::length)
@@ -52,13 +60,19 @@ final class RollingReplacement {
         MigrationPlan plan = new MigrationPlan(ensemble.servers(), ensemble.members(), files);
         if (!plan.problems().isEmpty()) {
             plan.problems().forEach(problem -> out.println("Problem: " + problem));
-            throw new AdminException(AdminException.FAILED, "solve the problems above, and run this command again");
+            throw new StoppedException("solve the problems above, and run this command again");
         }
         return plan;
     }
 
     /** Compares all servers, and fails if they differ. */
-    void compare(LiveEnsemble ensemble) throws InterruptedException {
+    void compare() throws IOException, InterruptedException {
+        try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
+            compare(ensemble);
+        }
+    }
+
+    private void compare(LiveEnsemble ensemble) throws InterruptedException {
         LiveComparison comparison = LiveComparison.of(ensemble);
         progressAt = System.nanoTime();
         comparison.run(count -> progress(count + " znodes compared"));
@@ -66,9 +80,7 @@ final class RollingReplacement {
         List<String> differences = comparison.differences();
         if (!differences.isEmpty()) {
             differences.stream().limit(SHOWN_DIFFERENCES).forEach(out::println);
-            throw new AdminException(
-                    AdminException.FAILED,
-                    differences.size() + " znodes differ. Look at them with synod get and synod stat."
+            throw new StoppedException(differences.size() + " znodes differ. Look at them with synod get and synod stat."
                             + " To repair a server, stop it and start it with an empty data folder while all others run");
         }
     }
@@ -117,13 +129,10 @@ final class RollingReplacement {
 
     /** Checks that the last step is done, and that all servers serve the same znodes. */
     private MigrationPlan verify(@Nullable LiveServer replaced) throws IOException, InterruptedException {
-        if (replaced != null
-                && LiveServer.of(LiveEnsemble.ask(options, replaced.address()), 0)
-                                .isSynod()
-                        == replaced.isSynod()) {
+        if (replaced != null && access.ask(replaced.address()).isSynod() == replaced.isSynod()) {
             throw new NotConnectedException(replaced.address() + " still runs " + replaced.product());
         }
-        try (LiveEnsemble ensemble = LiveEnsemble.open(options)) {
+        try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
             compare(ensemble);
             return plan(ensemble, List.of());
         }
@@ -150,9 +159,7 @@ final class RollingReplacement {
         shell.environment().put("SYNOD_HOST", server.address().host());
         int code = shell.start().waitFor();
         if (code != 0) {
-            throw new AdminException(
-                    AdminException.FAILED,
-                    "the command for server " + number + " ended with code " + code
+            throw new StoppedException("the command for server " + number + " ended with code " + code
                             + ". Start that server, and run this command again");
         }
     }

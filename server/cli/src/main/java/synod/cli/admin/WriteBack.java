@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.cli.shell.HumanText;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
@@ -46,6 +45,15 @@ final class WriteBack {
         private static final long serialVersionUID = 1L;
 
         ChangedMeanwhileException(String message) {
+            super(message);
+        }
+    }
+
+    /** The write-back must not continue. The message is for the user, and may contain any character of a path. */
+    static final class StoppedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        StoppedException(String message) {
             super(message);
         }
     }
@@ -98,15 +106,11 @@ final class WriteBack {
         }
     }
 
-    private static AdminException failure(String text) {
-        return new AdminException(AdminException.FAILED, text);
-    }
-
     /** Checks that Synod has replaced this very ensemble, and creates the marker if it is missing. */
     void begin() throws InterruptedException {
         long distance = (synod.call(Call.sync("/")) >>> 32) - (old.call(Call.sync("/")) >>> 32);
         if (distance < MIN_EPOCH_DISTANCE) {
-            throw failure(synod.servers() + " has not taken over from " + old.servers()
+            throw new StoppedException(synod.servers() + " has not taken over from " + old.servers()
                     + ". Run synod mirror switch first, or check the order of --server and --to");
         }
         if (orNull(old.send(Call.exists(MARKER, false))) != null) {
@@ -120,7 +124,7 @@ final class WriteBack {
             isRelated |= one != null && other != null && one.czxid() == other.czxid() && one.ctime() == other.ctime();
         }
         if (!isRelated) {
-            throw failure("no znode below the root of " + old.servers() + " was copied to Synod. Check --to. To"
+            throw new StoppedException("no znode below the root of " + old.servers() + " was copied to Synod. Check --to. To"
                     + " overwrite that ensemble anyway, create the znode " + MARKER + " there");
         }
         old.call(Call.createWithoutStat(MARKER, null, AccessRule.OPEN));
@@ -130,14 +134,14 @@ final class WriteBack {
      * Makes some znodes equal. Returns the number of differences.
      *
      * @param isRecursive true to include all their descendants
-     * @throws AdminException if somebody else has written to the old ensemble
+     * @throws StoppedException if somebody else has written to the old ensemble
      */
     int equalize(Collection<String> paths, boolean isRecursive) throws InterruptedException, ChangedMeanwhileException {
         synod.call(Call.sync("/"));
         old.call(Call.sync("/"));
         Stat marker = orNull(old.send(Call.exists(MARKER, false)));
         if (marker == null) {
-            throw failure("somebody has deleted " + MARKER + " at " + old.servers() + ", so the write-back ends");
+            throw new StoppedException("somebody has deleted " + MARKER + " at " + old.servers() + ", so the write-back ends");
         }
         Plan plan = compare(paths, isRecursive, marker.mzxid());
         int version = write(plan.deletes.descendingMap().values(), marker.version());
@@ -167,7 +171,7 @@ final class WriteBack {
                 Znode wanted = found != null && found.stat().ephemeralOwner() == 0 ? found : null;
                 Znode present = entry.getValue().get(1).await();
                 if (present != null && present.stat().mzxid() > markerZxid) {
-                    throw failure("another client has written " + HumanText.inline(path) + " at " + old.servers()
+                    throw new StoppedException("another client has written " + path + " at " + old.servers()
                             + ", so the write-back ends. To overwrite its changes, delete " + MARKER
                             + " there and start again");
                 }
@@ -263,16 +267,16 @@ final class WriteBack {
             ServerError error = ServerError.of(results.get(i).error());
             if (error != ServerError.OK) {
                 String text = "ZooKeeper has refused a write to "
-                        + HumanText.inline(calls.get(i).path()) + ": " + error;
+                        + calls.get(i).path() + ": " + error;
                 if (i == 0) {
-                    throw failure(text + ". Does another write-back run?");
+                    throw new StoppedException(text + ". Does another write-back run?");
                 }
                 if (error == ServerError.NO_NODE
                         || error == ServerError.NODE_EXISTS
                         || error == ServerError.NOT_EMPTY) {
                     throw new ChangedMeanwhileException(text);
                 }
-                throw failure(text + ". The login must be that of its super user");
+                throw new StoppedException(text + ". The login must be that of its super user");
             }
         }
         return markerVersion + 1;

@@ -117,6 +117,8 @@ final class WriteBackVerb implements Callable<Integer> {
                 follow(writeBack, synod, changed);
             }
             return 0;
+        } catch (WriteBack.StoppedException e) {
+            return fail(HumanText.inline(String.valueOf(e.getMessage())), AdminException.FAILED);
         } catch (AdminException e) {
             return fail(e.getMessage(), e.exitCode());
         } catch (IllegalArgumentException | UsageException | IOException e) {
@@ -136,6 +138,11 @@ final class WriteBackVerb implements Callable<Integer> {
         return exitCode;
     }
 
+    private void reportRetry(Exception reason) {
+        String text = HumanText.inline(String.valueOf(reason.getMessage()));
+        spec.commandLine().getErr().println("synod: " + text + "; comparing again");
+    }
+
     private int compareAll(WriteBack writeBack) throws InterruptedException, WriteBack.ChangedMeanwhileException {
         PrintWriter out = spec.commandLine().getOut();
         out.println("Comparing all znodes ...");
@@ -153,7 +160,7 @@ final class WriteBackVerb implements Callable<Integer> {
                     return;
                 }
             } catch (WriteBack.ChangedMeanwhileException e) {
-                spec.commandLine().getErr().println("synod: " + e.getMessage() + "; comparing again");
+                reportRetry(e);
             }
         }
         throw new AdminException(AdminException.FAILED, "Synod still takes writes. Stop its clients, and try again");
@@ -175,7 +182,7 @@ final class WriteBackVerb implements Callable<Integer> {
                 }
                 TimeUnit.MILLISECONDS.sleep(COLLECT_MILLIS);
             } catch (NotConnectedException | WriteBack.ChangedMeanwhileException e) {
-                spec.commandLine().getErr().println("synod: " + e.getMessage() + "; comparing again");
+                reportRetry(e);
                 changed.markIncomplete();
                 TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
             }

@@ -80,7 +80,7 @@ public final class ConnectionOptions {
     public static List<Auth> credentials(List<String> auths, @Nullable String authFile) throws IOException {
         List<String> all = new ArrayList<>(auths);
         if (authFile != null) {
-            TypedText.decode(authFile, WriteArguments.readFile(authFile))
+            TypedText.decode(authFile, InputLimit.ofRequest().read(authFile))
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .forEach(all::add);

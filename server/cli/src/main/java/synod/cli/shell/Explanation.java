@@ -159,7 +159,7 @@ final class Explanation {
             return "";
         }
         try {
-            return GuardVerb.all(client).entrySet().stream()
+            return GuardList.of(client).entrySet().stream()
                     .filter(guard -> (path + "/").startsWith(guard.getKey() + "/"))
                     .reduce((outer, inner) -> inner)
                     .map(guard -> ". Also, " + guard.getKey() + " is guarded: hold the lock " + guard.getValue()

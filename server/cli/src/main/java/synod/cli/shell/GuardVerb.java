@@ -36,7 +36,6 @@ import synod.tree.Paths;
             "  guard remove /app/report"
         })
 public final class GuardVerb implements Callable<Integer> {
-    private static final String ROOT = "/synod/guards";
     private static final List<AccessRule> READABLE = List.of(AccessRule.parse("world:anyone:r"));
 
     private final VerbContext context;
@@ -61,7 +60,7 @@ public final class GuardVerb implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try {
             if (action.equals("list") && path == null && lock == null) {
-                Map<String, String> guards = all(context.client());
+                Map<String, String> guards = GuardList.of(context.client());
                 guards.forEach(this::print);
                 if (guards.isEmpty()) {
                     context.err().line("there are no guards");
@@ -90,7 +89,7 @@ public final class GuardVerb implements Callable<Integer> {
 
     private static String znode(String subtree) {
         String znode =
-                ROOT + "/" + LimitPaths.encode(ShellPaths.checked(subtree).substring(1));
+                GuardList.ROOT + "/" + LimitPaths.encode(ShellPaths.checked(subtree).substring(1));
         if (Guards.subject(Paths.of(znode)) == null) {
             throw new UsageException("the root and /synod cannot be guarded: choose the subtree of an application");
         }
@@ -100,7 +99,7 @@ public final class GuardVerb implements Callable<Integer> {
     private void add(String subtree, String name) throws InterruptedException {
         String znode = znode(subtree);
         byte[] data = ShellPaths.checked(name).getBytes(StandardCharsets.UTF_8);
-        for (String parent : List.of(ShellPaths.parent(ROOT), ROOT)) {
+        for (String parent : List.of(ShellPaths.parent(GuardList.ROOT), GuardList.ROOT)) {
             try {
                 context.client().call(Call.create(parent, new byte[0], READABLE, CreateOptions.PERSISTENT));
             } catch (ServerErrorException e) {
@@ -113,36 +112,8 @@ public final class GuardVerb implements Callable<Integer> {
         print(subtree, name);
     }
 
-    /** Returns the lock of each guarded path, in the order of the paths. */
-    static Map<String, String> all(Client client) throws InterruptedException {
-        Map<String, String> guards = new TreeMap<>();
-        for (String name : read(client, Call.children(ROOT, false))
-                .map(Call.Children::names)
-                .orElse(List.of())) {
-            Bytes subtree = Guards.subject(Paths.of(ROOT + "/" + name));
-            if (subtree != null) {
-                read(client, Call.data(ROOT + "/" + name, false))
-                        .map(Call.Data::data)
-                        .ifPresent(data -> guards.put(text(subtree.toArray()), text(data)));
-            }
-        }
-        return guards;
-    }
 
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
-    }
 
-    private static <T> Optional<T> read(Client client, Call<T> call) throws InterruptedException {
-        try {
-            return Optional.of(client.call(call));
-        } catch (ServerErrorException e) {
-            if (e.code() != ServerError.NO_NODE) {
-                throw e;
-            }
-            return Optional.empty();
-        }
-    }
 
     private void print(String subtree, @Nullable String name) {
         if (isJson) {
