@@ -8,13 +8,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.cli.shell.JsonText;
+import synod.cli.shell.Table;
 import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
 
 /** Texts about the locks in use. */
 final class LockText {
-    private static final int GAP = 2;
-
     private LockText() {}
 
     /** Returns a table with one line for each holder and each waiting client. */
@@ -22,39 +21,35 @@ final class LockText {
         if (list.locks().isEmpty()) {
             return "No lock is in use.\n";
         }
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("LOCK", "STATE", "MODE", "FOR", "CLIENT"));
+        Table table = new Table("LOCK", "STATE", "MODE", "FOR", "CLIENT");
         for (LockList.Lock lock : list.locks()) {
             for (LockList.Use use : lock.holders()) {
-                rows.add(row(list, lock, use.isDelayed() ? "lock delay" : "held", use, nowMillis));
+                table.add(row(list, lock, use.isDelayed() ? "lock delay" : "held", use, nowMillis));
             }
             int place = 1;
             for (LockList.Use use : lock.queue()) {
-                rows.add(row(list, lock, "waits, " + place, use, nowMillis));
+                table.add(row(list, lock, "waits, " + place, use, nowMillis));
                 place++;
             }
         }
-        return aligned(rows);
+        return table.text();
     }
 
     /** Returns a table with one line for each principal. */
     static String table(CellUsage usage) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("PRINCIPAL", "SESSIONS", "NODES", "BYTES", "LOCKS", "CACHED", "OBSERVED"));
+        Table table = new Table("PRINCIPAL", "SESSIONS", "NODES", "BYTES", "LOCKS", "CACHED", "OBSERVED");
         for (CellUsage.Principal each : usage.principals()) {
             String name = each.name().isEmpty() ? "(super user)" : printable(each.name());
-            rows.add(Stream.<Object>of(
+            table.add(List.of(
                             name,
                             each.sessions(),
                             each.nodes(),
                             each.bytes(),
                             each.locks(),
                             each.cached(),
-                            each.observed())
-                    .map(String::valueOf)
-                    .toList());
+                            each.observed()));
         }
-        return aligned(rows)
+        return table.text()
                 + (usage.omitted() == 0 ? "" : usage.omitted() + " principals that use less are not shown.\n");
     }
 
@@ -79,23 +74,6 @@ final class LockText {
         return text.replaceAll("\\p{Cntrl}", "?");
     }
 
-    private static String aligned(List<List<String>> rows) {
-        StringBuilder text = new StringBuilder();
-        int[] widths = new int[rows.get(0).size()];
-        for (List<String> row : rows) {
-            for (int i = 0; i < widths.length; i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length() + GAP);
-            }
-        }
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int i = 0; i < widths.length; i++) {
-                line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length()));
-            }
-            text.append(line.toString().stripTrailing()).append('\n');
-        }
-        return text.toString();
-    }
 
     private static List<String> row(LockList list, LockList.Lock lock, String state, LockList.Use use, long nowMillis) {
         return List.of(

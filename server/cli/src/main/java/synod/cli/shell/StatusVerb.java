@@ -1,5 +1,6 @@
 package synod.cli.shell;
 
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -42,7 +43,6 @@ public final class StatusVerb implements Callable<Integer> {
     private static final int DEGRADED = 1;
 
     private static final int MAX_THREADS = 16;
-    private static final List<String> HEAD = List.of("SERVER", "ROLE", "VOTES", "ZXID", "LAG", "CLIENTS");
 
     private final VerbContext context;
 
@@ -108,35 +108,19 @@ public final class StatusVerb implements Callable<Integer> {
     }
 
     private void printTable(List<ServerStatus> all, long newest) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(HEAD);
+        Table table = new Table("SERVER", "ROLE", "VOTES", "ZXID", "LAG", "CLIENTS");
         for (ServerStatus each : all) {
             List<String> row = new ArrayList<>(List.of(each.server().toString()));
             row.addAll(each.cells(newest));
-            rows.add(row);
+            row.add(Objects.requireNonNullElse(each.error(), ""));
+            table.add(row);
         }
-        int[] widths = new int[HEAD.size()];
-        for (List<String> row : rows) {
-            for (int i = 0; i < row.size(); i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
-            }
-        }
-        for (int i = 0; i < rows.size(); i++) {
-            String error = i == 0 ? null : all.get(i - 1).error();
-            context.out().line(line(rows.get(i), widths, error));
-        }
+        table.lines().forEach(context.out()::line);
         if (isAll) {
             all.forEach(this::printFigures);
         }
     }
 
-    private static String line(List<String> cells, int[] widths, @Nullable String error) {
-        StringBuilder line = new StringBuilder();
-        for (int i = 0; i < cells.size(); i++) {
-            line.append(cells.get(i)).append(" ".repeat(widths[i] - cells.get(i).length() + 2));
-        }
-        return (error == null ? line : line.append(error)).toString().stripTrailing();
-    }
 
     private void printFigures(ServerStatus status) {
         if (!status.figures().isEmpty()) {
