@@ -1,9 +1,7 @@
 package synod.cli;
 
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Column;
 import picocli.CommandLine.Help.TextTable;
@@ -26,7 +24,10 @@ final class CommandList implements IHelpSectionRenderer {
     public String render(Help help) {
         StringBuilder text = new StringBuilder();
         for (Verb.Group group : Verb.Group.values()) {
-            List<String> names = verbs.stream().filter(verb -> verb.group() == group).map(Verb::name).toList();
+            List<String> names = verbs.stream()
+                    .filter(verb -> verb.group() == group)
+                    .map(Verb::name)
+                    .toList();
             text.append(String.format("%n%s:%n", group.title())).append(table(help, names));
         }
         return text.toString();

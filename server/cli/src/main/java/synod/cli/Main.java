@@ -1,12 +1,10 @@
 package synod.cli;
 
-import synod.cli.shell.ClientCommands;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -16,6 +14,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
+import synod.cli.shell.ClientCommands;
 import synod.cli.shell.UnknownVerb;
 import synod.server.Logs;
 import synod.server.Release;
@@ -107,7 +106,8 @@ public final class Main implements Runnable {
 
     private static CommandLine line(List<Verb> verbs, ClientCommands commands) {
         CommandLine line = new CommandLine(new Main());
-        // Picocli passes the next settings to the commands that exist. Clients are added later, and keep their own handlers.
+        // Picocli passes the next settings to the commands that exist. Clients are added later, and keep their own
+        // handlers.
         add(line, verbs, commands, false);
         line.setExecutionExceptionHandler((failure, command, result) -> {
             if (OutOfMemory.isCauseOf(failure)) {

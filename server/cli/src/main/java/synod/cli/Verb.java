@@ -1,9 +1,9 @@
 package synod.cli;
 
-import synod.cli.shell.ClientCommands;
-import picocli.CommandLine;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import synod.cli.shell.ClientCommands;
 import synod.cli.shell.VerbContext;
 
 /**

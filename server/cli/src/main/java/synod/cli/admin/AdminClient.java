@@ -19,6 +19,7 @@ import synod.cli.shell.JsonText;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.kernel.Bytes;
+import synod.server.doctor.JsonPart;
 import synod.server.files.TransferException;
 import synod.server.security.Tls;
 
@@ -61,26 +62,25 @@ final class AdminClient {
      *
      * @throws AdminException if the server does not answer, or refuses the command
      */
-    Map<String, @Nullable Object> run(String command) throws InterruptedException {
+    JsonPart run(String command) throws InterruptedException {
         return run(command, Map.of());
     }
 
     /** Runs a command with arguments, see {@link #run(String)}. */
-    Map<String, @Nullable Object> run(String command, Map<String, String> arguments) throws InterruptedException {
+    JsonPart run(String command, Map<String, String> arguments) throws InterruptedException {
         return run(command, arguments, TIMEOUT);
     }
 
     /** Runs a command that may take longer, see {@link #run(String)}. */
-    Map<String, @Nullable Object> run(String command, Map<String, String> arguments, Duration timeout)
-            throws InterruptedException {
+    JsonPart run(String command, Map<String, String> arguments, Duration timeout) throws InterruptedException {
         HttpResponse<String> response = get(uri(command + query(arguments)), timeout);
         body = response.body();
-        return fields(response, command);
+        return new JsonPart(fields(response, command));
     }
 
     /** Returns the fields of a route below {@code /api/v1}. Several threads may call it. Fails as {@link #run(String)} does. */
-    Map<String, @Nullable Object> api(String route, Map<String, String> arguments) throws InterruptedException {
-        return fields(get(uri("").resolve("/api/v1/" + route + query(arguments)), TIMEOUT), route);
+    JsonPart api(String route, Map<String, String> arguments) throws InterruptedException {
+        return new JsonPart(fields(get(uri("").resolve("/api/v1/" + route + query(arguments)), TIMEOUT), route));
     }
 
     private static String query(Map<String, String> arguments) {

@@ -17,6 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.admin.Json;
 import synod.cli.shell.JsonText;
 import synod.client.text.TypedText;
 import synod.feature.doctor.DoctorFinding;
@@ -104,7 +105,7 @@ public final class DoctorVerb implements Callable<Integer> {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return AdminException.USAGE;
         }
-        String text = isJson ? JsonText.line(report.fields()) : DoctorText.of(String.join(" and ", subjects), report);
+        String text = isJson ? Json.compact(report.fields()) : DoctorText.of(String.join(" and ", subjects), report);
         spec.commandLine().getOut().println(text);
         return report.exitCode();
     }

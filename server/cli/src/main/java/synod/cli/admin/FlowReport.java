@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import synod.server.doctor.JsonPart;
 
 /** Formats the answer to the HTTP command {@code flow}. */
 final class FlowReport {
@@ -28,68 +28,57 @@ final class FlowReport {
     private FlowReport() {}
 
     /** Returns a table of the limits, the busiest one first. */
-    static List<String> limits(Map<String, @Nullable Object> flow) {
-        if (!isOn(flow)) {
+    static List<String> limits(JsonPart flow) {
+        if (!flow.flag("enabled")) {
             return OFF;
         }
-        List<Map<?, ?>> limits = new ArrayList<>();
-        if (flow.get("limits") instanceof List<?> all) {
-            all.forEach(limit -> limits.add((Map<?, ?>) limit));
-        }
+        List<JsonPart> limits = new ArrayList<>(flow.at("limits").list());
         if (limits.isEmpty()) {
             return List.of("No limit is in use on this server.");
         }
-        limits.sort(Comparator.comparingDouble(limit -> -number(limit.get("requests"))));
+        limits.sort(Comparator.comparingDouble(limit -> -limit.decimal("requests")));
         List<String> lines = new ArrayList<>();
         lines.add(String.format(Locale.ROOT, ROW, "RATE", "SHARE", "REQUESTS", "EXCEEDED", "WAITING", "LIMIT"));
-        for (Map<?, ?> limit : limits) {
+        for (JsonPart limit : limits) {
             lines.add(String.format(
                     Locale.ROOT,
                     ROW,
                     maximum(limit),
-                    percent(limit.get("share")),
-                    limit.get("requests"),
-                    limit.get("exceeded"),
-                    limit.get("waiting_clients"),
-                    limit.get("limit")));
+                    percent(limit.decimal("share")),
+                    limit.shown("requests"),
+                    limit.shown("exceeded"),
+                    limit.shown("waiting_clients"),
+                    limit.shown("limit")));
         }
         return lines;
     }
 
-    private static String maximum(Map<?, ?> limit) {
-        return switch (String.valueOf(limit.get("field"))) {
-            case "bytes" -> limit.get("maximum") + " B/s";
-            case "sessions", "watches" -> String.valueOf(limit.get("maximum"));
-            default -> number(limit.get("rate")) == 0 ? "-" : limit.get("rate") + "/s";
+    private static String maximum(JsonPart limit) {
+        return switch (limit.shown("field")) {
+            case "bytes" -> limit.shown("maximum") + " B/s";
+            case "sessions", "watches" -> limit.shown("maximum");
+            default -> limit.decimal("rate") == 0 ? "-" : limit.shown("rate") + "/s";
         };
     }
 
     /** Returns the overload step, the load and the length of the queues. */
-    static List<String> step(Map<String, @Nullable Object> flow) {
-        if (!isOn(flow)) {
+    static List<String> step(JsonPart flow) {
+        if (!flow.flag("enabled")) {
             return OFF;
         }
-        List<String> signals = new ArrayList<>();
-        if (flow.get("load") instanceof Map<?, ?> load) {
-            load.forEach((name, value) -> signals.add(name + " " + percent(value)));
-        }
-        String step = String.valueOf(flow.get("step"));
+        JsonPart load = flow.at("load");
+        List<String> signals = load.names().stream()
+                .map(name -> name + " " + percent(load.decimal(name)))
+                .toList();
+        String step = flow.shown("step");
         return List.of(
                 "Step " + step + ": " + STEPS.getOrDefault(step, "unknown to this release"),
                 "Load: " + String.join(", ", signals),
-                "Waiting: requests " + flow.get("waiting_requests") + ", connections " + flow.get("waiting_clients")
-                        + ", sessions " + flow.get("waiting_sessions"));
+                "Waiting: requests " + flow.shown("waiting_requests") + ", connections " + flow.shown("waiting_clients")
+                        + ", sessions " + flow.shown("waiting_sessions"));
     }
 
-    private static boolean isOn(Map<String, @Nullable Object> flow) {
-        return String.valueOf(flow.get("enabled")).equals("true");
-    }
-
-    private static String percent(@Nullable Object part) {
-        return Math.round(100 * number(part)) + " %";
-    }
-
-    private static double number(@Nullable Object value) {
-        return value == null ? 0 : Double.parseDouble(value.toString());
+    private static String percent(double part) {
+        return Math.round(100 * part) + " %";
     }
 }

@@ -73,7 +73,6 @@ final class LiveEnsemble implements AutoCloseable {
         }
     }
 
-
     List<LiveServer> servers() {
         return servers;
     }

@@ -1,11 +1,9 @@
 package synod.cli.admin;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import synod.server.doctor.JsonPart;
 
 /**
  * The members of an ensemble, as one server reports them.
@@ -74,56 +72,36 @@ record MemberStatus(
         }
     }
 
-    static MemberStatus of(Map<String, @Nullable Object> answer) {
-        List<Server> servers = new ArrayList<>();
-        if (answer.get("servers") instanceof List<?> list) {
-            for (Object each : list) {
-                if (each instanceof Map<?, ?> fields) {
-                    servers.add(server(fields));
-                }
-            }
-        }
+    static MemberStatus of(JsonPart answer) {
+        List<Server> servers =
+                answer.at("servers").list().stream().map(MemberStatus::server).toList();
         return new MemberStatus(
-                number(answer.get("leader")),
-                number(answer.get("version")),
-                text(answer.get("change_waits_for")),
-                number(answer.get("change_seconds")),
-                text(answer.get("request")),
+                answer.numberOrNull("leader"),
+                answer.numberOrNull("version"),
+                answer.textOrNull("change_waits_for"),
+                answer.numberOrNull("change_seconds"),
+                answer.textOrNull("request"),
                 servers);
     }
 
-    private static Server server(Map<?, ?> fields) {
-        Long id = number(fields.get("id"));
-        String role = text(fields.get("role"));
+    private static Server server(JsonPart fields) {
+        Long id = fields.numberOrNull("id");
+        String role = fields.textOrNull("role");
         if (id == null || role == null) {
             throw new AdminException(AdminException.FAILED, "the answer of the server is incomplete");
         }
         return new Server(
                 id,
                 role,
-                text(fields.get("line")),
-                is(fields.get("is_connected")),
-                is(fields.get("is_leader")),
-                number(fields.get("behind")),
-                text(fields.get("release")),
-                number(fields.get("silent_seconds")),
-                is(fields.get("is_voting")),
-                is(fields.get("has_new_file")),
-                fields.get("file") instanceof List<?> lines
-                        ? lines.stream().map(String::valueOf).toList()
-                        : List.of());
-    }
-
-    private static @Nullable Long number(@Nullable Object value) {
-        return value instanceof Long number ? number : null;
-    }
-
-    private static @Nullable String text(@Nullable Object value) {
-        return value == null ? null : value.toString();
-    }
-
-    private static boolean is(@Nullable Object value) {
-        return Objects.equals(value, true);
+                fields.textOrNull("line"),
+                fields.flag("is_connected"),
+                fields.flag("is_leader"),
+                fields.numberOrNull("behind"),
+                fields.textOrNull("release"),
+                fields.numberOrNull("silent_seconds"),
+                fields.flag("is_voting"),
+                fields.flag("has_new_file"),
+                fields.at("file").texts());
     }
 
     /** Returns a sentence about the open change, or null. */

@@ -73,7 +73,10 @@ public final class MigrateVerb {
             return fail(e, AdminException.NOT_CONNECTED);
         } catch (UsageException | IOException e) {
             return fail(e, AdminException.USAGE);
-        } catch (TransferException | RollingReplacement.StoppedException | ServerErrorException | LoginFailedException e) {
+        } catch (TransferException
+                | RollingReplacement.StoppedException
+                | ServerErrorException
+                | LoginFailedException e) {
             return fail(e, AdminException.FAILED);
         }
     }
@@ -154,12 +157,17 @@ public final class MigrateVerb {
         for (String address : servers.addresses()) {
             code = Math.max(code, run(() -> {
                 SwitchOptions.Report report = servers.ask(address);
-                String state = report.is("is_serving") ? "serves" : "does not serve";
+                String state = report.fields().flag("is_serving") ? "serves" : "does not serve";
                 if (report.isLeader()) {
-                    Object obstacle = report.fields().get("obstacle");
+                    String obstacle = report.fields().textOrNull("obstacle");
                     state = obstacle == null ? "leads, and can switch" : "leads, and cannot switch: " + obstacle;
                 }
-                out().printf("%s  server %s  %-5s  %s%n", address, report.text("id"), report.text("protocol"), state);
+                out().printf(
+                                "%s  server %s  %-5s  %s%n",
+                                address,
+                                report.fields().shown("id"),
+                                report.fields().shown("protocol"),
+                                state);
                 report.requireRoom();
             }));
         }
@@ -198,9 +206,9 @@ public final class MigrateVerb {
             }
             List<SwitchOptions.Report> all = servers.askAll();
             Map<String, String> request = Map.of("to", to, "drop", drop);
-            if (all.stream().noneMatch(report -> report.text("protocol").equals(to))) {
+            if (all.stream().noneMatch(report -> report.fields().is("protocol", to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);
-                Object obstacle = leaderOf(all).run("migration_switch", request).get("obstacle");
+                String obstacle = leaderOf(all).run("migration_switch", request).textOrNull("obstacle");
                 if (obstacle != null) {
                     throw new AdminException(AdminException.FAILED, "no switch: " + obstacle);
                 }
@@ -229,7 +237,7 @@ public final class MigrateVerb {
                 }
             }
 
-            servers.awaitAll(report -> report.is("is_finished"), "migration_finish", Map.of());
+            servers.awaitAll(report -> report.fields().flag("is_finished"), "migration_finish", Map.of());
             out().println(
                             "The migration is finished. Remove synod.protocol=zab from the files; it takes effect at the next restart.");
         });

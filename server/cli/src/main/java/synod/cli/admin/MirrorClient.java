@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import synod.admin.Json;
 import synod.cli.shell.HumanText;
-import synod.cli.shell.JsonText;
+import synod.server.doctor.JsonPart;
 import synod.server.files.DurableFile;
 import synod.service.mirror.state.Position;
 
@@ -35,21 +36,21 @@ final class MirrorClient {
     }
 
     /** Runs a command. The server answers or gives up before the timeout. */
-    AnswerFields run(String command, Map<String, String> arguments) throws InterruptedException {
-        return new AnswerFields(client.run(command, arguments, TIMEOUT));
+    JsonPart run(String command, Map<String, String> arguments) throws InterruptedException {
+        return client.run(command, arguments, TIMEOUT);
     }
 
-    AnswerFields status() throws InterruptedException {
-        return new AnswerFields(client.run("mirrors"));
+    JsonPart status() throws InterruptedException {
+        return client.run("mirrors");
     }
 
-    static AnswerFields find(AnswerFields status, String name) {
-        List<AnswerFields> all = status.objects("mirrors");
+    static JsonPart find(JsonPart status, String name) {
+        List<JsonPart> all = status.at("mirrors").list();
         return all.stream()
                 .filter(mirror -> mirror.is("name", name))
                 .findFirst()
                 .orElseThrow(() -> failure("there is no mirror " + name + ". The mirrors are "
-                        + all.stream().map(mirror -> mirror.text("name")).toList()));
+                        + all.stream().map(mirror -> mirror.shown("name")).toList()));
     }
 
     private static AdminException failure(String text) {
@@ -61,17 +62,17 @@ final class MirrorClient {
         long allowed = 0;
         long copied = -1;
         for (int polls = 1; ; polls++) {
-            AnswerFields mirror = find(status(), name);
+            JsonPart mirror = find(status(), name);
             if (mirror.flag("copying") && mirror.is("apply", "stopped")) {
                 throw failure("the copy waits for the apply task: run synod mirror start " + name);
             }
             if (!mirror.is("apply", "copying") && !mirror.is("io", "connecting") && !mirror.is("io", "refused")) {
-                out.println("The mirror " + name + " is at " + mirror.text("applied") + ": io " + mirror.text("io")
-                        + ", apply " + mirror.text("apply") + ".");
+                out.println("The mirror " + name + " is at " + mirror.shown("applied") + ": io " + mirror.shown("io")
+                        + ", apply " + mirror.shown("apply") + ".");
                 return;
             }
             if (mirror.is("io", "refused") && !mirror.flag("receives")) {
-                throw failure(mirror.text("lastIoError"));
+                throw failure(mirror.shown("lastIoError"));
             }
             if (mirror.is("io", "stopped")) {
                 throw failure("the copy waits for the I/O task: run synod mirror start " + name);
@@ -82,8 +83,8 @@ final class MirrorClient {
             }
             if (mirror.has("lastIoError")
                     && mirror.number("retries")
-                            > allowed + mirror.texts("source").size() + 1) {
-                throw failure(mirror.text("lastIoError") + ". The mirror " + name
+                            > allowed + mirror.at("source").texts().size() + 1) {
+                throw failure(mirror.shown("lastIoError") + ". The mirror " + name
                         + " goes on trying, see synod mirror status");
             }
             if (polls % POLLS_PER_PROGRESS == 0) {
@@ -99,14 +100,14 @@ final class MirrorClient {
     /** Prints each step of a promotion until its end. */
     void awaitPromotion(String name) throws InterruptedException {
         for (String shown = ""; ; Thread.sleep(POLL_MILLIS)) {
-            AnswerFields server = status();
-            AnswerFields mirror = find(server, name);
+            JsonPart server = status();
+            JsonPart mirror = find(server, name);
             if (mirror.is("phase", "following")) {
-                throw failure("the promotion was cancelled: " + mirror.text("cancellation")
+                throw failure("the promotion was cancelled: " + mirror.shown("cancellation")
                         + ". The mirror follows its source again");
             }
             if (!mirror.is("phase", shown)) {
-                shown = mirror.text("phase");
+                shown = mirror.shown("phase");
                 out.println("The mirror " + name + " " + MirrorText.phase(mirror) + ".");
             }
             if (MirrorText.isPromoted(mirror)) {
@@ -121,8 +122,8 @@ final class MirrorClient {
 
     /** Prints the effect of a promotion, and the command that begins it. */
     void plan(String name, boolean asItIs) throws InterruptedException {
-        AnswerFields status = status();
-        AnswerFields mirror = find(status, name);
+        JsonPart status = status();
+        JsonPart mirror = find(status, name);
         if (MirrorText.isPromoted(mirror)) {
             throw failure("the mirror " + name + " was promoted already");
         }
@@ -137,7 +138,7 @@ final class MirrorClient {
                         || mirror.has("stopsBeforeMillis"))) {
             throw failure("the mirror " + name
                     + " cannot apply all that it has received, see synod mirror status. Start or repair it, or add --as-it-is to promote it at "
-                    + mirror.text("applied"));
+                    + mirror.shown("applied"));
         }
         MirrorText.plan(status, mirror, asItIs).forEach(out::println);
         if (MirrorText.isReachable(mirror) && !asItIs) {
@@ -145,7 +146,7 @@ final class MirrorClient {
                     "The source answers, so nothing needs to be lost:\n  synod mirror switch " + name + options.text());
         }
         out.println("To accept the loss:\n  synod mirror promote " + name + (asItIs ? " --as-it-is" : "")
-                + " --accept-loss " + mirror.text(asItIs ? "applied" : "received") + options.text());
+                + " --accept-loss " + mirror.shown(asItIs ? "applied" : "received") + options.text());
     }
 
     /**
@@ -155,10 +156,10 @@ final class MirrorClient {
      * @param after null for all entries that wait in a relay log, or for the whole change log
      * @param filter further arguments of {@code mirror_log}
      */
-    void read(@Nullable String name, @Nullable String after, Map<String, String> filter, Consumer<AnswerFields> events)
+    void read(@Nullable String name, @Nullable String after, Map<String, String> filter, Consumer<JsonPart> events)
             throws InterruptedException {
-        AnswerFields status = status();
-        AnswerFields log = name == null ? status : find(status, name);
+        JsonPart status = status();
+        JsonPart log = name == null ? status : find(status, name);
         String first = name == null ? "oldest" : "applied";
         if (!log.has(first)) {
             throw failure(
@@ -166,26 +167,26 @@ final class MirrorClient {
                             ? "this ensemble has no change log: it begins with the first mirror or reader of /changes. To read a relay log, name its mirror"
                             : "the mirror " + name + " has no complete copy yet");
         }
-        Position end = Position.parse(log.text(name == null ? "position" : "received"));
+        Position end = Position.parse(log.shown(name == null ? "position" : "received"));
         Map<String, String> arguments = new LinkedHashMap<>(filter);
         if (name != null) {
             arguments.put("name", name);
         }
-        for (String next = after == null ? log.text(first) : after;
+        for (String next = after == null ? log.shown(first) : after;
                 Position.parse(next).isBefore(end); ) {
             arguments.put("after", next);
-            AnswerFields answer = run("mirror_log", arguments);
+            JsonPart answer = run("mirror_log", arguments);
             if (!answer.has("next")) {
                 throw failure("this server does not have the entries after " + next
-                        + " any more. Ask another server, or begin after " + log.text(first));
+                        + " any more. Ask another server, or begin after " + log.shown(first));
             }
-            answer.objects("events").forEach(events);
-            next = answer.text("next");
+            answer.at("events").list().forEach(events);
+            next = answer.shown("next");
         }
     }
 
     /** Writes the changes that only this ensemble has to a new file, before a new copy replaces them. */
-    void saveBranch(AnswerFields mirror) throws InterruptedException {
+    void saveBranch(JsonPart mirror) throws InterruptedException {
         if (!mirror.has("branchedAt")) {
             if (mirror.is("io", "connecting") || mirror.is("io", "full") || !mirror.flag("receives")) {
                 throw failure(
@@ -197,11 +198,12 @@ final class MirrorClient {
             throw failure(
                     "a mirror of subtrees cannot list its branch. Nothing has changed. Export the subtrees, and add --discard-branch");
         }
-        String after = mirror.text("branchedAt");
-        Path file = Path.of("branch-" + mirror.text("name") + "-" + after.substring(after.indexOf(':') + 1) + ".jsonl");
+        String after = mirror.shown("branchedAt");
+        Path file =
+                Path.of("branch-" + mirror.shown("name") + "-" + after.substring(after.indexOf(':') + 1) + ".jsonl");
         List<String> lines = new ArrayList<>();
         try {
-            read(null, after, Map.of(), event -> lines.add(JsonText.line(event.values())));
+            read(null, after, Map.of(), event -> lines.add(Json.compact(event.value())));
             // The file has data and access lists, whatever these allow.
             if (Files.exists(file)) {
                 throw new FileAlreadyExistsException(file.toString());

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import synod.cli.shell.HumanText;
+import synod.server.doctor.JsonPart;
 
 /** The output of {@code synod mirror}, for people. */
 final class MirrorText {
@@ -29,16 +30,16 @@ final class MirrorText {
         return HumanText.duration(millis < 10_000 ? millis : millis / 1_000 * 1_000);
     }
 
-    static boolean isPromoted(AnswerFields mirror) {
+    static boolean isPromoted(JsonPart mirror) {
         return mirror.is("phase", "promoted") || mirror.is("phase", "finished");
     }
 
     /** Returns the state of some mirrors of a server, and of the server as a source. */
-    static List<String> status(AnswerFields server, List<AnswerFields> mirrors) {
+    static List<String> status(JsonPart server, List<JsonPart> mirrors) {
         MirrorText text = new MirrorText();
         mirrors.forEach(text::mirror);
-        if (!server.objects("subscribers").isEmpty()
-                || !server.objects("fences").isEmpty()) {
+        if (!server.at("subscribers").list().isEmpty()
+                || !server.at("fences").list().isEmpty()) {
             text.source(server);
         }
         text.lines.addAll(lockDelay(server));
@@ -48,7 +49,7 @@ final class MirrorText {
     }
 
     /** Returns a line if the lock service waits for the clients of a predecessor. */
-    static List<String> lockDelay(AnswerFields server) {
+    static List<String> lockDelay(JsonPart server) {
         long millis = server.number("lockDelayMillis");
         return millis == 0
                 ? List.of()
@@ -56,44 +57,48 @@ final class MirrorText {
                         + ", until the leases of former holders have ended.");
     }
 
-    private void mirror(AnswerFields mirror) {
-        lines.add("mirror " + mirror.text("name") + ": " + phase(mirror));
+    private void mirror(JsonPart mirror) {
+        lines.add("mirror " + mirror.shown("name") + ": " + phase(mirror));
         row(
                 "source",
-                String.join(",", mirror.texts("source")) + (mirror.flag("zookeeper") ? " (Apache ZooKeeper)" : ""));
+                String.join(",", mirror.at("source").texts())
+                        + (mirror.flag("zookeeper") ? " (Apache ZooKeeper)" : ""));
         row(
                 "content",
                 mirror.flag("whole")
-                        ? "everything; serves " + mirror.text("serve")
-                        : String.join(" ", mirror.texts("include"))
-                                + (mirror.texts("exclude").isEmpty()
+                        ? "everything; serves " + mirror.shown("serve")
+                        : String.join(" ", mirror.at("include").texts())
+                                + (mirror.at("exclude").texts().isEmpty()
                                         ? ""
-                                        : " without " + String.join(" ", mirror.texts("exclude")))
-                                + (mirror.is("under", "/") ? "" : ", under " + mirror.text("under")));
+                                        : " without "
+                                                + String.join(
+                                                        " ",
+                                                        mirror.at("exclude").texts()))
+                                + (mirror.is("under", "/") ? "" : ", under " + mirror.shown("under")));
         if (isPromoted(mirror)) {
             return;
         }
         row(
                 "io",
-                mirror.text("io")
+                mirror.shown("io")
                         + (mirror.has("server") && !mirror.is("io", "stopped")
-                                ? ", server " + mirror.text("server")
+                                ? ", server " + mirror.shown("server")
                                 : ""));
-        row("apply", mirror.is("apply", "copying") ? progress(mirror) : mirror.text("apply"));
+        row("apply", mirror.is("apply", "copying") ? progress(mirror) : mirror.shown("apply"));
         row(
                 "at source",
-                mirror.text("sourcePosition")
+                mirror.shown("sourcePosition")
                         + (mirror.has("lastHeartbeatMillis")
                                 ? ", " + age(mirror.number("lastHeartbeatMillis")) + " ago"
                                 : ""));
-        row("received", mirror.text("received") + ", " + entries(mirror.number("entriesToReceive")) + " to receive");
-        row("applied", mirror.text("applied") + ", " + entries(mirror.number("entriesToApply")) + " to apply");
+        row("received", mirror.shown("received") + ", " + entries(mirror.number("entriesToReceive")) + " to receive");
+        row("applied", mirror.shown("applied") + ", " + entries(mirror.number("entriesToApply")) + " to apply");
         row(
                 "lag",
                 (mirror.flag("atLeast") ? "at least " : "")
                         + age(mirror.number("lagMillis"))
                         + (mirror.number("caughtUpInSeconds") > 0
-                                ? ", caught up in " + mirror.text("caughtUpInSeconds") + " s"
+                                ? ", caught up in " + mirror.shown("caughtUpInSeconds") + " s"
                                 : ""));
         if (mirror.number("delayMillis") > 0) {
             row(
@@ -108,37 +113,37 @@ final class MirrorText {
                     "stops",
                     "before "
                             + (mirror.has("stopsBeforeZxid")
-                                    ? mirror.text("stopsBeforeZxid")
+                                    ? mirror.shown("stopsBeforeZxid")
                                     : time(mirror.number("stopsBeforeMillis"))));
         }
         row("relay log", HumanText.size(mirror.number("relayBytes")));
-        row("comparison", mirror.has("equalAt") ? "equal at " + mirror.text("equalAt") : "none is complete");
+        row("comparison", mirror.has("equalAt") ? "equal at " + mirror.shown("equalAt") : "none is complete");
         problems(mirror);
     }
 
-    private void problems(AnswerFields mirror) {
+    private void problems(JsonPart mirror) {
         if (mirror.has("lastIoError")) {
-            row("last error", time(mirror.number("lastIoErrorMillis")) + " " + mirror.text("lastIoError"));
+            row("last error", time(mirror.number("lastIoErrorMillis")) + " " + mirror.shown("lastIoError"));
         }
         if (mirror.has("lastApplyError")) {
-            row("FAILED", time(mirror.number("lastApplyErrorMillis")) + " " + mirror.text("lastApplyError"));
+            row("FAILED", time(mirror.number("lastApplyErrorMillis")) + " " + mirror.shown("lastApplyError"));
             row("", "Run synod mirror diff, then synod mirror repair.");
         }
         if (mirror.has("branchedAt")) {
             row(
                     "BRANCHED",
-                    "after " + mirror.text("branchedAt")
+                    "after " + mirror.shown("branchedAt")
                             + (mirror.flag("whole")
-                                    ? ". To list the branch: synod mirror log --after " + mirror.text("branchedAt")
+                                    ? ". To list the branch: synod mirror log --after " + mirror.shown("branchedAt")
                                     : ""));
         }
         if (mirror.has("cancellation")) {
-            row("promotion", "was cancelled: " + mirror.text("cancellation"));
+            row("promotion", "was cancelled: " + mirror.shown("cancellation"));
         }
     }
 
-    static String phase(AnswerFields mirror) {
-        return switch (mirror.text("phase")) {
+    static String phase(JsonPart mirror) {
+        return switch (mirror.shown("phase")) {
             case "following" -> "follows its source";
             case "comparing" -> "compares all znodes with its source";
             case "pausing" -> "waits for the last writes of its source";
@@ -146,68 +151,68 @@ final class MirrorText {
             case "draining" -> "applies the relay logs of all its servers";
             case "promoted" -> "takes writes. The old source is NOT FENCED";
             case "finished" -> mirror.flag("zookeeper") ? "takes writes" : "takes writes. The old source is fenced";
-            default -> mirror.text("phase");
+            default -> mirror.shown("phase");
         };
     }
 
-    static String progress(AnswerFields mirror) {
+    static String progress(JsonPart mirror) {
         return "copying, " + HumanText.count(mirror.number("copiedZnodes"), "znode", "znodes")
                 + (mirror.flag("whole") && mirror.number("sourceZnodes") > 0
                         ? " of " + HumanText.count(mirror.number("sourceZnodes"))
                         : "");
     }
 
-    private void source(AnswerFields server) {
+    private void source(JsonPart server) {
         lines.add("this ensemble as a source");
-        row("position", server.text("position"));
+        row("position", server.shown("position"));
         if (server.has("oldest")) {
             row(
                     "change log",
-                    HumanText.size(server.number("changeLogBytes")) + " after " + server.text("oldest") + ", "
+                    HumanText.size(server.number("changeLogBytes")) + " after " + server.shown("oldest") + ", "
                             + HumanText.count(server.number("links"), "link", "links") + " to this server");
         }
         row(
                 "answers",
                 server.is("acknowledgement", "degraded")
                         ? "DEGRADED: the semi-synchronous mirror is late"
-                        : server.text("acknowledgement"));
-        for (AnswerFields subscriber : server.objects("subscribers")) {
+                        : server.shown("acknowledgement"));
+        for (JsonPart subscriber : server.at("subscribers").list()) {
             row(
                     "subscriber",
-                    subscriber.text("id")
+                    subscriber.shown("id")
                             + (subscriber.has("needsAfter")
-                                    ? " needs the changes after " + subscriber.text("needsAfter")
+                                    ? " needs the changes after " + subscriber.shown("needsAfter")
                                     : ""));
         }
-        for (AnswerFields fence : server.objects("fences")) {
+        for (JsonPart fence : server.at("fences").list()) {
             row(
-                    fence.text("state").toUpperCase(Locale.ROOT),
-                    "no writes to " + String.join(" ", fence.texts("paths")) + " after " + fence.text("lastZxid")
-                            + ", by " + fence.text("successor"));
+                    fence.shown("state").toUpperCase(Locale.ROOT),
+                    "no writes to " + String.join(" ", fence.at("paths").texts()) + " after " + fence.shown("lastZxid")
+                            + ", by " + fence.shown("successor"));
         }
     }
 
     /** Returns true if the source answers, so that a promotion need not lose anything. */
-    static boolean isReachable(AnswerFields mirror) {
+    static boolean isReachable(JsonPart mirror) {
         return mirror.is("io", "streaming") && !mirror.flag("atLeast");
     }
 
     /** Returns the effect of a promotion without the source. */
-    static List<String> plan(AnswerFields server, AnswerFields mirror, boolean asItIs) {
+    static List<String> plan(JsonPart server, JsonPart mirror, boolean asItIs) {
         MirrorText text = new MirrorText();
-        text.lines.add("Plan for the promotion of " + mirror.text("name") + ". Nothing has changed yet.");
+        text.lines.add("Plan for the promotion of " + mirror.shown("name") + ". Nothing has changed yet.");
         text.row(
                 "applied",
-                mirror.text("applied")
+                mirror.shown("applied")
                         + (mirror.number("appliedMillis") > 0
                                 ? ", written " + time(mirror.number("appliedMillis"))
                                 : ""));
         if (!mirror.flag("copying")) {
             text.row(
                     asItIs ? "DROPPED" : "received",
-                    mirror.text("received") + ", " + entries(mirror.number("entriesToApply"))
+                    mirror.shown("received") + ", " + entries(mirror.number("entriesToApply"))
                             + (asItIs
-                                    ? " that synod mirror log " + mirror.text("name") + " lists"
+                                    ? " that synod mirror log " + mirror.shown("name") + " lists"
                                     : " to apply first"));
         }
         String heard = mirror.has("lastHeartbeatMillis")
@@ -216,12 +221,12 @@ final class MirrorText {
         text.row(
                 "source",
                 isReachable(mirror)
-                        ? "answers, at " + mirror.text("sourcePosition")
+                        ? "answers, at " + mirror.shown("sourcePosition")
                         : "does not answer, or the I/O task does not run");
         text.row(
                 "LOST",
                 mirror.flag("copying")
-                        ? "all changes after " + mirror.text("applied")
+                        ? "all changes after " + mirror.shown("applied")
                                 + ", because the copy that has them is not complete"
                         : entries(mirror.number("entriesToReceive"))
                                 + " that the source has reported and this server has not received");
@@ -255,29 +260,29 @@ final class MirrorText {
     }
 
     /** Returns one event of a log. */
-    static String event(AnswerFields event) {
-        String verb = switch (event.text("op")) {
+    static String event(JsonPart event) {
+        String verb = switch (event.shown("op")) {
             case "c" -> "create";
             case "d" -> "delete";
             case "u" -> event.is("what", "acl") ? "setacl" : "set";
-            default -> event.text("op");
+            default -> event.shown("op");
         };
         return String.format(
                 "%s  %s  session %s  %-6s %s",
-                event.text("id").replaceFirst("/.*", ""),
+                event.shown("id").replaceFirst("/.*", ""),
                 time(event.number("ts_ms")),
-                event.text("session"),
+                event.shown("session"),
                 verb,
-                HumanText.inline(event.text("path")));
+                HumanText.inline(event.shown("path")));
     }
 
     /** Returns one difference between a mirror and its source. */
-    static String difference(AnswerFields difference) {
-        String path = HumanText.inline(difference.text("path"));
+    static String difference(JsonPart difference) {
+        String path = HumanText.inline(difference.shown("path"));
         if (!difference.has("source") || !difference.has("mirror")) {
             return (difference.has("source") ? "missing  " : "extra    ") + path;
         }
-        return "differs  " + path + " (version " + difference.object("source").text("version") + " at the source, "
-                + difference.object("mirror").text("version") + " here)";
+        return "differs  " + path + " (version " + difference.at("source").shown("version") + " at the source, "
+                + difference.at("mirror").shown("version") + " here)";
     }
 }

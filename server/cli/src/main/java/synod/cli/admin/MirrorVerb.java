@@ -11,7 +11,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.cli.shell.JsonText;
+import synod.admin.Json;
+import synod.server.doctor.JsonPart;
 import synod.service.mirror.state.Position;
 
 /** Implements {@code synod mirror}, which lets an ensemble follow another one, and promotes it. */
@@ -98,11 +99,11 @@ public final class MirrorVerb {
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(server, client -> {
-            AnswerFields status = client.status();
-            List<AnswerFields> mirrors =
-                    name == null ? status.objects("mirrors") : List.of(MirrorClient.find(status, name));
+            JsonPart status = client.status();
+            List<JsonPart> mirrors =
+                    name == null ? status.at("mirrors").list() : List.of(MirrorClient.find(status, name));
             if (isJson) {
-                out().println(JsonText.line((name == null ? status : mirrors.get(0)).values()));
+                out().println(Json.compact((name == null ? status : mirrors.get(0)).value()));
             } else {
                 MirrorText.status(status, mirrors).forEach(out()::println);
             }
@@ -205,7 +206,7 @@ public final class MirrorVerb {
                                 path,
                                 "since_millis",
                                 Long.toString(since == null ? 0 : MirrorOptions.timeMillis(since))),
-                        event -> out().println(isJson ? JsonText.line(event.values()) : MirrorText.event(event))));
+                        event -> out().println(isJson ? Json.compact(event.value()) : MirrorText.event(event))));
     }
 
     @Command(
@@ -225,13 +226,13 @@ public final class MirrorVerb {
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(server, client -> {
-            AnswerFields diff = client.run("mirror_diff", Map.of("name", name, "path", path));
-            List<AnswerFields> differences = diff.objects("differences");
+            JsonPart diff = client.run("mirror_diff", Map.of("name", name, "path", path));
+            List<JsonPart> differences = diff.at("differences").list();
             differences.forEach(difference ->
-                    out().println(isJson ? JsonText.line(difference.values()) : MirrorText.difference(difference)));
+                    out().println(isJson ? Json.compact(difference.value()) : MirrorText.difference(difference)));
             if (diff.has("incomplete")) {
                 throw new AdminException(
-                        AdminException.FAILED, "the comparison is incomplete: " + diff.text("incomplete"));
+                        AdminException.FAILED, "the comparison is incomplete: " + diff.shown("incomplete"));
             }
             if (!differences.isEmpty()) {
                 throw new AdminException(
@@ -282,7 +283,7 @@ public final class MirrorVerb {
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(server, client -> {
-            AnswerFields mirror = MirrorClient.find(client.status(), name);
+            JsonPart mirror = MirrorClient.find(client.status(), name);
             if (startsOver && !discardsBranch) {
                 client.saveBranch(mirror);
             }
@@ -400,7 +401,7 @@ public final class MirrorVerb {
         return run(server, client -> {
             client.run("mirror_remove", Map.of("name", name));
             out().println("Removed " + name + ". To free the change log of its source, run synod mirror forget there.");
-            if (!client.status().objects("fences").isEmpty()) {
+            if (!client.status().at("fences").list().isEmpty()) {
                 out().println(
                                 "This ensemble is still fenced, see synod mirror status. To end that: synod mirror fence --end");
             }

@@ -1,11 +1,11 @@
 package synod.cli.admin;
 
-import synod.cli.shell.ConnectionOptions;
 import java.io.IOException;
+import synod.cli.shell.ConnectionOptions;
 import synod.cli.shell.ServerStatus;
 import synod.client.Client;
-import synod.client.Servers;
 import synod.client.NotConnectedException;
+import synod.client.Servers;
 
 /** Reaches the servers that the options of a command name. */
 record OptionsAccess(ConnectionOptions options) implements LiveEnsemble.Access {

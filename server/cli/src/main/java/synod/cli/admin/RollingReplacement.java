@@ -80,7 +80,8 @@ final class RollingReplacement {
         List<String> differences = comparison.differences();
         if (!differences.isEmpty()) {
             differences.stream().limit(SHOWN_DIFFERENCES).forEach(out::println);
-            throw new StoppedException(differences.size() + " znodes differ. Look at them with synod get and synod stat."
+            throw new StoppedException(
+                    differences.size() + " znodes differ. Look at them with synod get and synod stat."
                             + " To repair a server, stop it and start it with an empty data folder while all others run");
         }
     }
@@ -160,7 +161,7 @@ final class RollingReplacement {
         int code = shell.start().waitFor();
         if (code != 0) {
             throw new StoppedException("the command for server " + number + " ended with code " + code
-                            + ". Start that server, and run this command again");
+                    + ". Start that server, and run this command again");
         }
     }
 

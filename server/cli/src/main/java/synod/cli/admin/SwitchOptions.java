@@ -4,12 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import synod.server.doctor.JsonPart;
 
 /** Options that name the HTTP ports of all servers, and the questions to those ports about a migration. */
 final class SwitchOptions {
@@ -36,28 +35,21 @@ final class SwitchOptions {
     private final Map<String, AdminClient> clients = new LinkedHashMap<>();
 
     /** The answer of one server. */
-    record Report(String address, AdminClient client, Map<String, @Nullable Object> fields) {
-        String text(String name) {
-            return String.valueOf(fields.get(name));
-        }
-
-        boolean is(String name) {
-            return Objects.equals(fields.get(name), true);
-        }
-
+    record Report(String address, AdminClient client, JsonPart fields) {
         void requireRoom() {
-            if (fields.get("shortage") != null) {
+            if (fields.has("shortage")) {
                 throw new AdminException(
-                        AdminException.FAILED, "for a switch, server " + text("id") + " " + text("shortage"));
+                        AdminException.FAILED,
+                        "for a switch, server " + fields.shown("id") + " " + fields.shown("shortage"));
             }
         }
 
         boolean isLeader() {
-            return is("is_serving") && text("id").equals(text("leader"));
+            return fields.flag("is_serving") && fields.is("leader", fields.shown("id"));
         }
 
         boolean servesWith(String protocol) {
-            return is("is_serving") && text("protocol").equals(protocol);
+            return fields.flag("is_serving") && fields.is("protocol", protocol);
         }
     }
 
@@ -76,12 +68,9 @@ final class SwitchOptions {
         for (String address : addresses) {
             all.add(ask(address));
         }
-        if (all.get(0).fields.get("members") instanceof List<?> members) {
-            for (Object member : members) {
-                if (all.stream().noneMatch(report -> member.equals(report.fields.get("id")))) {
-                    throw new AdminException(
-                            AdminException.USAGE, "--admin must name every member, also server " + member);
-                }
+        for (String member : all.get(0).fields.at("members").texts()) {
+            if (all.stream().noneMatch(report -> report.fields.is("id", member))) {
+                throw new AdminException(AdminException.USAGE, "--admin must name every member, also server " + member);
             }
         }
         return all;

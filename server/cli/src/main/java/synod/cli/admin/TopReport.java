@@ -14,8 +14,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
-import synod.cli.shell.JsonText;
+import synod.admin.Json;
 import synod.server.api.JsonObject;
+import synod.server.doctor.JsonPart;
 
 /**
  * The state of all servers at one moment, and the sum of their tables.
@@ -32,13 +33,10 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
      * @param error the reason why they are empty; null if they are not
      */
     record Member(
-            int id,
-            AnswerFields now,
-            AnswerFields table,
-            @Nullable String error) {
+            int id, JsonPart now, JsonPart table, @Nullable String error) {
         /** Returns the free space of the fullest disk in bytes; -1 if it is unknown. */
         long freeBytes() {
-            return now.object("storage").objects("disks").stream()
+            return now.at("storage").at("disks").list().stream()
                     .mapToLong(disk -> disk.number("freeBytes"))
                     .min()
                     .orElse(-1);
@@ -79,11 +77,11 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
      * @throws AdminException if that server does not answer
      */
     static TopReport fetch(AdminClient client, TopQuery query, int limit) throws InterruptedException {
-        AnswerFields table = ask(client, null, query, limit);
-        AnswerFields first = table.object("now");
-        int self = (int) first.object("server").number("id");
+        JsonPart table = ask(client, null, query, limit);
+        JsonPart first = table.at("now");
+        int self = (int) first.at("server").number("id");
         Set<Integer> ids = new TreeSet<>(List.of(self));
-        first.object("ensemble").texts("ids").forEach(id -> ids.add(Integer.valueOf(id)));
+        first.at("ensemble").at("ids").texts().forEach(id -> ids.add(Integer.valueOf(id)));
         List<Callable<Member>> requests = ids.stream()
                 .<Callable<Member>>map(id -> () -> member(client, id, id == self ? table : null, query, limit))
                 .toList();
@@ -103,7 +101,7 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
     }
 
     /** Asks for the table and the figures of a server in one request, because each request costs the server a connection. */
-    private static AnswerFields ask(AdminClient client, @Nullable Integer member, TopQuery query, int limit)
+    private static JsonPart ask(AdminClient client, @Nullable Integer member, TopQuery query, int limit)
             throws InterruptedException {
         Map<String, String> arguments = new TreeMap<>(Map.of("now", "true", "by", query.by(), "order", query.order()));
         arguments.put("match", query.filter());
@@ -113,36 +111,36 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
         if (member != null) {
             arguments.put("member", member.toString());
         }
-        return new AnswerFields(client.api("top", arguments));
+        return client.api("top", arguments);
     }
 
-    private static Member member(AdminClient client, int id, @Nullable AnswerFields known, TopQuery query, int limit)
+    private static Member member(AdminClient client, int id, @Nullable JsonPart known, TopQuery query, int limit)
             throws InterruptedException {
         try {
-            AnswerFields table = known != null ? known : ask(client, id, query, limit);
-            return new Member(id, table.object("now"), table, null);
+            JsonPart table = known != null ? known : ask(client, id, query, limit);
+            return new Member(id, table.at("now"), table, null);
         } catch (AdminException e) {
-            AnswerFields none = new AnswerFields(Map.of());
+            JsonPart none = new JsonPart(Map.of());
             return new Member(id, none, none, String.valueOf(e.getMessage()).replaceFirst("^the server refused: ", ""));
         }
     }
 
     /** Sums the tables of the members. */
     static TopReport of(long timeMillis, TopQuery query, List<Member> members, int limit) {
-        ToDoubleFunction<Member> load = member -> member.table.object("total").decimal("ops")
-                + (query.by().equals("watches") ? member.table.object("total").decimal("events") : 0);
+        ToDoubleFunction<Member> load = member -> member.table.at("total").decimal("ops")
+                + (query.by().equals("watches") ? member.table.at("total").decimal("events") : 0);
         double total = members.stream().mapToDouble(load).sum();
         Map<String, Row> rows = new TreeMap<>();
         double hidden = 0;
         for (Member member : members) {
             double weight = total == 0 ? 0 : load.applyAsDouble(member) / total;
             hidden += weight * member.table.decimal("hiddenShare");
-            for (AnswerFields row : member.table.objects("rows")) {
+            for (JsonPart row : member.table.at("rows").list()) {
                 rows.merge(
-                        row.text("name"),
+                        row.shown("name"),
                         new Row(
-                                row.text("name"),
-                                row.has("address") ? row.text("address") : null,
+                                row.shown("name"),
+                                row.has("address") ? row.shown("address") : null,
                                 row.decimal("ops"),
                                 row.decimal("bytes"),
                                 row.decimal("writes"),
@@ -176,26 +174,26 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
                 .with("servers", members.stream().map(TopReport::json).toList())
                 .with("hiddenShare", JsonObject.rounded(hiddenShare))
                 .with("rows", rows.stream().map(TopReport::json).toList());
-        return JsonText.line(all.get());
+        return Json.compact(all.get());
     }
 
     private static Map<String, @Nullable Object> json(Member member) {
-        AnswerFields server = member.now.object("server");
-        AnswerFields current = member.now.object("current");
+        JsonPart server = member.now.at("server");
+        JsonPart current = member.now.at("current");
         return JsonObject.of("id", member.id)
-                .with("role", server.values().get("role"))
+                .with("role", server.at("role").value())
                 .with("ops", decimalOrNull(current, "ops"))
                 .with("p99Millis", decimalOrNull(current, "p99Millis"))
-                .with("behindSlots", server.values().get("behindSlots"))
+                .with("behindSlots", server.at("behindSlots").value())
                 .with("diskFreeBytes", member.freeBytes() < 0 ? null : Long.valueOf(member.freeBytes()))
-                .with("heapBytes", server.values().get("heapBytes"))
-                .with("maxHeapBytes", server.values().get("maxHeapBytes"))
-                .with("connections", server.values().get("connections"))
+                .with("heapBytes", server.at("heapBytes").value())
+                .with("maxHeapBytes", server.at("maxHeapBytes").value())
+                .with("connections", server.at("connections").value())
                 .with("error", member.error)
                 .get();
     }
 
-    private static @Nullable Double decimalOrNull(AnswerFields fields, String name) {
+    private static @Nullable Double decimalOrNull(JsonPart fields, String name) {
         return fields.has(name) ? Double.valueOf(fields.decimal(name)) : null;
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import synod.cli.shell.HumanText;
+import synod.server.doctor.JsonPart;
 
 /** The lines of {@code synod top}. They contain no control characters, whichever paths the clients use. */
 final class TopText {
@@ -55,7 +56,7 @@ final class TopText {
             lines.add("Nothing in this period.");
         }
         report.members().stream()
-                .filter(member -> member.table().text("sampling").equals("false"))
+                .filter(member -> member.table().shown("sampling").equals("false"))
                 .forEach(member -> lines.add("Server " + member.id()
                         + " is not in the table: POST /api/v1/top?sampling=true starts its samples."));
         return lines.stream().map(HumanText::inline).toList();
@@ -80,19 +81,19 @@ final class TopText {
         if (member.error() != null) {
             return String.format(Locale.ROOT, "%-6d  %s", member.id(), member.error());
         }
-        AnswerFields server = member.now().object("server");
-        AnswerFields current = member.now().object("current");
+        JsonPart server = member.now().at("server");
+        JsonPart current = member.now().at("current");
         return String.format(
                 Locale.ROOT,
                 SERVER,
                 member.id(),
-                server.text("role"),
+                server.shown("role"),
                 rate(current.decimal("ops")),
                 current.has("p99Millis") ? String.format(Locale.ROOT, "%.1f", current.decimal("p99Millis")) : "-",
-                server.text("behindSlots"),
+                server.shown("behindSlots"),
                 member.freeBytes() < 0 ? "-" : String.format(Locale.ROOT, "%.1f GiB", member.freeBytes() / GIBIBYTE),
                 100 * server.number("heapBytes") / Math.max(1, server.number("maxHeapBytes")) + " %",
-                server.text("connections"));
+                server.shown("connections"));
     }
 
     private static String rate(double perSecond) {

@@ -1,9 +1,8 @@
 package synod.cli.admin;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.server.doctor.JsonPart;
 
 /**
  * The feature level of an ensemble, as one server reports it.
@@ -20,33 +19,28 @@ record UpgradeStatus(long level, @Nullable Long common, List<Server> servers) {
      */
     record Server(long id, @Nullable String supported) {}
 
-    static UpgradeStatus of(Map<String, @Nullable Object> answer) {
-        List<Server> servers = new ArrayList<>();
-        if (answer.get("members") instanceof List<?> members) {
-            for (Object member : members) {
-                if (member instanceof Map<?, ?> fields) {
-                    servers.add(new Server(number(fields.get("id")), supported(fields)));
-                }
-            }
-        }
-        Object common = answer.get("common_level");
-        return new UpgradeStatus(number(answer.get("feature_level")), common == null ? null : number(common), servers);
+    static UpgradeStatus of(JsonPart answer) {
+        List<Server> servers = answer.at("members").list().stream()
+                .map(member -> new Server(required(member, "id"), supported(member)))
+                .toList();
+        return new UpgradeStatus(required(answer, "feature_level"), answer.numberOrNull("common_level"), servers);
     }
 
-    private static @Nullable String supported(Map<?, ?> fields) {
-        Object lowest = fields.get("lowest_level");
-        Object highest = fields.get("highest_level");
+    private static @Nullable String supported(JsonPart member) {
+        String lowest = member.textOrNull("lowest_level");
+        String highest = member.textOrNull("highest_level");
         if (lowest == null || highest == null) {
             return null;
         }
-        return lowest.equals(highest) ? lowest.toString() : lowest + " to " + highest;
+        return lowest.equals(highest) ? lowest : lowest + " to " + highest;
     }
 
-    private static long number(@Nullable Object value) {
-        if (value instanceof Long number) {
-            return number;
+    private static long required(JsonPart object, String name) {
+        Long number = object.numberOrNull(name);
+        if (number == null) {
+            throw new AdminException(AdminException.FAILED, "the answer of the server is incomplete");
         }
-        throw new AdminException(AdminException.FAILED, "the answer of the server is incomplete");
+        return number;
     }
 
     /** Returns true if all servers are connected and support a higher level. */

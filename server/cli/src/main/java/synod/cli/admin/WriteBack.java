@@ -124,8 +124,9 @@ final class WriteBack {
             isRelated |= one != null && other != null && one.czxid() == other.czxid() && one.ctime() == other.ctime();
         }
         if (!isRelated) {
-            throw new StoppedException("no znode below the root of " + old.servers() + " was copied to Synod. Check --to. To"
-                    + " overwrite that ensemble anyway, create the znode " + MARKER + " there");
+            throw new StoppedException(
+                    "no znode below the root of " + old.servers() + " was copied to Synod. Check --to. To"
+                            + " overwrite that ensemble anyway, create the znode " + MARKER + " there");
         }
         old.call(Call.createWithoutStat(MARKER, null, AccessRule.OPEN));
     }
@@ -141,7 +142,8 @@ final class WriteBack {
         old.call(Call.sync("/"));
         Stat marker = orNull(old.send(Call.exists(MARKER, false)));
         if (marker == null) {
-            throw new StoppedException("somebody has deleted " + MARKER + " at " + old.servers() + ", so the write-back ends");
+            throw new StoppedException(
+                    "somebody has deleted " + MARKER + " at " + old.servers() + ", so the write-back ends");
         }
         Plan plan = compare(paths, isRecursive, marker.mzxid());
         int version = write(plan.deletes.descendingMap().values(), marker.version());
@@ -266,8 +268,7 @@ final class WriteBack {
         for (int i = 0; i < results.size(); i++) {
             ServerError error = ServerError.of(results.get(i).error());
             if (error != ServerError.OK) {
-                String text = "ZooKeeper has refused a write to "
-                        + calls.get(i).path() + ": " + error;
+                String text = "ZooKeeper has refused a write to " + calls.get(i).path() + ": " + error;
                 if (i == 0) {
                     throw new StoppedException(text + ". Does another write-back run?");
                 }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.cli.shell.JsonText;
+import synod.admin.Json;
 import synod.cli.shell.UsageException;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockServiceException;
@@ -58,7 +58,7 @@ abstract class AclCommand implements Callable<Integer> {
 
     /** Prints a result at once, so that the output also shows the changes before a failure. */
     final void print(String text, Map<String, ? extends @Nullable Object> object) {
-        spec.commandLine().getOut().println(isJson ? JsonText.line(object) : text);
+        spec.commandLine().getOut().println(isJson ? Json.compact(object) : text);
         spec.commandLine().getOut().flush();
     }
 

@@ -5,9 +5,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.cli.shell.JsonText;
+import synod.admin.Json;
 import synod.cli.shell.Table;
 import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
@@ -41,13 +40,7 @@ final class LockText {
         for (CellUsage.Principal each : usage.principals()) {
             String name = each.name().isEmpty() ? "(super user)" : printable(each.name());
             table.add(List.of(
-                            name,
-                            each.sessions(),
-                            each.nodes(),
-                            each.bytes(),
-                            each.locks(),
-                            each.cached(),
-                            each.observed()));
+                    name, each.sessions(), each.nodes(), each.bytes(), each.locks(), each.cached(), each.observed()));
         }
         return table.text()
                 + (usage.omitted() == 0 ? "" : usage.omitted() + " principals that use less are not shown.\n");
@@ -65,7 +58,7 @@ final class LockText {
                     object.put("locks", each.locks());
                     object.put("cached", each.cached());
                     object.put("observed", each.observed());
-                    return JsonText.line(object);
+                    return Json.compact(object);
                 })
                 .toList();
     }
@@ -73,7 +66,6 @@ final class LockText {
     static String printable(String text) {
         return text.replaceAll("\\p{Cntrl}", "?");
     }
-
 
     private static List<String> row(LockList list, LockList.Lock lock, String state, LockList.Use use, long nowMillis) {
         return List.of(
@@ -126,7 +118,7 @@ final class LockText {
                     object.put("generation", lock.generation());
                     object.put("holders", uses(list, lock.holders()));
                     object.put("queue", uses(list, lock.queue()));
-                    return JsonText.line(object);
+                    return Json.compact(object);
                 })
                 .toList();
     }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.tree.Stat;
@@ -68,7 +69,7 @@ public final class AclVerb implements Callable<Integer> {
             Map<String, @Nullable Object> object = JsonText.of(znode);
             object.put("acl", JsonText.acl(list.acl()));
             object.put("stat", JsonText.stat(list.stat()));
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             for (AccessRule rule : list.acl()) {
                 context.out().line(HumanText.inline(rule.toString()));
@@ -82,7 +83,7 @@ public final class AclVerb implements Callable<Integer> {
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(znode);
             object.put("stat", JsonText.stat(stat));
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             context.out().line("access list of " + HumanText.inline(znode) + ": version " + stat.aversion());
         }

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -118,7 +117,6 @@ public final class ClientCommands implements AutoCloseable {
                         .build());
         return command;
     }
-
 
     @CommandLine.Command(name = "")
     private static final class Root implements Runnable {

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Call;
 
 /** Implements {@code count}, which counts the znodes below a znode. */
@@ -33,7 +34,7 @@ public final class CountVerb implements Callable<Integer> {
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(znode);
             object.put("descendants", count);
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             // No thousands separators, because scripts read the number.
             context.out().line(Integer.toString(count));

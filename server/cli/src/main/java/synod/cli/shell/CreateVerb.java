@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
@@ -66,7 +67,7 @@ public final class CreateVerb implements Callable<Integer> {
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(created.path());
             object.put("stat", JsonText.stat(created.stat()));
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             context.out().line(HumanText.inline(created.path()));
         }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.ServerError;
@@ -81,7 +82,7 @@ public final class DeleteVerb implements Callable<Integer> {
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(znode);
             object.put("deleted", deleted);
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             String more = deleted == 1 ? "" : ", " + HumanText.count(deleted) + " znodes";
             context.out().line("deleted " + HumanText.inline(znode) + more);

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Call;
 
 /** Implements {@code ephemerals}, which lists the ephemeral znodes of the session. */
@@ -36,7 +37,7 @@ public final class EphemeralsVerb implements Callable<Integer> {
         if (isJson) {
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
             object.put("ephemerals", paths);
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             paths.forEach(path -> context.out().line(HumanText.inline(path)));
         }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
+import synod.admin.Json;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
@@ -88,7 +89,7 @@ final class FailureHandler implements IExecutionExceptionHandler {
             object.put("code", refused == null ? null : refused.number());
             object.put("path", refused == null ? null : refused.path());
             object.put("message", message);
-            err.line(JsonText.line(object));
+            err.line(Json.compact(object));
         } else {
             err.line((context.isShell() ? "" : "synod: ") + message);
         }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Call;
 
 /** Implements {@code get}, which prints the data of a znode. */
@@ -53,7 +54,7 @@ public final class GetVerb implements Callable<Integer> {
             Map<String, @Nullable Object> object = JsonText.of(znode);
             JsonText.putData(object, data.data());
             object.put("stat", JsonText.stat(data.stat()));
-            out.line(JsonText.line(object));
+            out.line(Json.compact(object));
         } else {
             print(data.data());
             if (hasStat) {

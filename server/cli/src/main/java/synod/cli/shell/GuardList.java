@@ -1,16 +1,16 @@
 package synod.cli.shell;
 
-import synod.kernel.Bytes;
-import synod.client.Call;
-import synod.client.Client;
-import synod.tree.Guards;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import synod.client.Call;
+import synod.client.Client;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
-import java.nio.charset.StandardCharsets;
-import java.util.TreeMap;
+import synod.kernel.Bytes;
+import synod.tree.Guards;
 import synod.tree.Paths;
 
 /** Reads the guards of an ensemble. */

@@ -3,20 +3,17 @@ package synod.cli.shell;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.Call;
-import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
-import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.Guards;
 import synod.service.zookeeper.tree.LimitPaths;
 import synod.tree.Paths;
@@ -88,8 +85,8 @@ public final class GuardVerb implements Callable<Integer> {
     }
 
     private static String znode(String subtree) {
-        String znode =
-                GuardList.ROOT + "/" + LimitPaths.encode(ShellPaths.checked(subtree).substring(1));
+        String znode = GuardList.ROOT + "/"
+                + LimitPaths.encode(ShellPaths.checked(subtree).substring(1));
         if (Guards.subject(Paths.of(znode)) == null) {
             throw new UsageException("the root and /synod cannot be guarded: choose the subtree of an application");
         }
@@ -112,14 +109,11 @@ public final class GuardVerb implements Callable<Integer> {
         print(subtree, name);
     }
 
-
-
-
     private void print(String subtree, @Nullable String name) {
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(subtree);
             object.put("lock", name);
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             context.out()
                     .line(HumanText.inline(subtree)

@@ -1,21 +1,19 @@
 package synod.cli.shell;
 
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.Event;
 import synod.tree.Stat;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -25,40 +23,6 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class JsonText {
     private JsonText() {}
-
-    /** Formats an object of strings, numbers, booleans, null, maps and lists on one line. */
-    public static String line(Map<String, ? extends @Nullable Object> object) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
-            write(out, object);
-        }
-        return text.toString();
-    }
-
-    private static void write(JsonGenerator out, @Nullable Object value) {
-        if (value == null) {
-            out.writeNull();
-        } else if (value instanceof Map<?, ?> map) {
-            out.writeStartObject();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                out.writeName(String.valueOf(entry.getKey()));
-                write(out, entry.getValue());
-            }
-            out.writeEndObject();
-        } else if (value instanceof List<?> list) {
-            out.writeStartArray();
-            list.forEach(element -> write(out, element));
-            out.writeEndArray();
-        } else if (value instanceof Boolean bool) {
-            out.writeBoolean(bool);
-        } else if (value instanceof Double number) {
-            out.writeNumber(number);
-        } else if (value instanceof Number number) {
-            out.writeNumber(number.longValue());
-        } else {
-            out.writeString(value.toString());
-        }
-    }
 
     /** Creates an object whose first member is a path. */
     static Map<String, @Nullable Object> of(String path) {
@@ -123,7 +87,7 @@ public final class JsonText {
         object.put("event", event.kind().apiName());
         object.put("path", event.path());
         object.put("zxid", event.zxid() < 0 ? null : hex(event.zxid()));
-        return line(object);
+        return Json.compact(object);
     }
 
     /**

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Call;
 import synod.client.Client;
 import synod.tree.Stat;
@@ -80,7 +81,7 @@ public final class LsVerb implements Callable<Integer> {
             stats.forEach((name, each) -> all.put(name, JsonText.stat(each)));
             object.put("stats", all);
         }
-        return JsonText.line(object);
+        return Json.compact(object);
     }
 
     private static String longLine(String name, Stat stat) {

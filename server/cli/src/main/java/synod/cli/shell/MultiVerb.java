@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Call;
 import synod.client.ServerErrorException;
 import synod.client.text.TypedText;
@@ -124,6 +125,6 @@ public final class MultiVerb implements Callable<Integer> {
         }
         Map<String, @Nullable Object> whole = new LinkedHashMap<>();
         whole.put("results", all);
-        return JsonText.line(whole);
+        return Json.compact(whole);
     }
 }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Client;
 import synod.client.FourLetterCommand;
 import synod.client.Servers;
@@ -56,7 +57,7 @@ public final class SessionVerb implements Callable<Integer> {
             object.put("session", JsonText.hex(client.sessionId()));
             object.put("timeout", client.sessionTimeoutMillis());
             object.put("server", server == null ? null : server.toString());
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             context.out().line("session  " + JsonText.hex(client.sessionId()));
             context.out().line("timeout  " + HumanText.duration(client.sessionTimeoutMillis()));
@@ -91,7 +92,7 @@ public final class SessionVerb implements Callable<Integer> {
                 object.put("error", reply);
             }
             if (isJson) {
-                context.out().line(JsonText.line(object));
+                context.out().line(Json.compact(object));
             } else {
                 context.out().line(server.toString());
                 reply.lines().forEach(line -> context.out().line("  " + line));

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import synod.admin.Json;
 import synod.client.Call;
 import synod.tree.Stat;
 
@@ -49,7 +50,7 @@ public final class SetVerb implements Callable<Integer> {
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(znode);
             object.put("stat", JsonText.stat(stat));
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             context.out()
                     .line("set " + HumanText.inline(znode) + ": " + HumanText.size(stat.dataLength()) + ", version "

@@ -1,11 +1,11 @@
 package synod.cli.shell;
 
-import java.util.function.Function;
-import java.util.Map;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import synod.client.Client;

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Call;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
@@ -50,7 +51,7 @@ public final class StatVerb implements Callable<Integer> {
             if (isJson) {
                 Map<String, @Nullable Object> object = JsonText.of(znode);
                 object.put("stat", JsonText.stat(stat));
-                out.line(JsonText.line(object));
+                out.line(Json.compact(object));
             } else {
                 out.text(HumanText.stat(stat, ZoneId.systemDefault()));
             }

@@ -1,8 +1,8 @@
 package synod.cli.shell;
 
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Servers;
 import synod.client.Transport;
 
@@ -69,7 +70,7 @@ public final class StatusVerb implements Callable<Integer> {
         }
         if (isJson) {
             for (ServerStatus each : all) {
-                context.out().line(JsonText.line(each.json(newest, isAll)));
+                context.out().line(Json.compact(each.json(newest, isAll)));
             }
         } else {
             printTable(all, newest);
@@ -120,7 +121,6 @@ public final class StatusVerb implements Callable<Integer> {
             all.forEach(this::printFigures);
         }
     }
-
 
     private void printFigures(ServerStatus status) {
         if (!status.figures().isEmpty()) {

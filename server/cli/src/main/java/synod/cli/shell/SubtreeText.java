@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.CreateOptions;
 import synod.client.text.TypedText;
@@ -21,7 +22,7 @@ final class SubtreeText {
         Map<String, @Nullable Object> object = JsonText.of(path);
         JsonText.putData(object, data);
         object.put("acl", acl.stream().map(AccessRule::toString).toList());
-        return JsonText.line(object);
+        return Json.compact(object);
     }
 
     /**

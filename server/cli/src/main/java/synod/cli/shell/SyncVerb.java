@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.Call;
 
 /** Implements {@code sync}, which waits until the server is up to date. */
@@ -33,7 +34,7 @@ public final class SyncVerb implements Callable<Integer> {
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(znode);
             object.put("zxid", JsonText.hex(zxid));
-            context.out().line(JsonText.line(object));
+            context.out().line(Json.compact(object));
         } else {
             context.out().line("applied all writes up to " + JsonText.hex(zxid));
         }

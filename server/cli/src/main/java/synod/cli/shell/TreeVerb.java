@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.admin.Json;
 import synod.client.ServerError;
 import synod.tree.Stat;
 
@@ -58,7 +59,7 @@ public final class TreeVerb implements Callable<Integer> {
         TreeWalk walk = new TreeWalk(context.client(), new Progress(context, "znodes"));
         TreeWalk.Znode root = walk.read(znode, depth);
         if (isJson) {
-            context.out().line(JsonText.line(json(root)));
+            context.out().line(Json.compact(json(root)));
         } else {
             lines(root, maxChildren).forEach(context.out()::line);
         }

@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import synod.admin.Json;
 import synod.client.Call;
 import synod.client.ClientIdentity;
 
@@ -39,7 +40,7 @@ public final class WhoAmIVerb implements Callable<Integer> {
             }
             Map<String, @Nullable Object> whole = new LinkedHashMap<>();
             whole.put("identities", all);
-            context.out().line(JsonText.line(whole));
+            context.out().line(Json.compact(whole));
         } else {
             identities.forEach(identity -> context.out().line(HumanText.inline(identity.toString())));
         }

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import synod.admin.Json;
 import synod.cli.shell.JsonText;
 import synod.client.text.TypedText;
 import synod.client.text.UnreadableTextException;
@@ -72,7 +73,7 @@ final class RecoveryFiles {
 
     /** Replaces only a file of the same kind: a wrong name must not destroy a backup. The values have data and logins. */
     private static void write(Path file, Map<String, @Nullable Object> object) throws TransferException {
-        String text = JsonText.line(object);
+        String text = Json.compact(object);
         byte[] kind = text.substring(0, text.indexOf(',')).getBytes(StandardCharsets.UTF_8);
         try {
             if (Files.exists(file)) {

@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.admin.Json;
 import synod.cli.shell.JsonText;
 import synod.feature.backup.TreeDifference;
 import synod.feature.migration.SavedState;
@@ -219,7 +220,7 @@ public final class SnapshotVerb {
                                 + text(entry.scheme() == null ? Bytes.EMPTY : entry.scheme()) + ":"
                                 + text(entry.id() == null ? Bytes.EMPTY : entry.id()))
                         .toList());
-        return JsonText.line(object);
+        return Json.compact(object);
     }
 
     @Command(

@@ -1,12 +1,11 @@
 package synod.cli.tx;
 
-import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
+import java.util.Map;
+import synod.admin.Json;
 
 /** Result of a demo. */
 final class DemoResult {
@@ -53,28 +52,21 @@ final class DemoResult {
 
     /** Returns the result as a JSON object on one line. */
     String json() {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
-            out.writeStartObject();
-            out.writeStringProperty("protocol", protocol);
-            out.writeNumberProperty("transfers", transfers);
-            out.writeNumberProperty("concurrency", concurrency);
-            out.writeNumberProperty("committed", committed);
-            out.writeNumberProperty("aborted", aborted);
-            out.writeNumberProperty("unknown", unknown);
-            out.writeBooleanProperty("crashReached", isReached);
-            out.writeName("inDoubt");
-            out.writeStartArray();
-            inDoubt.forEach(out::writeString);
-            out.writeEndArray();
-            out.writeNumberProperty("perSecond", Math.rint(perSecond * 10) / 10);
-            out.writeNumberProperty("messagesPerTransaction", Math.rint(messages * 10) / 10);
-            out.writeNumberProperty("forcedWritesPerTransaction", Math.rint(forcedWrites * 10) / 10);
-            out.writeNumberProperty("expected", expected);
-            out.writeNumberProperty("found", found);
-            out.writeBooleanProperty("kept", isTotalCorrect());
-            out.writeEndObject();
-        }
-        return text.toString();
+        Map<String, Object> object = new LinkedHashMap<>();
+        object.put("protocol", protocol);
+        object.put("transfers", transfers);
+        object.put("concurrency", concurrency);
+        object.put("committed", committed);
+        object.put("aborted", aborted);
+        object.put("unknown", unknown);
+        object.put("crashReached", isReached);
+        object.put("inDoubt", inDoubt);
+        object.put("perSecond", Math.rint(perSecond * 10) / 10);
+        object.put("messagesPerTransaction", Math.rint(messages * 10) / 10);
+        object.put("forcedWritesPerTransaction", Math.rint(forcedWrites * 10) / 10);
+        object.put("expected", expected);
+        object.put("found", found);
+        object.put("kept", isTotalCorrect());
+        return Json.compact(object);
     }
 }

@@ -1,5 +1,6 @@
 package synod.cli.admin;
 
+import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import synod.admin.Json;
 import synod.cli.shell.JsonText;
+import synod.server.doctor.JsonPart;
 
 /** Tests of the output and the exit codes of {@code synod doctor}. */
 final class DoctorVerbTest {
@@ -100,18 +103,18 @@ final class DoctorVerbTest {
         Matcher patch = Pattern.compile("kubectl patch -n a (\\w+)/(\\S+) --type=json -p '\\[(.*)]'")
                 .matcher(text);
         while (patch.find()) {
-            AnswerFields operation = new AnswerFields(JsonText.parse(patch.group(3)));
+            JsonPart operation = new JsonPart(JsonText.parse(patch.group(3)));
             for (Object item : (List<?>) at(objects, "items")) {
                 if (at(item, "kind").equals(patch.group(1))
                         && at(at(item, "metadata"), "name").equals(patch.group(2))) {
                     add(
                             item,
-                            List.of(operation.text("path").substring(1).split("/", -1)),
-                            at(operation.values(), "value"));
+                            List.of(operation.shown("path").substring(1).split("/", -1)),
+                            Objects.requireNonNull(operation.at("value").value()));
                 }
             }
         }
-        assertThat(doctor(0, "--kubernetes", file(JsonText.line(objects)))).endsWith("No findings.\n");
+        assertThat(doctor(0, "--kubernetes", file(Json.compact(objects)))).endsWith("No findings.\n");
     }
 
     private static Object at(Object json, String name) {

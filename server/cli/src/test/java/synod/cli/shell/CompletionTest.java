@@ -1,6 +1,5 @@
 package synod.cli.shell;
 
-import synod.cli.Verbs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.OutputStream;
@@ -8,10 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import synod.cli.Verbs;
 
 final class CompletionTest {
     private final Completion completion = new Completion(
-            new Shell(Verbs.ofShell(Verbs.ALL), new Printer(OutputStream.nullOutputStream()), new Printer(OutputStream.nullOutputStream()), false)
+            new Shell(
+                            Verbs.ofShell(Verbs.ALL),
+                            new Printer(OutputStream.nullOutputStream()),
+                            new Printer(OutputStream.nullOutputStream()),
+                            false)
                     .verbs(),
             (path, prefix, max) -> {
                 Map<String, Boolean> found = new TreeMap<>(Map.of(

@@ -2,14 +2,20 @@ package synod.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.Event;
 import synod.tree.Stat;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** JSON objects that scripts depend on. Changes break existing scripts. */
 final class JsonTextTest {
@@ -17,7 +23,7 @@ final class JsonTextTest {
 
     @Test
     void formatsStats() {
-        assertThat(JsonText.line(JsonText.stat(STAT)))
+        assertThat(Json.compact(JsonText.stat(STAT)))
                 .isEqualTo(
                         "{\"czxid\":\"0x100000001\",\"mzxid\":\"0x100000002\",\"pzxid\":\"0x100000003\",\"ctime\":1000,"
                                 + "\"mtime\":2000,\"version\":3,\"cversion\":4,\"aversion\":5,\"ephemeralOwner\":null,"
@@ -33,7 +39,7 @@ final class JsonTextTest {
     }
 
     private static String owner(long owner) {
-        return JsonText.line(JsonText.stat(new Stat(1, 1, 0, 0, 0, 0, 0, owner, 0, 0, 1)));
+        return Json.compact(JsonText.stat(new Stat(1, 1, 0, 0, 0, 0, 0, owner, 0, 0, 1)));
     }
 
     @Test
@@ -49,7 +55,7 @@ final class JsonTextTest {
     private static String data(byte @Nullable [] data) {
         Map<String, @Nullable Object> object = JsonText.of("/a");
         JsonText.putData(object, data);
-        return JsonText.line(object);
+        return Json.compact(object);
     }
 
     @Test
@@ -58,9 +64,24 @@ final class JsonTextTest {
         object.put(
                 "acl",
                 JsonText.acl(List.of(new AccessRule(31, "digest", "b:c"), new AccessRule(1, "world", "anyone"))));
-        assertThat(JsonText.line(object))
+        assertThat(Json.compact(object))
                 .isEqualTo("{\"path\":\"/a\",\"acl\":[{\"scheme\":\"digest\",\"id\":\"b:c\",\"permissions\":\"cdrwa\"},"
                         + "{\"scheme\":\"world\",\"id\":\"anyone\",\"permissions\":\"r\"}]}");
+    }
+
+    /** Scripts may compare lines as text, so the writer must agree with the library that reads them. */
+    @Test
+    void writesWhatJacksonWrites() {
+        StringBuilder all = new StringBuilder();
+        IntStream.rangeClosed(0, Character.MAX_VALUE).forEach(c -> all.append((char) c));
+        StringWriter expected = new StringWriter();
+        try (JsonGenerator out = new JsonFactory().createGenerator(ObjectWriteContext.empty(), expected)) {
+            out.writeStartArray().writeString(all.toString());
+            out.writeStartArray().writeEndArray().writeStartObject().writeEndObject();
+            out.writeNumber(1e7).writeNumber(0.1).writeNumber(Double.NaN).writeEndArray();
+        }
+        assertThat(Json.compact(List.of(all, List.of(), Map.of(), 1e7, 0.1, Double.NaN)))
+                .isEqualTo(expected.toString());
     }
 
     @Test

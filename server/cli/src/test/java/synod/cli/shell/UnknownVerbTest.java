@@ -1,13 +1,13 @@
 package synod.cli.shell;
 
-import java.util.List;
-import synod.cli.Verb;
-import synod.cli.Verbs;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.cli.Verb;
+import synod.cli.Verbs;
 
 final class UnknownVerbTest {
     /** The commands that ZooKeeperMain 3.9.5 lists, and two that it had before. */
@@ -15,7 +15,10 @@ final class UnknownVerbTest {
             + " getAcl getAllChildrenNumber getEphemerals history listquota ls printwatches quit reconfig redo"
             + " removewatches set setAcl setquota stat sync version whoami ls2 rmr";
 
-    private static final List<String> NAMES = Verbs.ALL.stream().filter(verb -> verb.command() != null).map(Verb::name).toList();
+    private static final List<String> NAMES = Verbs.ALL.stream()
+            .filter(verb -> verb.command() != null)
+            .map(Verb::name)
+            .toList();
 
     @Test
     void supportsOrExplainsEveryCommandOfZooKeepersShell() {
@@ -41,8 +44,7 @@ final class UnknownVerbTest {
             dance     | synod --help lists all commands
             """)
     void suggestsTheNearestCommand(String word, String hint) {
-        assertThat(UnknownVerb.atCommandLine(word, NAMES))
-                .isEqualTo("unknown command \"" + word + "\"; " + hint);
+        assertThat(UnknownVerb.atCommandLine(word, NAMES)).isEqualTo("unknown command \"" + word + "\"; " + hint);
     }
 
     @Test

@@ -1,10 +1,5 @@
 package synod.cli.shell;
 
-import java.util.function.Function;
-import java.util.List;
-import java.util.Map;
-import synod.cli.Verb;
-import synod.cli.Verbs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -13,13 +8,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import synod.cli.Main;
+import synod.cli.Verb;
+import synod.cli.Verbs;
 
 /** Commands without a server. */
 final class VerbsTest {
@@ -131,8 +131,10 @@ final class VerbsTest {
                 "status"
             })
     void describesEveryCommandWithExamplesAndExitCodes(String verb) {
-        List<Verb> only = Verbs.ALL.stream().filter(each -> each.name().equals(verb)).toList();
-        assertThat(Objects.requireNonNull(Main.line(only).getSubcommands().get(verb)).getUsageMessage())
+        List<Verb> only =
+                Verbs.ALL.stream().filter(each -> each.name().equals(verb)).toList();
+        assertThat(Objects.requireNonNull(Main.line(only).getSubcommands().get(verb))
+                        .getUsageMessage())
                 .contains("Usage: synod " + verb)
                 .contains("Example")
                 .contains("Exit codes:")

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import synod.admin.Json;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.tree.LimitPaths;
@@ -162,10 +163,9 @@ final class AuditLine {
             String level = "failure".equals(fields.get("result")) ? " ERROR" : " INFO";
             return TIME.format(time) + level + " audit: " + text();
         }
-        StringJoiner out = new StringJoiner(",", "{", "}");
-        out.add("\"time\":\"" + time + '"');
-        fields.forEach((key, value) ->
-                out.add('"' + key + "\":\"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"'));
-        return out.toString();
+        Map<String, Object> object = new LinkedHashMap<>();
+        object.put("time", time);
+        object.putAll(fields);
+        return Json.compact(object);
     }
 }

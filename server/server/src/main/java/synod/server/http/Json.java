@@ -13,22 +13,39 @@ public final class Json {
     private static final String STEP = "  ";
     private static final int PIECE_CHARS = 16 << 10;
 
+    /** The layouts. Programs read all of them, so none may change. */
+    private enum Style {
+        /** As ZooKeeper's HTTP commands answer. */
+        INDENTED,
+        /** One line of the HTTP port. It also escapes the characters that JavaScript takes for line breaks. */
+        LINE,
+        /** One line without blanks, and with only the escapes that JSON requires. */
+        COMPACT
+    }
+
     private final StringBuilder out = new StringBuilder();
 
-    private final boolean isIndented;
+    private final Style style;
 
     /** Receives the text in pieces; null to keep all of it. */
     private final @Nullable Consumer<CharSequence> pieces;
 
-    private Json(boolean isIndented, @Nullable Consumer<CharSequence> pieces) {
-        this.isIndented = isIndented;
+    private Json(Style style, @Nullable Consumer<CharSequence> pieces) {
+        this.style = style;
         this.pieces = pieces;
     }
 
     /** Returns the JSON text of an object as one line, without a line break. */
     public static String line(Map<String, ?> object) {
-        Json json = new Json(false, null);
+        Json json = new Json(Style.LINE, null);
         json.value(object, "");
+        return json.out.toString();
+    }
+
+    /** Returns the shortest JSON text of a value, for the output of commands and for files. */
+    public static String compact(@Nullable Object value) {
+        Json json = new Json(Style.COMPACT, null);
+        json.value(value, "");
         return json.out.toString();
     }
 
@@ -36,15 +53,15 @@ public final class Json {
      * Returns the JSON text of a text, a number, a boolean, null, or a collection or map of these. Any other value is
      * written as its {@code toString}.
      */
-    static String text(@Nullable Object value) {
-        Json json = new Json(true, null);
+    public static String text(@Nullable Object value) {
+        Json json = new Json(Style.INDENTED, null);
         json.value(value, "\n");
         return json.out.append('\n').toString();
     }
 
     /** Writes the JSON text of an object and a line break. A piece is valid only during the call that receives it. */
-    static void write(Map<String, ?> object, boolean isIndented, Consumer<CharSequence> pieces) {
-        Json json = new Json(isIndented, pieces);
+    public static void write(Map<String, ?> object, boolean isIndented, Consumer<CharSequence> pieces) {
+        Json json = new Json(isIndented ? Style.INDENTED : Style.LINE, pieces);
         json.value(object, isIndented ? "\n" : "");
         pieces.accept(json.out.append('\n'));
     }
@@ -78,23 +95,23 @@ public final class Json {
     }
 
     private void members(Map<?, ?> map, String margin) {
-        String inner = isIndented ? margin + STEP : "";
+        String inner = style == Style.INDENTED ? margin + STEP : "";
         String before = "{";
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             out.append(before).append(inner);
             quoted(String.valueOf(entry.getKey()));
-            out.append(isIndented ? " : " : ":");
+            out.append(style == Style.INDENTED ? " : " : ":");
             value(entry.getValue(), inner);
             before = ",";
         }
-        out.append(map.isEmpty() ? "{ }" : margin + "}");
+        out.append(map.isEmpty() ? empty("{", "}") : margin + "}");
     }
 
     private void elements(Collection<?> list, String margin) {
-        String inner = isIndented ? margin + STEP : "";
+        String inner = style == Style.INDENTED ? margin + STEP : "";
         Iterator<?> elements = list.iterator();
         if (!elements.hasNext()) {
-            out.append("[ ]");
+            out.append(empty("[", "]"));
             return;
         }
         String before = "[";
@@ -104,6 +121,10 @@ public final class Json {
             before = ",";
         }
         out.append(margin).append(']');
+    }
+
+    private String empty(String open, String close) {
+        return style == Style.COMPACT ? open + close : open + " " + close;
     }
 
     private void quoted(String text) {
@@ -118,17 +139,36 @@ public final class Json {
                 case '\r' -> out.append("\\r");
                 case '\t' -> out.append("\\t");
                 default -> {
-                    // UTF-8 cannot represent half of a surrogate pair.
-                    boolean isBare = Character.isSurrogate(c) && !isPaired(text, i);
-                    if (c < ' ' || c == 0x7f || c == 0x2028 || c == 0x2029 || isBare) {
-                        out.append("\\u").append(HexFormat.of().toHexDigits(c));
+                    if (style == Style.COMPACT) {
+                        compactCharacter(c);
                     } else {
-                        out.append(c);
+                        safeCharacter(text, i);
                     }
                 }
             }
         }
         out.append('"');
+    }
+
+    private void compactCharacter(char c) {
+        if (c >= ' ') {
+            out.append(c);
+        } else if (c == '\b' || c == '\f') {
+            out.append(c == '\b' ? "\\b" : "\\f");
+        } else {
+            out.append("\\u").append(HexFormat.of().withUpperCase().toHexDigits(c));
+        }
+    }
+
+    private void safeCharacter(String text, int at) {
+        char c = text.charAt(at);
+        // UTF-8 cannot represent half of a surrogate pair.
+        boolean isBare = Character.isSurrogate(c) && !isPaired(text, at);
+        if (c < ' ' || c == 0x7f || c == 0x2028 || c == 0x2029 || isBare) {
+            out.append("\\u").append(HexFormat.of().toHexDigits(c));
+        } else {
+            out.append(c);
+        }
     }
 
     private static boolean isPaired(String text, int at) {
