@@ -19,7 +19,7 @@ import synod.cli.shell.JsonText;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.kernel.Bytes;
-import synod.server.doctor.JsonPart;
+import synod.kernel.JsonPart;
 import synod.server.files.TransferException;
 import synod.server.security.Tls;
 

@@ -17,7 +17,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.admin.Json;
 import synod.cli.shell.JsonText;
 import synod.client.text.TypedText;
 import synod.feature.doctor.DoctorFinding;
@@ -27,6 +26,7 @@ import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
 import synod.feature.doctor.FindingKind;
 import synod.feature.doctor.KubernetesChecks;
 import synod.feature.doctor.LocalMachine;
+import synod.kernel.Json;
 import synod.server.DoctorCommand;
 import synod.server.http.AdminSettings;
 

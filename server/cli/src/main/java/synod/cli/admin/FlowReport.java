@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import synod.server.doctor.JsonPart;
+import synod.kernel.JsonPart;
 
 /** Formats the answer to the HTTP command {@code flow}. */
 final class FlowReport {

@@ -3,7 +3,7 @@ package synod.cli.admin;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.server.doctor.JsonPart;
+import synod.kernel.JsonPart;
 
 /**
  * The members of an ensemble, as one server reports them.

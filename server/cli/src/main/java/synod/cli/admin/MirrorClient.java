@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.admin.Json;
 import synod.cli.shell.HumanText;
-import synod.server.doctor.JsonPart;
+import synod.kernel.Json;
+import synod.kernel.JsonPart;
 import synod.server.files.DurableFile;
 import synod.service.mirror.state.Position;
 

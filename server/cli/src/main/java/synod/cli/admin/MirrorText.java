@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import synod.cli.shell.HumanText;
-import synod.server.doctor.JsonPart;
+import synod.kernel.JsonPart;
 
 /** The output of {@code synod mirror}, for people. */
 final class MirrorText {

@@ -11,8 +11,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.admin.Json;
-import synod.server.doctor.JsonPart;
+import synod.kernel.Json;
+import synod.kernel.JsonPart;
 import synod.service.mirror.state.Position;
 
 /** Implements {@code synod mirror}, which lets an ensemble follow another one, and promotes it. */

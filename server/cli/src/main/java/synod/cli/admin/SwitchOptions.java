@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import synod.server.doctor.JsonPart;
+import synod.kernel.JsonPart;
 
 /** Options that name the HTTP ports of all servers, and the questions to those ports about a migration. */
 final class SwitchOptions {

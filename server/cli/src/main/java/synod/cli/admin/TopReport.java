@@ -14,9 +14,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
-import synod.admin.Json;
+import synod.kernel.Json;
+import synod.kernel.JsonPart;
 import synod.server.api.JsonObject;
-import synod.server.doctor.JsonPart;
 
 /**
  * The state of all servers at one moment, and the sum of their tables.

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import synod.cli.shell.HumanText;
-import synod.server.doctor.JsonPart;
+import synod.kernel.JsonPart;
 
 /** The lines of {@code synod top}. They contain no control characters, whichever paths the clients use. */
 final class TopText {

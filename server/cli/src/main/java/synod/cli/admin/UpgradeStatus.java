@@ -2,7 +2,7 @@ package synod.cli.admin;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import synod.server.doctor.JsonPart;
+import synod.kernel.JsonPart;
 
 /**
  * The feature level of an ensemble, as one server reports it.

@@ -7,11 +7,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.admin.Json;
 import synod.cli.shell.UsageException;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockServiceException;
 import synod.client.tls.TlsConfigurationException;
+import synod.kernel.Json;
 
 /** The connection, the output and the exit codes of the commands of {@code synod locks acl}. */
 abstract class AclCommand implements Callable<Integer> {

@@ -6,10 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.admin.Json;
 import synod.cli.shell.Table;
 import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
+import synod.kernel.Json;
 
 /** Texts about the locks in use. */
 final class LockText {

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.Call;
+import synod.kernel.Json;
 import synod.tree.Stat;
 
 /** Implements {@code acl}, which shows or replaces the access list of a znode. */

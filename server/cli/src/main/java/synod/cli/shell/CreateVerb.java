@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.CreateOptions;
 import synod.client.ServerError;
+import synod.kernel.Json;
 
 /** Implements {@code create}, which creates a znode. */
 @Command(

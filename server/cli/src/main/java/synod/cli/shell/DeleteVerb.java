@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
+import synod.kernel.Json;
 
 /** Implements {@code delete}, which deletes a znode, optionally with all znodes below it. */
 @Command(

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.Call;
+import synod.kernel.Json;
 
 /** Implements {@code ephemerals}, which lists the ephemeral znodes of the session. */
 @Command(

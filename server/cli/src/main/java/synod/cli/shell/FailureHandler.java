@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
-import synod.admin.Json;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
 import synod.client.text.UnreadableTextException;
+import synod.kernel.Json;
 
 /** Reports the failure of a command, and determines the exit code. */
 final class FailureHandler implements IExecutionExceptionHandler {

@@ -10,7 +10,7 @@ import synod.client.Client;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.kernel.Bytes;
-import synod.tree.Guards;
+import synod.service.zookeeper.tree.Guards;
 import synod.tree.Paths;
 
 /** Reads the guards of an ensemble. */

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.Call;
 import synod.client.Client;
+import synod.kernel.Json;
 import synod.tree.Stat;
 
 /** Implements {@code ls}, which lists the children of a znode. */

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.Call;
 import synod.client.ServerErrorException;
 import synod.client.text.TypedText;
+import synod.kernel.Json;
 import synod.tree.Stat;
 import synod.wire.zookeeper.ReplyDecoder;
 

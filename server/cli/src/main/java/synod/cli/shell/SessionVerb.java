@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.Client;
 import synod.client.FourLetterCommand;
 import synod.client.Servers;
+import synod.kernel.Json;
 
 /** Implements {@code session}, which describes this session, or asks each server about another one. */
 @Command(

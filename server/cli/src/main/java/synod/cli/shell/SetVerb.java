@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import synod.admin.Json;
 import synod.client.Call;
+import synod.kernel.Json;
 import synod.tree.Stat;
 
 /** Implements {@code set}, which replaces the data of a znode. */

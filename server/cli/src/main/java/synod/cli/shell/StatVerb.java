@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.Call;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
+import synod.kernel.Json;
 import synod.tree.Stat;
 
 /** Implements {@code stat}, which prints versions, times and sizes of a znode. */

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.Servers;
 import synod.client.Transport;
+import synod.kernel.Json;
 
 /** Implements {@code status}, which prints the state of each server. */
 @Command(

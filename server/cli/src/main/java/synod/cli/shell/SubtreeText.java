@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.admin.Json;
 import synod.client.AccessRule;
 import synod.client.CreateOptions;
 import synod.client.text.TypedText;
 import synod.kernel.Bytes;
+import synod.kernel.Json;
 
 /** Text form of a subtree: one JSON object per znode and line, with its path, data and access list. */
 final class SubtreeText {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import synod.admin.Json;
 import synod.client.ServerError;
+import synod.kernel.Json;
 import synod.tree.Stat;
 
 /** Implements {@code tree}, which draws the znodes below a znode. */

@@ -8,9 +8,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import synod.admin.Json;
 import synod.client.Call;
 import synod.client.ClientIdentity;
+import synod.kernel.Json;
 
 /** Implements {@code whoami}, which prints the identities of the connection. */
 @Command(

@@ -1,6 +1,5 @@
 package synod.cli.admin;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,15 +10,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import synod.admin.Json;
 import synod.cli.shell.JsonText;
-import synod.server.doctor.JsonPart;
+import synod.kernel.Json;
+import synod.kernel.JsonPart;
 
 /** Tests of the output and the exit codes of {@code synod doctor}. */
 final class DoctorVerbTest {

@@ -17,8 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Json;
 import synod.server.api.JsonObject;
-import synod.server.http.Json;
 
 /**
  * The latest events and the present picture of this server, and the streams that follow them. The event loop adds events. The

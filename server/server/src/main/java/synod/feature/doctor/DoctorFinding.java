@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.JsonPart;
 
 /**
  * A mistake in a set-up, with its correction.

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.JsonPart;
 
 /** Collects the findings of running servers, and compares the servers with each other. */
 public final class EnsembleChecks {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.JsonPart;
 
 /** Checks of the StatefulSets and Services that run an ensemble in Kubernetes. */
 public final class KubernetesChecks {

@@ -17,7 +17,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.server.http.Json;
+import synod.kernel.Json;
 import synod.service.mirror.state.Position;
 
 /** Writes the HTTP answer of a change stream, as server-sent events or JSON lines. For the thread of its channel only. */

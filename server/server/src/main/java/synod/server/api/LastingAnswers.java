@@ -12,9 +12,9 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Json;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminConnection;
-import synod.server.http.Json;
 
 /** Limit for event streams and relayed requests. It is below that of the HTTP server, so that viewers cannot keep out mirrors. */
 // Ignore these futures: a failed write also closes the channel.

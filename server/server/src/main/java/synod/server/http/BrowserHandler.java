@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
+import synod.kernel.Json;
 import synod.server.http.BrowserLogins.Credentials;
 
 /**

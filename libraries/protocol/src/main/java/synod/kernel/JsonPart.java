@@ -1,4 +1,4 @@
-package synod.feature.doctor;
+package synod.kernel;
 
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package synod.server.http;
+package synod.kernel;
 
 import java.util.Collection;
 import java.util.HexFormat;
