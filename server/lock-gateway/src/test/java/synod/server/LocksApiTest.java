@@ -59,7 +59,7 @@ final class LocksApiTest {
             throw new AssertionError(line, cause);
         };
         return Server.start(
-                ZooConfig.parse(text + lines, "test", new TreeMap<>(), DataFolder::readMyId),
+                Features.parser().parse(text + lines, "test", new TreeMap<>(), DataFolder::readMyId),
                 exit,
                 HostEnvironment.real());
     }

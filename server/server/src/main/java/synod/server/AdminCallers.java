@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import synod.feature.audit.AuditLog;
 import synod.kernel.Bytes;
 import synod.replica.Node;
+import synod.server.config.AdminAccess;
+import synod.server.config.ServerConfiguration;
 import synod.server.http.AddressDelays;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.feature.locks.CellServer;
+import synod.feature.locks.LockSettings;
 import synod.kernel.HostPort;
 import synod.kernel.Member;
 import synod.kernel.NodeId;

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.server.api.JsonObject;
+import synod.server.data.Volume;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
 import synod.server.process.Background;

@@ -1,5 +1,7 @@
 package synod.server;
 
+import synod.server.data.Volume;
+
 /** Free space of the fullest disk of a server, in steps. */
 enum DiskState {
     /** There is enough. */

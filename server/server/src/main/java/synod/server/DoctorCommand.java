@@ -22,10 +22,18 @@ import synod.feature.doctor.FindingKind;
 import synod.feature.doctor.ProcessState;
 import synod.feature.doctor.ServerSetup;
 import synod.feature.doctor.ServerSetup.OwnPort;
+import synod.feature.migration.MigrationKeys;
 import synod.feature.migration.VoterFolder;
 import synod.kernel.HostPort;
 import synod.members.ServerList;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.config.ConfigurationException;
+import synod.server.config.Ensemble;
+import synod.server.config.KnownKeys;
+import synod.server.config.PropertiesText;
+import synod.server.config.ServerConfiguration;
+import synod.server.config.Timing;
+import synod.server.data.Volume;
 import synod.server.files.TransferException;
 import synod.server.security.TlsSettings;
 
@@ -70,12 +78,12 @@ public final class DoctorCommand {
         ServerConfiguration configuration;
         try {
             // A misspelled key of a secret is no longer recognised as one.
-            KnownKeys known = new KnownKeys();
+            KnownKeys known = Features.parser().knownKeys();
             PropertiesText.parse(text).forEach(entry -> {
                 boolean isSecret = KnownKeys.isSecret(entry.key() + " " + known.nearest(entry.key()));
                 lines.put(entry.key(), isSecret ? "SECRET" : entry.value());
             });
-            configuration = ZooConfig.parse(text, "", properties(javaOptions), DataFolder::readMyId);
+            configuration = Features.parser().parse(text, "", properties(javaOptions), DataFolder::readMyId);
         } catch (ConfigurationException e) {
             String message = String.valueOf(e.getMessage()).replaceFirst("^:\\s+", "");
             return ConfigurationChecks.ofRefused(List.of(message.split("\n {2}", -1)), lines, machine);
@@ -183,7 +191,7 @@ public final class DoctorCommand {
     private static boolean refusesZooKeeperData(ServerConfiguration configuration) {
         Path data = configuration.dataDirectory();
         boolean usesIt = configuration.ensemble() == null
-                ? configuration.importsData()
+                ? configuration.get(MigrationKeys.GROUP)
                 : configuration.protocol() == ServerProtocol.ZAB;
         try {
             return !usesIt && DataFolder.isOfZooKeeperAlone(data) && !new VoterFolder(data, data).isBlocked();
@@ -220,9 +228,7 @@ public final class DoctorCommand {
         if (secure != null) {
             ports.add(new OwnPort("secureClientPort", secure, true));
         }
-        if (configuration.locks() != null) {
-            ports.add(new OwnPort("synod.locks.port", configuration.locks().address(), true));
-        }
+        configuration.featurePorts().forEach((key, address) -> ports.add(new OwnPort(key, address, true)));
         if (configuration.admin() != null) {
             ports.add(new OwnPort("admin.serverPort", configuration.admin().address(), false));
         }

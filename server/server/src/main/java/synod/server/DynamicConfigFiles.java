@@ -33,12 +33,6 @@ final class DynamicConfigFiles {
         this.file = file.toAbsolutePath();
     }
 
-    /** Returns the version at the end of the name of a dynamic file; 0 if it has none. */
-    static long versionOf(String name) {
-        String end = name.substring(name.lastIndexOf('.') + 1);
-        return end.matches("[0-9a-f]{1,15}") ? Long.parseLong(end, 16) : 0;
-    }
-
     /**
      * Returns true if a server may write the members of its {@code /zookeeper/config}. With ZAB, the next start takes the members
      * from the files. The znode is out of date until the server is in sync, and a server that joins needs its own line.

@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.feature.migration.MigrationKeys;
 import synod.feature.migration.SavedState;
+import synod.server.config.ServerConfiguration;
 import synod.server.files.TransferException;
 
 /**
@@ -25,7 +27,7 @@ final class FirstImport {
     static void run(ServerConfiguration configuration) {
         Path data = configuration.dataDirectory();
         Path journal = configuration.journalDirectory();
-        boolean isWanted = configuration.importsData() && configuration.ensemble() == null;
+        boolean isWanted = configuration.get(MigrationKeys.GROUP) && configuration.ensemble() == null;
         Path backup = data.resolve("synod-import.backup");
         try {
             if (!isWanted || !DataFolder.isOfZooKeeperAlone(data)) {

@@ -9,19 +9,26 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.feature.audit.AuditLog;
+import synod.feature.backup.BackupKeys;
+import synod.feature.backup.BackupSettings;
 import synod.feature.console.ApiRoutes;
 import synod.feature.console.ApiSources;
+import synod.feature.console.ConsoleKeys;
+import synod.feature.locks.LockKeys;
 import synod.feature.mirror.MirrorHost;
+import synod.feature.mirror.MirrorKeys;
 import synod.feature.mirror.MirrorRoutes;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryShare;
 import synod.server.api.MemberRelay;
+import synod.server.config.AdminSettings;
+import synod.server.config.MetricsSettings;
+import synod.server.config.ServerConfiguration;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.GatewayReport;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminPage;
 import synod.server.http.AdminServer;
-import synod.server.http.AdminSettings;
 import synod.server.http.AdminTls;
 import synod.server.http.TokenFile;
 import synod.server.http.WebConsole;
@@ -91,7 +98,7 @@ final class HttpPorts implements AutoCloseable {
                 mirrors,
                 health,
                 connections,
-                configuration.locks() != null,
+                configuration.find(LockKeys.GROUP) != null,
                 http.loop());
         this.api = api(configuration, node, gateway, data, sockets);
         Map<String, AdminPage> pages = new HashMap<>(health.all());
@@ -127,7 +134,7 @@ final class HttpPorts implements AutoCloseable {
                         tls.admin(),
                         connections.quota(Port.ADMIN),
                         configuration.memory());
-        if (admin != null && commands != null && configuration.access().hasConsole()) {
+        if (admin != null && commands != null && configuration.get(ConsoleKeys.GROUP)) {
             WebConsole console = new WebConsole(tokens.path(), commands.root(), background);
             admin.serve(console);
             http.loop().scheduleAtFixedRate(console::endExpiredLogins, 1, 1, TimeUnit.MINUTES);
@@ -167,7 +174,7 @@ final class HttpPorts implements AutoCloseable {
                 .orElse(null);
         AdminTls secure = tls.admin();
         AdminSettings commands = configuration.admin();
-        BackupSettings backups = configuration.backups();
+        BackupSettings backups = configuration.find(BackupKeys.GROUP);
         ApiSources sources = new ApiSources(
                 node,
                 sockets.loop(),
@@ -195,7 +202,7 @@ final class HttpPorts implements AutoCloseable {
 
     private List<AdminCommand> routes(
             ServerConfiguration configuration, NodeView node, Sockets sockets, AdminCallers callers) {
-        HiddenPaths hidden = new HiddenPaths(configuration.mirrors().logins());
+        HiddenPaths hidden = new HiddenPaths(configuration.get(MirrorKeys.GROUP).logins());
         List<AdminCommand> commands =
                 new ArrayList<>(new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules())
                         .all(status -> callers.reading(status, hidden.in(status)), callers::only));

@@ -5,6 +5,10 @@ import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.feature.locks.DnsResponder;
+import synod.feature.locks.LockKeys;
+import synod.feature.locks.LockSettings;
+import synod.server.config.ConfigurationException;
+import synod.server.config.ServerConfiguration;
 import synod.server.gateway.ServiceGateway;
 import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeView;
@@ -42,7 +46,7 @@ final class LockPort implements AutoCloseable {
             Sockets sockets,
             ConnectionBudget connections)
             throws IOException {
-        LockSettings settings = configuration.locks();
+        LockSettings settings = configuration.find(LockKeys.GROUP);
         if (settings == null) {
             return null;
         }

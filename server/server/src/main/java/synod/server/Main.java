@@ -14,6 +14,10 @@ import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.OtherVotersException;
+import synod.server.config.ConfigurationException;
+import synod.server.config.Ensemble;
+import synod.server.config.PropertiesText;
+import synod.server.config.ServerConfiguration;
 import synod.server.net.Sockets;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
@@ -128,14 +132,15 @@ public final class Main {
     private static ServerConfiguration read(List<String> arguments) {
         SortedMap<String, String> properties = systemProperties();
         if (arguments.isEmpty()) {
-            return ZooConfig.parse(ALONE, "built-in configuration", properties, DataFolder::readMyId);
+            return Features.parser().parse(ALONE, "built-in configuration", properties, DataFolder::readMyId);
         }
         if (arguments.size() > 1) {
-            return ZooConfig.positional(arguments, properties);
+            return Features.parser().positional(arguments, properties);
         }
         Path file = Path.of(arguments.get(0));
         try {
-            return ZooConfig.parse(PropertiesText.read(file), file.toString(), properties, DataFolder::readMyId);
+            return Features.parser()
+                    .parse(PropertiesText.read(file), file.toString(), properties, DataFolder::readMyId);
         } catch (NoSuchFileException e) {
             throw new ConfigurationException("there is no file " + file.toAbsolutePath());
         } catch (IOException e) {

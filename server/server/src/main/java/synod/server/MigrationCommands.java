@@ -14,6 +14,7 @@ import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.Status;
+import synod.server.config.ServerConfiguration;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;

@@ -6,6 +6,9 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
+import synod.server.config.Ensemble;
+import synod.server.config.ServerConfiguration;
+import synod.server.security.ClientPortTls;
 
 /**
  * Host names on which a server listens. A new Kubernetes pod often starts before its name is in the DNS. The server

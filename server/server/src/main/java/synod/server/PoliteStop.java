@@ -6,9 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.feature.members.MemberKeys;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.Status;
+import synod.server.config.ServerConfiguration;
 import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeView;
 import synod.server.net.Sockets;
@@ -45,7 +47,7 @@ final class PoliteStop {
         this.node = lifecycle.view();
         this.sockets = sockets;
         this.patienceMillis = configuration.timing().stopPatienceMillis();
-        this.drainNanos = configuration.members().drainNanos();
+        this.drainNanos = configuration.get(MemberKeys.GROUP).drainNanos();
     }
 
     /** Runs the steps. Not for the event loop. */

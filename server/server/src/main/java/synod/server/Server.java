@@ -15,9 +15,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.feature.audit.AuditFile;
+import synod.feature.audit.AuditKeys;
 import synod.feature.audit.AuditLog;
 import synod.feature.audit.AuditSettings;
+import synod.feature.backup.BackupKeys;
+import synod.feature.flow.FlowKeys;
+import synod.feature.flow.FlowMode;
+import synod.feature.locks.LockKeys;
+import synod.feature.locks.LockSettings;
+import synod.feature.members.MemberKeys;
 import synod.feature.mirror.MirrorHost;
+import synod.feature.mirror.MirrorKeys;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
@@ -32,6 +40,12 @@ import synod.replica.ReplicaSettings;
 import synod.replica.Status;
 import synod.replica.members.MemberSettings;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.config.ConfigurationException;
+import synod.server.config.Ensemble;
+import synod.server.config.MemoryKeys;
+import synod.server.config.ServerConfiguration;
+import synod.server.config.Timing;
+import synod.server.data.Volume;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.OpenPorts;
 import synod.server.gateway.SaslPort;
@@ -49,6 +63,7 @@ import synod.server.process.Background;
 import synod.server.process.FatalExit;
 import synod.server.process.HostEnvironment;
 import synod.server.process.SpareMemory;
+import synod.server.security.ClientPortTls;
 import synod.server.security.SaslLogins;
 import synod.server.security.SaslSettings;
 import synod.service.zookeeper.ClientMemory;
@@ -101,14 +116,14 @@ public final class Server implements AutoCloseable {
         NodeSettings settings = settings(configuration, tls, mode(logins), folder, environment);
         this.lifecycle = new NodeLifecycle(sockets, settings, fatalExit);
         this.node = lifecycle.view();
-        this.audit = audit(configuration.audit(), configuration.memory(), lifecycle);
+        this.audit = audit(configuration.find(AuditKeys.GROUP), configuration.memory(), lifecycle);
         ServerFourLetterData data = new ServerFourLetterData(configuration, folder, node, background);
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
         gateway.use(connections.quota(Port.CLIENT));
-        this.upkeep = new Upkeep(configuration.backups(), folder, node, sockets, background);
+        this.upkeep = new Upkeep(configuration.find(BackupKeys.GROUP), folder, node, sockets, background);
         this.mirrors = new MirrorHost(
-                configuration.mirrors(),
+                configuration.get(MirrorKeys.GROUP),
                 folder.journal().resolve("..").normalize(),
                 configuration.transport(),
                 tls.ofServers(),
@@ -188,7 +203,7 @@ public final class Server implements AutoCloseable {
     }
 
     private static ConnectionBudget connections(ServerConfiguration configuration, TlsContexts tls) {
-        LockSettings locks = configuration.locks();
+        LockSettings locks = configuration.find(LockKeys.GROUP);
         Set<Port> ports = EnumSet.of(Port.CLIENT);
         if (configuration.admin() != null) {
             ports.add(Port.ADMIN);
@@ -323,7 +338,7 @@ public final class Server implements AutoCloseable {
             DataFolder folder,
             HostEnvironment environment)
             throws IOException {
-        ClientRules rules = configuration.rules();
+        ClientRules rules = configuration.rules().withAudit(configuration.find(AuditKeys.GROUP) != null);
         ReplicaSettings configured = replica(configuration, folder);
         ReplicaSettings replica = configured.withZooKeeper(
                 configured.zookeeper().withRules(rules.with(mode, rules.ensembleNames(), rules.eagerAcl())));
@@ -366,7 +381,7 @@ public final class Server implements AutoCloseable {
         Timing timing = configuration.timing();
         ReplicaSettings defaults = ReplicaSettings.defaults(self, membership, timing.tickMillis());
         MemberSettings members = configuration
-                .members()
+                .get(MemberKeys.GROUP)
                 .withRelease(utf8(Release.current().version()))
                 .withListed(utf8(listed), isEdited);
         return new ReplicaSettings(
@@ -379,7 +394,7 @@ public final class Server implements AutoCloseable {
                         defaults.snapshots().withRequests(configuration.snapshotEvery()),
                         members,
                         zookeeper(configuration, defaults.zookeeper()),
-                        defaults.flow().with(configuration.flow() == FlowMode.ON))
+                        defaults.flow().with(configuration.get(FlowKeys.GROUP) == FlowMode.ON))
                 .withLogMemory(configuration.memory());
     }
 

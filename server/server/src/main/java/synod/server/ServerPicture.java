@@ -13,6 +13,7 @@ import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
+import synod.server.config.ServerConfiguration;
 import synod.server.gateway.stats.RequestTimes;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;

@@ -23,6 +23,10 @@ import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.zab.ZabData;
 import synod.replica.zab.ZabStart;
+import synod.server.config.ConfigurationException;
+import synod.server.config.Ensemble;
+import synod.server.config.PropertiesText;
+import synod.server.config.ServerConfiguration;
 import synod.server.disk.FileDisk;
 import synod.server.files.TransferException;
 import synod.server.net.Sockets;
@@ -54,8 +58,8 @@ public final class ServerReplacement {
             SortedMap<String, String> properties = Main.systemProperties();
             properties.keySet().removeIf(name -> name.startsWith("synod."));
             boolean hasProtocol = text.lines().anyMatch(line -> line.strip().matches("synod\\.protocol\\s*=\\s*zab"));
-            return ZooConfig.parse(
-                    hasProtocol ? text : text + "\nsynod.protocol=zab", file.toString(), properties, folder -> {
+            return Features.parser()
+                    .parse(hasProtocol ? text : text + "\nsynod.protocol=zab", file.toString(), properties, folder -> {
                         String myid = DataFolder.readMyId(folder);
                         return myid == null ? assumedId : myid;
                     });

@@ -3,6 +3,7 @@ package synod.server;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import synod.server.config.ServerConfiguration;
 import synod.server.gateway.SecurePort;
 import synod.server.http.AdminTls;
 import synod.server.metrics.MetricNames;
@@ -10,6 +11,8 @@ import synod.server.metrics.MetricsText;
 import synod.server.net.Sockets;
 import synod.server.peers.PeerSecurity;
 import synod.server.process.Background;
+import synod.server.security.AdminPortTls;
+import synod.server.security.ClientPortTls;
 import synod.server.security.PeerTls;
 import synod.server.security.Tls;
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import synod.server.config.ServerConfiguration;
 import synod.server.process.HostEnvironment;
 
 /**
@@ -57,7 +58,8 @@ public final class TrainingRun {
         try {
             String text = "dataDir=" + folder.toString().replace("\\", "\\\\")
                     + "\nclientPort=0\nclientPortAddress=127.0.0.1\n";
-            ServerConfiguration configuration = ZooConfig.parse(text, "training run", new TreeMap<>(), path -> null);
+            ServerConfiguration configuration =
+                    Features.parser().parse(text, "training run", new TreeMap<>(), path -> null);
             for (int start = 0; start < STARTS; start++) {
                 try (Server server = Server.start(configuration, new ProcessEnd(), HostEnvironment.real())) {
                     sendRequests(server.clientPort());
@@ -80,7 +82,7 @@ public final class TrainingRun {
                 String text = "dataDir=" + folder.resolve(myid).toString().replace("\\", "\\\\")
                         + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n" + lines;
                 ServerConfiguration configuration =
-                        ZooConfig.parse(text, "training run", new TreeMap<>(), path -> myid);
+                        Features.parser().parse(text, "training run", new TreeMap<>(), path -> myid);
                 members.add(Server.start(configuration, new ProcessEnd(), HostEnvironment.real()));
             }
             for (Server member : members) {

@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.feature.backup.BackupSettings;
 import synod.replica.Node;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;

@@ -87,7 +87,7 @@ final class DoctorSite {
         for (SiteServer server : servers) {
             Doctor.Examination result = Doctor.examine(
                     DoctorCommand.setup(
-                            ZooConfig.parse(server.text(), "", new TreeMap<>(), DataFolder::readMyId),
+                            Features.parser().parse(server.text(), "", new TreeMap<>(), DataFolder::readMyId),
                             ServerList.EMPTY),
                     new ProcessState(
                             7,

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.config.ServerConfiguration;
 
 class DynamicConfigFilesTest {
     private static final String LINES = "server.1=a:1:2:participant\nserver.4=d:1:2:participant\n";
@@ -45,7 +46,8 @@ class DynamicConfigFilesTest {
         assertThat(Files.readAllLines(file))
                 .containsExactly("clientPort=2181", "dataDir=/d", "dynamicConfigFile=" + dynamic);
         assertThat(Files.readString(folder.resolve("zoo.cfg.bak"))).contains("server.2=b:1:2");
-        ServerConfiguration read = ZooConfig.parse(Files.readString(file), "zoo.cfg", new TreeMap<>(), data -> "1");
+        ServerConfiguration read =
+                Features.parser().parse(Files.readString(file), "zoo.cfg", new TreeMap<>(), data -> "1");
         assertThat(Objects.requireNonNull(read.ensemble()).list().text()).isEqualTo(LINES);
 
         files.write("server.1=a:1:2:participant\nversion=2000000ff");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
+import synod.server.config.ServerConfiguration;
 
 final class OwnNamesTest {
     private static final HostPort EARLY = new HostPort("zoo-0.example", 2888);
@@ -62,7 +63,7 @@ final class OwnNamesTest {
 
     @Test
     void returnsTheNamesOnWhichTheServerListens() {
-        ServerConfiguration read = ZooConfig.parse("""
+        ServerConfiguration read = Features.parser().parse("""
                 dataDir=/d
                 server.0=zoo-0.example:2888:3888;zoo-0.example:2181
                 server.1=zoo-1.example:2888:3888;zoo-1.example:2181

@@ -10,7 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.feature.audit.AuditKeys;
+import synod.server.config.ConfigurationException;
+import synod.server.config.ServerConfiguration;
 import synod.server.security.PeerCertificates.Rule;
+import synod.server.security.PeerPortTls;
 import synod.server.security.PeerSaslSettings;
 import synod.server.security.SaslConfigurationException;
 
@@ -23,7 +27,7 @@ final class ProtectionKeysTest {
             "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
 
     private static ServerConfiguration parse(String lines) {
-        return ZooConfig.parse((THREE + lines).replace(';', '\n'), "zoo.cfg", new TreeMap<>(), folder -> "1");
+        return Features.parser().parse((THREE + lines).replace(';', '\n'), "zoo.cfg", new TreeMap<>(), folder -> "1");
     }
 
     @ParameterizedTest
@@ -74,7 +78,7 @@ final class ProtectionKeysTest {
     void acceptsTheClassesOfZooKeeper() {
         assertThat(parse("audit.enable=true;audit.impl.class=org.apache.zookeeper.audit.Slf4jAuditLogger;"
                                 + "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
-                        .audit())
+                        .find(AuditKeys.GROUP))
                 .isNotNull();
     }
 

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.server.config.PropertiesText;
+import synod.server.config.ServerConfiguration;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
 import synod.testkit.FourLetters;
@@ -48,8 +50,8 @@ final class PublicConfigurationsTest {
     void serverStartsAndServesClients(String name) throws IOException {
         int clientPort = Ports.free();
         Path file = write(name, clientPort);
-        ServerConfiguration read =
-                ZooConfig.parse(PropertiesText.read(file), file.toString(), new TreeMap<>(), DataFolder::readMyId);
+        ServerConfiguration read = Features.parser()
+                .parse(PropertiesText.read(file), file.toString(), new TreeMap<>(), DataFolder::readMyId);
         Endings endings = new Endings();
         try (Server server = Server.start(read, endings, HostEnvironment.real())) {
             assertThat(server.clientPort()).isEqualTo(clientPort);

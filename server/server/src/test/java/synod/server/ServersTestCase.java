@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import synod.server.config.ServerConfiguration;
 import synod.server.gateway.Wire;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
@@ -51,7 +52,8 @@ abstract class ServersTestCase {
 
     /** Starts a server with no other settings than these. */
     Server startExactly(String text, HostEnvironment environment) throws IOException {
-        ServerConfiguration configuration = ZooConfig.parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
+        ServerConfiguration configuration =
+                Features.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
         Server server = Server.start(configuration, endings, environment);
         servers.add(server);
         return server;

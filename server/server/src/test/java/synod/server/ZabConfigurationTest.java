@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.config.ConfigurationException;
+import synod.server.config.ServerConfiguration;
 
 /** Tests the settings of a server in an ensemble of Apache ZooKeeper. */
 class ZabConfigurationTest {
@@ -19,7 +21,7 @@ class ZabConfigurationTest {
 
     private static ServerConfiguration parse(String lines) {
         String text = "dataDir=/data\nclientPort=2181\nsynod.protocol=zab\n" + lines;
-        return ZooConfig.parse(text, "zoo.cfg", new TreeMap<>(), folder -> "2");
+        return Features.parser().parse(text, "zoo.cfg", new TreeMap<>(), folder -> "2");
     }
 
     @Test

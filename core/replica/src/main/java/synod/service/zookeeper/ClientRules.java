@@ -80,4 +80,20 @@ public record ClientRules(
                 otherEagerAcl,
                 isAudited);
     }
+
+    /** Returns the same rules, with or without reports for an audit log. */
+    public ClientRules withAudit(boolean hasAuditLog) {
+        return new ClientRules(
+                superDigest,
+                digestAlgorithm,
+                hasDigest,
+                extendedTypes,
+                enforceQuota,
+                skipAcl,
+                requiredSchemes,
+                sasl,
+                ensembleNames,
+                eagerAcl,
+                hasAuditLog);
+    }
 }

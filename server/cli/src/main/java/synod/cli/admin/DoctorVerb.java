@@ -28,7 +28,7 @@ import synod.feature.doctor.KubernetesChecks;
 import synod.feature.doctor.LocalMachine;
 import synod.kernel.Json;
 import synod.server.DoctorCommand;
-import synod.server.http.AdminSettings;
+import synod.server.config.AdminSettings;
 
 /** Implements {@code synod doctor}, which finds mistakes in the set-up of servers. */
 @Command(

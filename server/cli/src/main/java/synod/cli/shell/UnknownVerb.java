@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import synod.server.EditDistance;
+import synod.server.config.EditDistance;
 
 /** Error messages for unknown commands. They suggest the right command for a name of ZooKeeper's shell, or for a misspelling. */
 public final class UnknownVerb {

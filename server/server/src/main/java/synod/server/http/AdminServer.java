@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
+import synod.server.config.AdminSettings;
 import synod.server.net.PortQuota;
 import synod.server.net.Sockets;
 import synod.server.security.TlsOrPlain;

@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.text.TypedText;
+import synod.server.config.AdminAccess;
 import synod.server.files.DurableFile;
 
 /** File of {@link AdminTokens}. A running server reads it again after a change. */
 public final class TokenFile {
     /** The usual name of the file, in the data folder. */
-    public static final String NAME = "admin-tokens";
+    public static final String NAME = AdminAccess.TOKEN_FILE;
 
     private static final String BEARER = "bearer ";
     private static final Logger log = LoggerFactory.getLogger("admin");

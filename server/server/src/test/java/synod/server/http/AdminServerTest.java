@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
+import synod.server.config.AdminSettings;
 import synod.server.net.ConnectionBudget;
 import synod.server.net.ConnectionBudget.Port;
 import synod.server.net.PortQuota;

@@ -1,0 +1,59 @@
+package synod.feature.members;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import synod.kernel.Bytes;
+import synod.replica.members.MemberSettings;
+import synod.server.config.ConfigurationValues;
+import synod.server.config.Key;
+import synod.server.config.KeyGroup;
+
+/** The configuration keys about changes of the members. */
+public final class MemberKeys {
+    private enum Source {
+        FILES,
+        COMMANDS
+    }
+
+    private static final Key<Source> SOURCE = Key.choice(
+                    "synod.membership", Source.FILES, "`commands`: edited `server.` lines never change the members")
+            .defaultIs("files; commands with reconfigEnabled=true");
+    private static final Key<Integer> PATIENCE = Key.number(
+            "synod.reconfig.patienceMillis",
+            millis(MemberSettings.DEFAULTS.patienceNanos()),
+            1,
+            "time for a new voter to catch up during `reconfig`. `synod member` has `--timeout`");
+    private static final Key<Integer> STEADY = Key.number(
+            "synod.promote.steadyMillis",
+            millis(MemberSettings.DEFAULTS.steadyNanos()),
+            0,
+            "with `synod member` and edited files, a new voter must keep up with the log for this time");
+    private static final Key<Integer> DRAIN = Key.number(
+            "synod.drain.millis",
+            millis(MemberSettings.DEFAULTS.drainNanos()),
+            1,
+            "a removed server disconnects its clients one after the other during this time. A stopping server"
+                    + " takes 5 ms for each client, and at most this time");
+
+    /** The keys. Their settings still lack the server lines and the release. */
+    public static final KeyGroup<MemberSettings> GROUP =
+            new KeyGroup<>(List.of(SOURCE, PATIENCE, STEADY, DRAIN), MemberKeys::read);
+
+    private MemberKeys() {}
+
+    private static MemberSettings read(ConfigurationValues values, KeyGroup.Basics basics) {
+        Source usual = basics.isReconfigEnabled() ? Source.COMMANDS : Source.FILES;
+        return new MemberSettings(
+                values.get(SOURCE, usual) == Source.FILES,
+                Bytes.EMPTY,
+                false,
+                Bytes.EMPTY,
+                TimeUnit.MILLISECONDS.toNanos(values.get(PATIENCE)),
+                TimeUnit.MILLISECONDS.toNanos(values.get(STEADY)),
+                TimeUnit.MILLISECONDS.toNanos(values.get(DRAIN)));
+    }
+
+    private static int millis(long nanos) {
+        return Math.toIntExact(TimeUnit.NANOSECONDS.toMillis(nanos));
+    }
+}

@@ -1,9 +1,0 @@
-package synod.server;
-
-/** Values of {@code synod.flow}. */
-enum FlowMode {
-    /** Requests wait in fair queues when the server is busy, and limits in the tree apply. */
-    ON,
-    /** Requests run in the order of their arrival, as in Apache ZooKeeper. */
-    OFF
-}

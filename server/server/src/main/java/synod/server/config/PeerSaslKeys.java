@@ -1,0 +1,85 @@
+package synod.server.config;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.server.config.PropertiesText.Entry;
+import synod.server.security.PeerSaslSettings;
+
+/** The configuration keys of SASL between servers, {@code quorum.auth.}. */
+final class PeerSaslKeys {
+    private static final Key<Boolean> ENABLED = Key.flag(
+                    "quorum.auth.enableSasl", false, "accepts logins of other servers")
+            .fileOnly();
+    private static final Key<Boolean> LOGS_IN = Key.flag(
+                    "quorum.auth.learnerRequireSasl", false, "logs in at other servers; needs the key above")
+            .fileOnly();
+    private static final Key<Boolean> REQUIRED = Key.flag(
+                    "quorum.auth.serverRequireSasl", false, "refuses servers without a login; needs the key above")
+            .fileOnly();
+    private static final Key<String> SERVER_SECTION = Key.text(
+                    "quorum.auth.server.saslLoginContext",
+                    "QuorumServer",
+                    "the section of the JAAS configuration with which this server accepts logins")
+            .fileOnly();
+    private static final Key<String> LEARNER_SECTION = Key.text(
+                    "quorum.auth.learner.saslLoginContext", "QuorumLearner", "the section with which it logs in")
+            .fileOnly();
+    private static final Key<String> PRINCIPAL = Key.text(
+                    "quorum.auth.kerberos.servicePrincipal",
+                    "zkquorum/localhost",
+                    "the principal of the other servers. `_HOST` stands for the host of each `server.` line")
+            .fileOnly();
+    private static final Key<Boolean> CANONICAL_HOSTS = Key.flag(
+            "kerberos.canonicalizeHostNames",
+            false,
+            "principals of servers contain the name that the DNS gives for the address of that host");
+
+    static final List<Key<?>> KEYS =
+            List.of(ENABLED, LOGS_IN, REQUIRED, SERVER_SECTION, LEARNER_SECTION, PRINCIPAL, CANONICAL_HOSTS);
+
+    private PeerSaslKeys() {}
+
+    /** Returns the settings; null if the servers do not use SASL. */
+    static @Nullable PeerSaslSettings read(ConfigurationValues values, boolean isAlone) {
+        boolean isEnabled = values.get(ENABLED);
+        boolean logsIn = values.get(LOGS_IN);
+        boolean isRequired = values.get(REQUIRED);
+        if (logsIn && !isEnabled) {
+            values.problem(LOGS_IN + "=true needs " + ENABLED + "=true");
+        }
+        if (isRequired && !logsIn) {
+            values.problem(REQUIRED + "=true needs " + LOGS_IN + "=true: this server must log in at the others too");
+        }
+        if (!isEnabled || isAlone) {
+            warnOfKeysWithoutUse(values, isAlone ? "there are no other servers" : ENABLED + " is false");
+            return null;
+        }
+        Entry file = values.find(SaslKeys.FILE);
+        if (file == null) {
+            // This is no problem yet: commands read this file without the Java options of the server.
+            values.warn(ENABLED + "=true needs " + SaslKeys.FILE + ", in this file or as a -D option of the server."
+                    + " The server does not start without it");
+        }
+        if (!isRequired) {
+            values.warn(REQUIRED + " is false: other servers need no login yet");
+        }
+        return new PeerSaslSettings(
+                file == null ? null : file.value(),
+                values.get(SERVER_SECTION),
+                values.get(LEARNER_SECTION),
+                logsIn,
+                isRequired,
+                values.get(PRINCIPAL),
+                values.get(CANONICAL_HOSTS));
+    }
+
+    private static void warnOfKeysWithoutUse(ConfigurationValues values, String reason) {
+        for (String prefix : new String[] {"quorum.auth.", "kerberos.canonicalizeHostNames"}) {
+            for (Entry entry : values.withPrefix(prefix)) {
+                if (!"false".equalsIgnoreCase(entry.value())) {
+                    values.warn(entry.key() + " has no effect: " + reason);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package synod.server.config;
+
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import synod.server.config.PropertiesText.Entry;
+
+/** The configuration keys of the journal and the snapshots. */
+final class StorageKeys {
+    static final Key<String> DATA_DIR = Key.text("dataDir", ".", "directory for snapshots and `myid`")
+            .fileOnly()
+            .defaultIs("required");
+    private static final Key<String> LOG_DIR = Key.text(
+                    "dataLogDir",
+                    "",
+                    "directory for the journal; a separate disk makes the latency of writes more stable")
+            .fileOnly()
+            .defaultIs("dataDir");
+    private static final Key<Boolean> AUTOCREATE = Key.flag(
+            "datadir.autocreate", true, "`false`: the server does not start if one of these directories is missing");
+    static final Key<Integer> SNAP_COUNT = Key.number(
+            "snapCount",
+            100_000,
+            2,
+            "approximate number of requests between two snapshots. Large writes, a small heap or a small disk"
+                    + " cause them earlier");
+    static final Key<Integer> FSYNC_WARNING =
+            Key.number("fsync.warningthresholdms", 1000, 1, "logs a warning if an fsync takes longer");
+
+    static final List<Key<?>> KEYS = List.of(DATA_DIR, LOG_DIR, AUTOCREATE, SNAP_COUNT, FSYNC_WARNING);
+
+    record Folders(Path data, Path journal) {}
+
+    private final ConfigurationValues values;
+
+    StorageKeys(ConfigurationValues values) {
+        this.values = values;
+    }
+
+    Folders folders() {
+        if (!values.isGiven(DATA_DIR)) {
+            values.problem("dataDir is missing: set the folder for this server's data");
+        }
+        for (Key<String> key : List.of(DATA_DIR, LOG_DIR)) {
+            Entry folder = values.find(key);
+            if (folder != null && folder.value().isEmpty()) {
+                values.problem(folder, "is empty: set a folder or remove the line");
+            }
+        }
+        Path data = path(values.get(DATA_DIR));
+        Path journal = path(values.get(LOG_DIR, data.toString()));
+        if (!values.get(AUTOCREATE)) {
+            // A missing folder can be a volume that is not mounted.
+            Stream.of(data, journal)
+                    .distinct()
+                    .filter(folder -> !Files.isDirectory(folder))
+                    .forEach(folder -> values.problem("the folder " + folder
+                            + " is missing, and datadir.autocreate is false: mount or create it"));
+        }
+        return new Folders(data, journal);
+    }
+
+    private Path path(String text) {
+        try {
+            return Path.of(text).toAbsolutePath().normalize();
+        } catch (InvalidPathException e) {
+            values.problem("\"" + text + "\" is not a valid path: " + e.getReason());
+            return Path.of(".").toAbsolutePath().normalize();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package synod.server.config;
+
+/**
+ * Durations of one server.
+ *
+ * @param tickMillis ZooKeeper's basic unit; session deadlines are rounded up to it
+ * @param minSessionMillis the minimum session timeout
+ * @param maxSessionMillis the maximum session timeout
+ * @param heartbeatMillis the interval between a leader's heartbeats
+ * @param electionTimeoutMillis the minimum time without a heartbeat before a follower starts an election
+ * @param stopPatienceMillis the maximum duration of a {@link synod.server.PoliteStop}
+ */
+public record Timing(
+        int tickMillis,
+        int minSessionMillis,
+        int maxSessionMillis,
+        int heartbeatMillis,
+        int electionTimeoutMillis,
+        int stopPatienceMillis) {
+    static final int DEFAULT_HEARTBEAT_MILLIS = 50;
+    static final int DEFAULT_ELECTION_TIMEOUT_MILLIS = 300;
+
+    /** Kubernetes kills a process 30 seconds after the signal. */
+    public static final int DEFAULT_STOP_PATIENCE_MILLIS = 20_000;
+
+    public Timing {
+        check(tickMillis >= 1, "tickTime must be at least 1 ms, not " + tickMillis);
+        check(minSessionMillis >= 1, "minSessionTimeout must be at least 1 ms, not " + minSessionMillis);
+        check(
+                minSessionMillis <= maxSessionMillis,
+                "minSessionTimeout (" + minSessionMillis + " ms) must not be above maxSessionTimeout ("
+                        + maxSessionMillis + " ms)");
+        check(heartbeatMillis >= 1, "synod.heartbeatMillis must be at least 1, not " + heartbeatMillis);
+        check(
+                electionTimeoutMillis >= 3L * heartbeatMillis,
+                "synod.electionTimeoutMillis (" + electionTimeoutMillis
+                        + ") must be at least three times synod.heartbeatMillis (" + heartbeatMillis
+                        + "), or one lost heartbeat deposes a healthy leader");
+    }
+
+    private static void check(boolean holds, String problem) {
+        if (!holds) {
+            throw new ConfigurationException(problem);
+        }
+    }
+}

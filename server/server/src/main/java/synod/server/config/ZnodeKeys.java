@@ -1,0 +1,118 @@
+package synod.server.config;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.Security;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import synod.kernel.Bytes;
+import synod.server.config.PropertiesText.Entry;
+import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.ReadMode;
+import synod.service.zookeeper.SaslMode;
+import synod.service.zookeeper.ZnodeExpirySettings;
+
+/** The configuration keys of reads, permissions and the expiry of znodes. */
+final class ZnodeKeys {
+    static final Key<ReadMode> READS = Key.choice(
+            "synod.reads",
+            ReadMode.LOCAL,
+            "consistency of reads. `local`: as in ZooKeeper. `lease` and `quorum`: linearizable; `quorum` does"
+                    + " not depend on clocks");
+    private static final Key<String> SUPER_DIGEST = Key.text(
+            "DigestAuthenticationProvider.superDigest", "", "`user:hash` of the super user, who may do everything");
+    private static final Key<String> ALGORITHM = Key.text(
+            "DigestAuthenticationProvider.digestAlg",
+            "SHA1",
+            "hash algorithm of the scheme `digest`, with Java's name. ACLs contain hashes: after a change,"
+                    + " existing entries match no user");
+    private static final Key<Boolean> HAS_DIGEST =
+            Key.flag("DigestAuthenticationProvider.enabled", true, "enables the scheme `digest`");
+    private static final Key<String> SKIP_ACL = Key.text("skipACL", "no", "`yes`: does not check ACLs");
+    private static final Key<Boolean> EAGER_ACL = Key.flag(
+            "enableEagerACLCheck",
+            false,
+            "refuses a forbidden write before it enters the log, if the connection has no pending request");
+    private static final Key<Boolean> ENFORCE_QUOTA =
+            Key.flag("enforceQuota", false, "refuses writes that exceed a hard limit below `/zookeeper/quota`");
+    private static final Key<Boolean> EXTENDED_TYPES =
+            Key.flag("extendedTypesEnabled", false, "allows znodes with a time to live");
+    private static final Key<Integer> CHECK_INTERVAL = Key.number(
+                    "znode.container.checkIntervalMs",
+                    60_000,
+                    1,
+                    "interval between searches for empty containers and expired znodes")
+            .bare();
+    private static final Key<Integer> MAX_PER_MINUTE = Key.number(
+                    "znode.container.maxPerMinute",
+                    10_000,
+                    1,
+                    "maximum number of such znodes that the leader removes in a minute")
+            .bare();
+    private static final Key<Integer> NEVER_USED = Key.number(
+                    "znode.container.maxNeverUsedIntervalMs",
+                    0,
+                    0,
+                    "removes a container that never had a child after this time; 0: never")
+            .bare();
+
+    static final List<Key<?>> KEYS = List.of(
+            READS,
+            SUPER_DIGEST,
+            ALGORITHM,
+            HAS_DIGEST,
+            SKIP_ACL,
+            EAGER_ACL,
+            ENFORCE_QUOTA,
+            EXTENDED_TYPES,
+            CHECK_INTERVAL,
+            MAX_PER_MINUTE,
+            NEVER_USED);
+
+    private final ConfigurationValues values;
+
+    ZnodeKeys(ConfigurationValues values) {
+        this.values = values;
+    }
+
+    /** Returns the rights of clients, still without a SASL mode and without reports for an audit log. */
+    ClientRules rules(SaslKeys sasl) {
+        sasl.checkRequirements();
+        Entry superDigest = values.find(SUPER_DIGEST);
+        String algorithm = values.get(ALGORITHM);
+        try {
+            MessageDigest.getInstance(algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            values.problem(ALGORITHM + "=" + algorithm + ": unknown hash; this Java supports "
+                    + String.join(", ", new TreeSet<>(Security.getAlgorithms("MessageDigest"))));
+        }
+        String skipAcl = values.get(SKIP_ACL);
+        if (!"yes".equals(skipAcl) && !"no".equals(skipAcl)) {
+            values.warn("skipACL must be yes or no, not \"" + skipAcl + "\"; using no");
+        }
+        if ("yes".equals(skipAcl)) {
+            values.warn("skipACL=yes: every client may read and change everything");
+        }
+        return new ClientRules(
+                superDigest == null ? null : Bytes.wrap(superDigest.value().getBytes(StandardCharsets.UTF_8)),
+                algorithm,
+                values.get(HAS_DIGEST),
+                values.get(EXTENDED_TYPES),
+                values.get(ENFORCE_QUOTA),
+                "yes".equals(skipAcl),
+                sasl.required(),
+                SaslMode.NONE,
+                sasl.ensembleNames(),
+                values.get(EAGER_ACL),
+                false);
+    }
+
+    ZnodeExpirySettings expiry() {
+        return new ZnodeExpirySettings(
+                TimeUnit.MILLISECONDS.toNanos(values.get(CHECK_INTERVAL)),
+                values.get(MAX_PER_MINUTE),
+                values.get(NEVER_USED));
+    }
+}

@@ -1,0 +1,8 @@
+package synod.server.security;
+
+/**
+ * TLS settings of the HTTP port.
+ *
+ * @param acceptsPlain true if the port also accepts connections without TLS
+ */
+public record AdminPortTls(TlsSettings settings, boolean acceptsPlain) {}
