@@ -2,6 +2,7 @@ package synod.replica;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -10,10 +11,12 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
+import synod.replica.log.ClientSide;
 import synod.replica.members.MemberChanges;
 import synod.replica.migration.Switcher;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.service.flow.Admission;
+import synod.service.mirror.tasks.MirrorTasks;
 import synod.service.zookeeper.ClientMeter;
 import synod.service.zookeeper.SaslStep;
 import synod.service.zookeeper.WriteLimit;
@@ -24,8 +27,21 @@ import synod.tree.Identity;
 /**
  * One server without its threads, sockets and files, as the event loop sees it. The messages of other servers are inputs of
  * the implementations. A batch of inputs begins with {@link #advance} and ends with {@link #endOfBatch}. Single-threaded.
+ *
+ * <p>A method that needs a {@link Capability} throws {@link UnsupportedOperationException} on a node without it.
  */
 public interface Node {
+    /** Returns what this node can do beyond the ZooKeeper service. The result never changes. */
+    Set<Capability> capabilities();
+
+    /** Returns true if this node has the capability. */
+    default boolean supports(Capability capability) {
+        return capabilities().contains(capability);
+    }
+
+    /** Returns the ZooKeeper service, which takes the inputs of the client port. */
+    ZooKeeperFront front();
+
     /**
      * Begins a batch of inputs.
      *
@@ -50,25 +66,39 @@ public interface Node {
      * @param address a literal without a port
      * @param proved the identities that the client proved before its first request, such as a TLS certificate
      */
-    void onClientConnected(long connection, Bytes address, List<Identity> proved);
+    default void onClientConnected(long connection, Bytes address, List<Identity> proved) {
+        front().entrance().onConnected(connection, address, proved);
+    }
 
     /** A client has sent a frame, here without its length. The array is given away. */
-    void onClientFrame(long connection, Bytes frame);
+    default void onClientFrame(long connection, Bytes frame) {
+        front().entrance().onRequest(connection, frame);
+    }
 
     /** A client has sent a frame that waited too long before it came here: an operation is refused in its turn. */
-    void onLateClientFrame(long connection, Bytes frame);
+    default void onLateClientFrame(long connection, Bytes frame) {
+        front().onLateRequest(connection, frame);
+    }
 
     /** A login token of a client was checked, as {@link synod.replica.log.ClientPort#logIn} asked. */
-    void onSaslStep(long connection, SaslStep step);
+    default void onSaslStep(long connection, SaslStep step) {
+        front().clients().onSaslStep(connection, step);
+    }
 
     /** Refuses some writes of this server's clients from now on, or none. The disk or the audit log may have no room. */
-    void limitWrites(WriteLimit limit);
+    default void limitWrites(WriteLimit limit) {
+        front().limitWrites(limit);
+    }
 
     /** A connection takes bytes again, see {@link synod.replica.log.ReplyBacklog#isWritable}. */
-    void onClientWritable(long connection);
+    default void onClientWritable(long connection) {
+        front().clients().onWritable(connection);
+    }
 
     /** The connection of a client is gone. */
-    void onClientGone(long connection);
+    default void onClientGone(long connection) {
+        front().entrance().onGone(connection);
+    }
 
     /**
      * Asks for a snapshot of the present state, or of a later one. {@link
@@ -102,10 +132,14 @@ public interface Node {
     boolean isHandedOver();
 
     /** Disconnects clients of ZooKeeper until at most this many are left, before a clean stop. */
-    void keepClients(int connections);
+    default void keepClients(int connections) {
+        front().clients().keepAtMost(connections);
+    }
 
     /** Registers the receiver of events for metrics. */
-    void measureWith(ClientMeter meter);
+    default void measureWith(ClientMeter meter) {
+        front().measureWith(meter);
+    }
 
     /** Returns the present status. */
     Status status();
@@ -122,14 +156,24 @@ public interface Node {
         // Only the admission of requests needs it.
     }
 
-    /** Returns the admission of requests; null if this server passes on every request at once. */
-    default @Nullable Admission admission() {
-        return null;
+    /** Returns the admission of requests. Needs {@link Capability#FLOW_CONTROL}. */
+    default Admission admission() {
+        return front().admission();
     }
 
-    /** Returns the reports of the servers about their disks; null if the protocol has none. */
-    default @Nullable ServerReports reports() {
-        return null;
+    /** Returns the reports of the servers about their disks. Needs {@link Capability#DISK_REPORTS}. */
+    default ServerReports reports() {
+        throw Capability.DISK_REPORTS.missing();
+    }
+
+    /** Returns the client side of the service with this id. Needs {@link Capability#SERVICES}. */
+    default ClientSide clientSide(int service) {
+        throw Capability.SERVICES.missing();
+    }
+
+    /** Returns the tasks of mirrors. Needs {@link Capability#MIRRORS}, and a host with a port for them. */
+    default MirrorTasks mirrors() {
+        throw Capability.MIRRORS.missing();
     }
 
     /** Returns the feature level of the applied state; 0 if there is none yet. */
@@ -142,25 +186,29 @@ public interface Node {
     long appliedSlot();
 
     /** Returns the znodes, for checks. They must not be changed. */
-    Tree tree();
+    default Tree tree() {
+        return front().state().tree();
+    }
 
     /** Returns the sessions, for checks. They must not be changed. */
-    Sessions sessions();
+    default Sessions sessions() {
+        return front().state().sessions();
+    }
 
     /** Returns the newest members that this server knows. */
     Membership membership();
 
-    /** Returns the changes of the members that this server was asked for; null if the protocol cannot change them. */
-    default @Nullable MemberChanges members() {
-        return null;
+    /** Returns the changes of the members that this server was asked for. Needs {@link Capability#MEMBER_REQUESTS}. */
+    default MemberChanges members() {
+        throw Capability.MEMBER_REQUESTS.missing();
     }
 
-    /** Returns the feature levels that the linked peers support. */
+    /** Returns the feature levels that the linked peers support; none without {@link Capability#UPGRADES}. */
     default SortedMap<NodeId, LevelRange> linkedLevels() {
         return Collections.emptySortedMap();
     }
 
-    /** Asks the leader to raise the feature level, if the protocol has feature levels. */
+    /** Asks the leader to raise the feature level. Has no effect without {@link Capability#UPGRADES}. */
     default void finishUpgrade() {}
 
     /** Returns the switch to the other protocol. */

@@ -155,11 +155,6 @@ public record ReplicaSettings(
                 newFlow);
     }
 
-    /** Returns true if every client may do everything. */
-    boolean isEverybodySuper() {
-        return zookeeper.rules().skipAcl();
-    }
-
     /**
      * Returns how long a leader may not hear this server before this server begins to send its clients away: half a tick, so that
      * they reach another server before the shortest session ends.

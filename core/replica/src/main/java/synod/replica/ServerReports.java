@@ -1,11 +1,14 @@
 package synod.replica;
 
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.kernel.Note;
 import synod.replica.log.OrderedLog;
+import synod.replica.log.PeerPort;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 
@@ -39,7 +42,8 @@ public final class ServerReports {
     private record Received(PeerMessage.ServerReport report, long atNanos) {}
 
     private final NodeId self;
-    private final Ports ports;
+    private final PeerPort peers;
+    private final Consumer<Note> notes;
     private final OrderedLog log;
     private final ZooKeeperClients clients;
     private final TreeMap<NodeId, Received> received = new TreeMap<>();
@@ -47,9 +51,10 @@ public final class ServerReports {
     private long movedAtNanos = Long.MIN_VALUE / 2;
     private long lastBackupMillis;
 
-    ServerReports(NodeId self, Ports ports, OrderedLog log, ZooKeeperClients clients) {
+    ServerReports(NodeId self, PeerPort peers, Consumer<Note> notes, OrderedLog log, ZooKeeperClients clients) {
         this.self = self;
-        this.ports = ports;
+        this.peers = peers;
+        this.notes = notes;
         this.log = log;
         this.clients = clients;
     }
@@ -83,7 +88,7 @@ public final class ServerReports {
 
     private void send(NodeId to, PeerMessage.ServerReport own) {
         if (!to.equals(self)) {
-            ports.send(to, own);
+            peers.send(to, own);
         }
     }
 
@@ -115,7 +120,7 @@ public final class ServerReports {
         boolean isNeeded = own.isShort() || slowReports >= SLOW_REPORTS;
         if (best != null && isNeeded && log.isLeading() && now - movedAtNanos >= INTERVAL_NANOS) {
             movedAtNanos = now;
-            ports.note(new ReplicaNote.LeaderHasBadDisk(best, own.isShort(), own.fsyncMicros(), bestMicros));
+            notes.accept(new ReplicaNote.LeaderHasBadDisk(best, own.isShort(), own.fsyncMicros(), bestMicros));
             log.transfer(now, best);
         }
     }

@@ -3,35 +3,23 @@ package synod.replica;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
-import synod.kernel.FeatureLevel;
 import synod.kernel.StateMachine;
-import synod.replica.capacity.CapacityAnnouncer;
 import synod.replica.capacity.CapacityService;
-import synod.replica.capacity.VoterCapacities;
 import synod.replica.log.ClientPort;
 import synod.replica.log.ClientSide;
-import synod.replica.log.ClientSides;
 import synod.replica.log.CommandLog;
 import synod.replica.log.HostedService;
-import synod.replica.log.OrderedLog;
 import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
-import synod.replica.migration.LogSwitcher;
-import synod.service.flow.OpenGate;
-import synod.service.flow.RequestGate;
+import synod.replica.log.ServiceContext;
 import synod.service.locks.master.LockService;
-import synod.service.locks.state.LockTable;
-import synod.service.mirror.tasks.MirrorPort;
-import synod.service.mirror.tasks.MirrorTasks;
 import synod.service.outcomes.RegistryService;
-import synod.service.outcomes.state.OutcomeRegistry;
 import synod.service.zookeeper.ZooKeeperSettings;
-import synod.service.zookeeper.clients.ServiceCalls;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.clients.ZooKeeperService;
-import synod.service.zookeeper.commands.StateMemory;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Tree;
@@ -41,56 +29,32 @@ import synod.service.zookeeper.tree.Tree;
  * their clients, but it never removes a state machine.
  */
 public final class Services {
-    private final ZooKeeperService service;
-    private final HostedService<ZooKeeperCommands> zookeeper;
-    private final List<HostedService<?>> all = new ArrayList<>();
-    private AdmissionStart admission =
-            (settings, state, clients, outgoing, log, applier, ports, now) -> new OpenGate(clients);
-    private StateMemory.Others others = StateMemory.Others.NONE;
+    private final ZooKeeperService zookeeper;
+    private final List<HostedService<?>> states = new ArrayList<>();
+    private final List<Added<?>> others = new ArrayList<>();
 
-    /** Returns all services of a server, with empty states. */
-    public static Services all(ZooKeeperSettings settings) {
-        Services services = new Services(settings).withFlowControl();
-        HostedService<LockTable> locks = services.add(
-                services.lockService(settings, table -> services.commands().handOver(table.handover())));
-        HostedService<OutcomeRegistry> registry = services.add(new RegistryService(
-                session -> services.zookeeper().sessions().contains(session),
-                () -> services.zookeeper().memory(),
-                loaded -> services.commands().handOverRegistry(loaded.handover())));
-        HostedService<VoterCapacities> capacities =
-                services.add(new CapacityService(settings.limits().stateBytes()));
-        services.others = new StateMemory.Others() {
-            @Override
-            public long limitBytes() {
-                return capacities.state().smallest();
-            }
+    private record Added<S extends StateMachine>(Service<S> service, HostedService<S> hosted) {
+        ClientSide clientSide(ServiceContext context) {
+            return service.clientSide(hosted.state(), context);
+        }
 
-            @Override
-            public long dataBytes() {
-                return locks.state().dataBytes() + registry.state().dataBytes();
-            }
-
-            @Override
-            public long sessionBytes() {
-                return locks.state().sessionBytes();
-            }
-        };
-        return services;
+        List<String> obstaclesToZab(Set<String> dropped) {
+            return service.obstaclesToZab(hosted.state(), dropped);
+        }
     }
 
-    private LockService lockService(ZooKeeperSettings settings, Consumer<LockTable> onLoaded) {
-        return new LockService(
-                new ZnodeFences(zookeeper::state),
-                settings.limits().lockBytes(),
-                settings.rules().requiredSchemes(),
-                onLoaded);
+    /** Returns all services of a server, with empty states. This is the only list of them. */
+    public static Services all(ZooKeeperSettings settings) {
+        Services services = new Services(settings);
+        return services.with(new LockService(services.zookeeper))
+                .with(new RegistryService(services.zookeeper))
+                .with(new CapacityService(services.zookeeper));
     }
 
     /** Creates the ZooKeeper service with an empty state. */
     public Services(ZooKeeperSettings settings) {
-        service = new ZooKeeperService(settings, () -> others);
-        zookeeper = new HostedService<>(service);
-        all.add(zookeeper);
+        zookeeper = new ZooKeeperService(settings);
+        states.add(new HostedService<>(Service.ZOOKEEPER, zookeeper::loader, zookeeper::onLoaded));
     }
 
     /**
@@ -99,99 +63,55 @@ public final class Services {
      * @param service its id is higher than the ids of the earlier ones
      * @return this object
      */
-    public Services with(Service<?> service) {
-        add(service);
+    public <S extends StateMachine> Services with(Service<S> service) {
+        HostedService<S> hosted = new HostedService<>(service.id(), service::loader, service::onLoaded);
+        states.add(hosted);
+        others.add(new Added<>(service, hosted));
         return this;
     }
 
-    private <S extends StateMachine> HostedService<S> add(Service<S> other) {
-        HostedService<S> hosted = new HostedService<>(other);
-        all.add(hosted);
-        return hosted;
-    }
-
-    /**
-     * Puts flow control before the ZooKeeper service. Without it, {@link Replica#admission} must not be called.
-     *
-     * @return this object
-     */
-    public Services withFlowControl() {
-        admission = AdmissionStart::withFlowControl;
-        return this;
-    }
-
-    AdmissionStart admission() {
-        return admission;
+    /** Returns the states of all services for their loader, in ascending order of their ids. */
+    public List<HostedService<?>> hosted() {
+        return Collections.unmodifiableList(states);
     }
 
     /** Returns the state of the ZooKeeper service, when it is loaded. */
-    ZooKeeperState zookeeper() {
-        return zookeeper.state().state();
+    public ZooKeeperState zookeeper() {
+        return zookeeper.state();
     }
 
     /** See {@link ZooKeeperService#partialTree}. */
     Tree partialTree() {
-        return service.partialTree();
+        return zookeeper.partialTree();
     }
 
     /** Returns the state machine of the ZooKeeper service, when it is loaded. */
-    ZooKeeperCommands commands() {
-        return zookeeper.state();
+    public ZooKeeperCommands commands() {
+        return zookeeper.commands();
     }
 
     /** Creates the client side of the ZooKeeper service, when the state is loaded. */
-    ZooKeeperClients startZooKeeper(CommandLog log, ClientPort port, ServerStart start) {
-        return service.clientSide(zookeeper.state(), log, port, start);
+    public ZooKeeperClients startZooKeeper(CommandLog log, ClientPort port, ServerStart start) {
+        return zookeeper.clientSide(commands(), log, port, start);
     }
 
-    /** Adds the client sides of the other services and the tasks of mirrors, when the state is loaded. */
-    void startOthers(
-            ClientSides sides,
-            ZooKeeperClients clients,
-            OrderedLog log,
-            IntFunction<CommandLog> logs,
-            Ports ports,
-            ServerStart start) {
-        for (HostedService<?> other : all.subList(1, all.size())) {
-            ClientSide side = other.clientSide(logs.apply(other.id()), ports.clientsOf(other.id()), start);
-            sides.add(other.id(), side);
-            if (other.id() == LockService.ID && sides.of(Service.ZOOKEEPER) instanceof RequestGate gate) {
-                gate.cover(LockService.limited(side));
-            }
-            if (other.id() == LockService.ID && commands().locks() != null) {
-                CommandLog own = logs.apply(other.id());
-                LockService.follow(side, () -> own.turn().featureLevel() >= FeatureLevel.SECOND ? log.ensembleId() : 0);
-            }
-            if (side instanceof ServiceCalls.Served served) {
-                served.serve(clients.serviceCalls(), zookeeper().tree(), log::ensembleId);
-            } else if (side instanceof CapacityAnnouncer announcer) {
-                announcer.follow(log::membership);
-            }
-        }
-        MirrorPort mirrors = ports.mirrors();
-        if (mirrors != null) {
-            sides.add(
-                    MirrorTasks.ID,
-                    new MirrorTasks(zookeeper.state(), clients, log, logs, mirrors, ports::note, start));
+    /**
+     * Creates the client sides of the other services, when the state is loaded.
+     *
+     * @param contexts returns the context for the id of a service
+     * @param sides receives each client side with that id
+     */
+    public void startOthers(IntFunction<ServiceContext> contexts, BiConsumer<Integer, ClientSide> sides) {
+        for (Added<?> other : others) {
+            int id = other.service.id();
+            sides.accept(id, other.clientSide(contexts.apply(id)));
         }
     }
 
-    /** Returns all services, in ascending order of their ids. */
-    List<HostedService<?>> hosted() {
-        return Collections.unmodifiableList(all);
-    }
-
-    /** Returns the data that a switch to ZAB would lose. */
-    LogSwitcher.Losses losses() {
-        long transactions = all.stream()
-                .mapToLong(hosted -> hosted.state() instanceof OutcomeRegistry registry ? registry.inUse() : 0)
-                .sum();
-        return new LogSwitcher.Losses(lockItems(), transactions);
-    }
-
-    private long lockItems() {
-        return all.stream()
-                .mapToLong(hosted -> hosted.state() instanceof LockTable locks ? locks.itemsOfClients() : 0)
-                .sum();
+    /** Returns the obstacles of all services, see {@link Service#obstaclesToZab}. */
+    public List<String> obstaclesToZab(Set<String> dropped) {
+        List<String> obstacles = new ArrayList<>();
+        others.forEach(other -> obstacles.addAll(other.obstaclesToZab(dropped)));
+        return obstacles;
     }
 }

@@ -39,6 +39,7 @@ final class ServingState {
     private boolean isReadOnly;
     private boolean isOver;
     private boolean isRemoved;
+    private boolean isHandingOver;
     private long checkedAtNanos;
 
     /** The time without a leader. */
@@ -76,6 +77,22 @@ final class ServingState {
         return isReadOnly;
     }
 
+    boolean isHandingOver() {
+        return isHandingOver;
+    }
+
+    /** Takes no new clients from now on, because this server is about to stop. */
+    void handOver() {
+        isHandingOver = true;
+        if (serving || isReadOnly) {
+            announce(ServingMode.CONNECTED);
+        }
+    }
+
+    private void announce(ServingMode mode) {
+        modes.accept(isHandingOver && mode != ServingMode.NONE ? ServingMode.CONNECTED : mode);
+    }
+
     /** A leader was found. Returns true if it must be asked how far the log is before clients are served. */
     boolean onLeaderReachable() {
         missedNanos = 0;
@@ -93,7 +110,7 @@ final class ServingState {
         isReadOnly = false;
         isDraining = false;
         serving = true;
-        modes.accept(ServingMode.ALL);
+        announce(ServingMode.ALL);
         notes.accept(new ReplicaNote.Serving(leader));
     }
 
@@ -111,7 +128,7 @@ final class ServingState {
             serving = false;
             isDraining = false;
             isReadOnly = false;
-            modes.accept(ServingMode.LEAVING);
+            announce(ServingMode.LEAVING);
         }
         isRemoved = removed;
         // While the time counts, checks are due at short intervals. In a longer gap this server did not run.
@@ -150,7 +167,7 @@ final class ServingState {
         }
         if (beginsReadOnly) {
             isReadOnly = true;
-            modes.accept(ServingMode.READ_ONLY);
+            announce(ServingMode.READ_ONLY);
             notes.accept(new ReplicaNote.ReadOnly(missedNanos));
         }
     }
@@ -161,7 +178,7 @@ final class ServingState {
             serving = false;
             isDraining = true;
             cutOffNanos = nanos;
-            modes.accept(ServingMode.CONNECTED);
+            announce(ServingMode.CONNECTED);
         }
     }
 
@@ -180,7 +197,7 @@ final class ServingState {
     private void stop() {
         serving = false;
         isDraining = false;
-        modes.accept(ServingMode.NONE);
+        announce(ServingMode.NONE);
     }
 
     /** Serves no clients any more, because the state of this server is wrong. */

@@ -69,20 +69,23 @@ public record Status(
         LOOKING
     }
 
-    static Status of(
+    /** Returns the status of a server with Multi-Paxos. */
+    public static Status of(
             NodeId self,
             OrderedLog log,
             LogApplier applier,
-            ZooKeeperState state,
-            ZooKeeperClients clients,
-            ServingState serving,
+            ZooKeeperFront front,
+            boolean serving,
+            boolean readOnly,
             boolean snapshotRunning) {
+        ZooKeeperState state = front.state();
+        ZooKeeperClients clients = front.clients();
         return new Status(
                 role(self, log),
                 log.leader(),
                 log.round(),
-                serving.isServing(),
-                serving.isReadOnly(),
+                serving,
+                readOnly,
                 log.isVoting(),
                 log.membership().voters().size(),
                 log.ensembleId(),

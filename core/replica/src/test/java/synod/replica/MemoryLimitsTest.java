@@ -304,7 +304,7 @@ final class MemoryLimitsTest {
         Ensemble ensemble = ensemble(20_000);
         TestClient client = connect(ensemble, 1);
         client.create("/a", "v".repeat(300), 0);
-        HeldReplies held = ensemble.node(1).replica().clients().heldReplies();
+        HeldReplies held = ensemble.node(1).replica().front().clients().heldReplies();
         held.release(0);
         client.send(OpCode.CREATE, TestClient.createBody("/b", "", 0));
         ensemble.run(50);

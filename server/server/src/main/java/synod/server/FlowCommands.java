@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminCommand;
@@ -88,7 +89,7 @@ final class FlowCommands {
 
     private @Nullable Admission admission() {
         Node replica = node.replica();
-        return replica == null ? null : replica.admission();
+        return replica != null && replica.supports(Capability.FLOW_CONTROL) ? replica.admission() : null;
     }
 
     private Map<String, @Nullable Object> fields(LimitNames names) {

@@ -17,6 +17,7 @@ import synod.members.InvalidServersException;
 import synod.members.ServerEdit;
 import synod.members.ServerLine;
 import synod.members.ServerList;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.Status;
 import synod.replica.members.MemberChanges;
@@ -126,7 +127,7 @@ final class MemberCommands {
 
     private @Nullable MemberChanges members() {
         Node replica = node.replica();
-        return replica == null ? null : replica.members();
+        return replica != null && replica.supports(Capability.MEMBER_REQUESTS) ? replica.members() : null;
     }
 
     /** Returns the answer of {@code members}. */

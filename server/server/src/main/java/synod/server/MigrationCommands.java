@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class MigrationCommands {
         fields.put("shortage", shortage());
         node.migrate(switcher -> {
             fields.put("is_finished", node.isServing() && !switcher.isMigrating());
-            fields.put("obstacle", switcher.obstacle(dropsLocks(request)));
+            fields.put("obstacle", switcher.obstacle(dropped(request)));
         });
         then.accept(AdminAnswer.of(fields));
     }
@@ -70,8 +71,8 @@ final class MigrationCommands {
             return;
         }
         node.migrate(switcher -> {
-            if (!protocol().equals(to) && switcher.obstacle(dropsLocks(request)) == null) {
-                switcher.begin(dropsLocks(request));
+            if (!protocol().equals(to) && switcher.obstacle(dropped(request)) == null) {
+                switcher.begin(dropped(request));
             }
         });
         status(request, then);
@@ -119,7 +120,8 @@ final class MigrationCommands {
         return node.protocol().name().toLowerCase(Locale.ROOT);
     }
 
-    private static boolean dropsLocks(AdminRequest request) {
-        return "locks".equals(request.arguments().get("drop"));
+    private static Set<String> dropped(AdminRequest request) {
+        String service = request.arguments().get("drop");
+        return service == null ? Set.of() : Set.of(service);
     }
 }

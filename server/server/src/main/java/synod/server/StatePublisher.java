@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.gateway.GatewayReport;
@@ -54,7 +55,7 @@ final class StatePublisher implements AutoCloseable {
         Node replica = node.replica();
         List<NodeId> linked = new ArrayList<>();
         node.forEachLinkedPeer(linked::add);
-        Admission admission = replica == null ? null : replica.admission();
+        Admission admission = replica != null && replica.supports(Capability.FLOW_CONTROL) ? replica.admission() : null;
         if (admission != null) {
             admission.onHostLoad(LoadSignal.MEMORY, report.requestMemory());
             admission.onHostLoad(LoadSignal.HEAP, heap.load());
@@ -66,7 +67,9 @@ final class StatePublisher implements AutoCloseable {
                 report.quickMetrics(),
                 replica == null ? FeatureLevel.NONE : replica.featureLevel(),
                 node.servers(),
-                MemberFigures.of(replica == null ? null : replica.members(), node.self()),
+                MemberFigures.of(
+                        replica != null && replica.supports(Capability.MEMBER_REQUESTS) ? replica.members() : null,
+                        node.self()),
                 linked,
                 node.disconnectedVoters(),
                 node.protocol() == ServerProtocol.PAXOS ? node.stats().peers().lags(System.nanoTime()) : List.of(),

@@ -2,13 +2,13 @@ package synod.replica.capacity;
 
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CommandLog;
+import synod.replica.log.ServiceContext;
 import synod.replica.log.ServingMode;
 import synod.service.zookeeper.ClientLimits;
 import synod.tree.Identity;
@@ -22,22 +22,18 @@ public final class CapacityAnnouncer implements ClientSide {
     private final long ownBytes;
     private final VoterCapacities state;
     private final CommandLog log;
-    private @Nullable Supplier<Membership> members;
+    private final Supplier<Membership> members;
     private boolean isServing;
     private boolean isLeading;
     private boolean isPending;
 
-    CapacityAnnouncer(NodeId self, long ownBytes, VoterCapacities state, CommandLog log) {
-        this.self = self;
+    CapacityAnnouncer(long ownBytes, VoterCapacities state, ServiceContext context) {
+        this.self = context.start().self();
         this.ownBytes = ownBytes;
         this.state = state;
-        this.log = log;
+        this.log = context.log();
+        this.members = context.members();
         state.observe(() -> isPending &= log.waiter() != OWN);
-    }
-
-    /** Sets the source of the present members. */
-    public void follow(Supplier<Membership> membership) {
-        members = membership;
     }
 
     @Override
@@ -58,7 +54,7 @@ public final class CapacityAnnouncer implements ClientSide {
     }
 
     private void announce() {
-        if (members == null || !isServing || isPending || log.turn().featureLevel() < FeatureLevel.SECOND) {
+        if (!isServing || isPending || log.turn().featureLevel() < FeatureLevel.SECOND) {
             return;
         }
         Membership membership = members.get();

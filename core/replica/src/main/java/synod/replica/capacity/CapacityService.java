@@ -1,22 +1,23 @@
 package synod.replica.capacity;
 
+import java.util.List;
+import java.util.Set;
 import synod.kernel.SectionLoader;
-import synod.replica.log.ClientPort;
 import synod.replica.log.ClientSide;
-import synod.replica.log.CommandLog;
-import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
+import synod.replica.log.ServiceContext;
+import synod.service.zookeeper.clients.ZooKeeperService;
 
 /** The limit of the replicated state: the state in {@link VoterCapacities}, and each server's part in {@link CapacityAnnouncer}. */
 public final class CapacityService implements Service<VoterCapacities> {
     /** The id of the service in the log and in snapshots. */
     public static final int ID = 18;
 
-    private final long ownBytes;
+    private final ZooKeeperService zookeeper;
 
-    /** @param ownBytes the replicated state that this server can hold */
-    public CapacityService(long ownBytes) {
-        this.ownBytes = ownBytes;
+    /** @param zookeeper counts the memory of all services */
+    public CapacityService(ZooKeeperService zookeeper) {
+        this.zookeeper = zookeeper;
     }
 
     @Override
@@ -30,7 +31,18 @@ public final class CapacityService implements Service<VoterCapacities> {
     }
 
     @Override
-    public ClientSide clientSide(VoterCapacities state, CommandLog log, ClientPort port, ServerStart start) {
-        return new CapacityAnnouncer(start.self(), ownBytes, state, log);
+    public void onLoaded(VoterCapacities capacities) {
+        zookeeper.state().memory().limitBy(capacities::smallest);
+    }
+
+    @Override
+    public ClientSide clientSide(VoterCapacities capacities, ServiceContext context) {
+        return new CapacityAnnouncer(zookeeper.settings().limits().stateBytes(), capacities, context);
+    }
+
+    /** The voters announce their capacities again after a return to Multi-Paxos. */
+    @Override
+    public List<String> obstaclesToZab(VoterCapacities capacities, Set<String> dropped) {
+        return List.of();
     }
 }

@@ -1,5 +1,7 @@
 package synod.replica.log;
 
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -7,28 +9,33 @@ import synod.kernel.SectionLoader;
 import synod.kernel.StateMachine;
 
 /**
- * One service during one start of a server: first its state is loaded, then it serves clients.
+ * The state of one service during one start of a server.
  *
  * @param <S> the state machine
  */
 public final class HostedService<S extends StateMachine> {
-    private final Service<S> service;
+    private final int id;
+    private final Supplier<SectionLoader<S>> loaders;
+    private final Consumer<S> onLoaded;
     private SectionLoader<S> loader;
     private @Nullable S state;
 
-    public HostedService(Service<S> service) {
-        this.service = service;
-        this.loader = service.loader();
+    /** See {@link Service} for the arguments. */
+    public HostedService(int id, Supplier<SectionLoader<S>> loaders, Consumer<S> onLoaded) {
+        this.id = id;
+        this.loaders = loaders;
+        this.onLoaded = onLoaded;
+        this.loader = loaders.get();
     }
 
     /** Returns the id of the service. */
     public int id() {
-        return service.id();
+        return id;
     }
 
     /** Forgets the blocks that were loaded. */
     void clear() {
-        loader = service.loader();
+        loader = loaders.get();
     }
 
     void accept(Bytes block) throws MalformedBytesException {
@@ -36,19 +43,16 @@ public final class HostedService<S extends StateMachine> {
     }
 
     void finish() throws MalformedBytesException {
-        state = loader.finish();
+        S loaded = loader.finish();
+        state = loaded;
+        onLoaded.accept(loaded);
     }
 
     /** Returns the state, when it is loaded. */
     public S state() {
         if (state == null) {
-            throw new IllegalStateException("the state of service " + id() + " is not loaded yet");
+            throw new IllegalStateException("the state of service " + id + " is not loaded yet");
         }
         return state;
-    }
-
-    /** Creates the client side, when the state is loaded. */
-    public ClientSide clientSide(CommandLog log, ClientPort port, ServerStart start) {
-        return service.clientSide(state(), log, port, start);
     }
 }

@@ -1,5 +1,7 @@
 package synod.replica.log;
 
+import java.util.List;
+import java.util.Set;
 import synod.kernel.SectionLoader;
 import synod.kernel.StateMachine;
 
@@ -25,12 +27,22 @@ public interface Service<S extends StateMachine> {
     SectionLoader<S> loader();
 
     /**
+     * Connects a state to the services with lower ids, which are loaded by now. Called before its first command, also if the
+     * state gets no client side.
+     */
+    default void onLoaded(S state) {}
+
+    /**
      * Creates the client side for one run of the server.
      *
      * @param state the same on all servers; the client side reads it, and registers for results, but never changes it
-     * @param log takes the commands of this service
-     * @param port the connections of this service's clients
-     * @param start the time and the random number of this start
      */
-    ClientSide clientSide(S state, CommandLog log, ClientPort port, ServerStart start);
+    ClientSide clientSide(S state, ServiceContext context);
+
+    /**
+     * Returns the reasons against a switch to ZAB, which loses this state. Each one names the next step for the operator.
+     *
+     * @param dropped the names of the services whose state the operator gives up, such as {@code locks}
+     */
+    List<String> obstaclesToZab(S state, Set<String> dropped);
 }

@@ -1,9 +1,11 @@
 package synod.replica.migration;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
@@ -45,7 +47,7 @@ public final class LogSwitcher implements Switcher {
 
     private long reportAt = Long.MIN_VALUE / 2;
     private boolean isRequested;
-    private boolean mayDropLocks;
+    private Set<String> mayDrop = Set.of();
     private long proposedSlot;
     private @Nullable ProtocolSwitch applied;
 
@@ -58,18 +60,14 @@ public final class LogSwitcher implements Switcher {
      * The other parts of the replica.
      *
      * @param commands the log for commands of the ZooKeeper service
-     * @param losses supplies the data that a switch would lose
+     * @param obstacles returns those of all services, see {@link synod.replica.log.Service#obstaclesToZab}
      * @param isSteady tells that this server serves clients, and has no open request to change the members
      */
-    public record Host(ZooKeeperState state, CommandLog commands, Supplier<Losses> losses, BooleanSupplier isSteady) {}
-
-    /**
-     * The data that ZAB cannot hold.
-     *
-     * @param lockItems the number of nodes and sessions that clients have in the lock service
-     * @param transactions the number of outcomes and running managers in the outcome registry
-     */
-    public record Losses(long lockItems, long transactions) {}
+    public record Host(
+            ZooKeeperState state,
+            CommandLog commands,
+            Function<Set<String>, List<String>> obstacles,
+            BooleanSupplier isSteady) {}
 
     /** @param way null if this server cannot use ZAB */
     public LogSwitcher(
@@ -90,7 +88,7 @@ public final class LogSwitcher implements Switcher {
     }
 
     @Override
-    public @Nullable String obstacle(boolean dropsLocks) {
+    public @Nullable String obstacle(Set<String> dropped) {
         if (!isMigrating()) {
             return "the migration is finished, or this ensemble never used ZAB. Use synod snapshot export";
         }
@@ -114,21 +112,14 @@ public final class LogSwitcher implements Switcher {
                         + " lists other members: correct it, and restart the server";
             }
         }
-        Losses losses = host.losses.get();
-        if (losses.transactions > 0) {
-            return "ZAB cannot hold the outcome registry: let synod tx list become empty, and stop the transaction managers";
-        }
-        long lost = dropsLocks ? 0 : losses.lockItems;
-        return lost == 0
-                ? null
-                : "ZAB cannot hold the " + lost
-                        + " nodes and sessions of the lock service: delete them, or add --drop locks";
+        List<String> ofServices = host.obstacles.apply(dropped);
+        return ofServices.isEmpty() ? null : String.join(". ", ofServices);
     }
 
     @Override
-    public void begin(boolean dropsLocks) {
+    public void begin(Set<String> dropped) {
         isRequested = true;
-        mayDropLocks = dropsLocks;
+        mayDrop = dropped;
     }
 
     @Override
@@ -236,7 +227,7 @@ public final class LogSwitcher implements Switcher {
     }
 
     private void propose(long now, WayBack back) {
-        if (obstacle(mayDropLocks) != null) {
+        if (obstacle(mayDrop) != null) {
             return;
         }
         NodeNumbers diskIds = NodeNumbers.NONE;

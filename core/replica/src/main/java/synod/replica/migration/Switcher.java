@@ -1,5 +1,6 @@
 package synod.replica.migration;
 
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 
@@ -11,13 +12,13 @@ public interface Switcher {
     /**
      * Returns the reason why this server cannot begin a switch now, with the next step for the operator; null if it can.
      *
-     * @param dropsLocks true if the state of the lock service may be lost
+     * @param dropped the names of the services whose state may be lost, such as {@code locks}
      */
     @Nullable
-    String obstacle(boolean dropsLocks);
+    String obstacle(Set<String> dropped);
 
     /** Proposes the switch soon, if there is no {@link #obstacle} then. The request ends with the leadership. */
-    void begin(boolean dropsLocks);
+    void begin(Set<String> dropped);
 
     /** Returns true if the ensemble can still go back to Apache ZooKeeper with its sessions. */
     boolean isMigrating();

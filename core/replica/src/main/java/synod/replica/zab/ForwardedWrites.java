@@ -44,7 +44,7 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
 
     private final SessionIds ids;
     private final Consumer<QuorumPacket> leader;
-    private final long windowBytes;
+    private long windowBytes;
 
     /** Packets that wait until the leader has ordered earlier requests. The limit for requests of clients bounds them. */
     private final ArrayDeque<Unsent> unsent = new ArrayDeque<>();
@@ -140,6 +140,11 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     private void send(QuorumPacket packet, long bytes) {
         unsent.addLast(new Unsent(packet, bytes));
         sendWhileThereIsRoom();
+    }
+
+    /** Sets the limit for requests that are sent and have no result yet. */
+    void resizeWindow(long bytes) {
+        windowBytes = bytes;
     }
 
     private void sendWhileThereIsRoom() {

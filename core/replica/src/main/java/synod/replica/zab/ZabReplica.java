@@ -2,6 +2,7 @@ package synod.replica.zab;
 
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Effects;
@@ -11,13 +12,18 @@ import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.members.ServerLine;
 import synod.members.ServerList;
+import synod.replica.Capability;
+import synod.replica.Node;
+import synod.replica.ReplicaStats;
 import synod.replica.Status;
+import synod.replica.ZooKeeperFront;
 import synod.replica.log.ServerStart;
 import synod.replica.migration.Switcher;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.QuorumMessageCodec;
 import synod.replica.wire.quorum.QuorumPacket;
+import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.wire.quorum.SessionPackets;
 import synod.replica.wire.quorum.SnapshotStreamWriter;
 import synod.replica.wire.quorum.ZabTransactions;
@@ -33,10 +39,11 @@ import synod.zab.Zab;
 import synod.zab.ZabNote;
 
 /** One server of a ZooKeeper ensemble without its threads, sockets and files. */
-public final class ZabReplica extends ZabService {
-    /** The history of the disk, as long as {@link #founding} may need it. */
-    private @Nullable RestoredHistory restored;
-
+public final class ZabReplica implements Node {
+    private final ZabReplicaSettings settings;
+    private final ZabPorts ports;
+    private final ZabService service;
+    private final ZooKeeperFront front;
     private Zab core;
     private final CoreEffects effects = new CoreEffects();
     private final QuorumMessageCodec codec;
@@ -49,7 +56,7 @@ public final class ZabReplica extends ZabService {
     private final DecodedTransactions decoded = new DecodedTransactions();
 
     /** Not null while this server has no data and does not know whether the ensemble is new. */
-    private @Nullable NewEnsemble founding;
+    private @Nullable Founding founding;
 
     private @Nullable Leadership leadership;
 
@@ -62,36 +69,59 @@ public final class ZabReplica extends ZabService {
     private @Nullable ZooKeeperCommands received;
     private @Nullable LeaderStream stream;
 
+    private long now;
+    private long wallMillis;
+
     private record Early(NodeId from, Message message) {}
 
-    /** Called by {@link ZabStart#start}. */
-    ZabReplica(
-            ZabReplicaSettings settings,
-            ZabPorts ports,
-            ServerStart start,
-            RestoredHistory restored,
+    /** @param restored the history of the disk, from which the core starts again if the ensemble is new */
+    private record Founding(NewEnsemble votes, RestoredHistory restored) {}
+
+    /**
+     * The content of the disk.
+     *
+     * @param founding not null if the disk has no data, and the ensemble may be new
+     * @param since the switch that has brought this server to ZAB; null if it began with ZAB
+     */
+    record Stored(
+            RestoredHistory history,
             ZooKeeperCommands commands,
-            ZabStorage storage,
             @Nullable NewEnsemble founding,
             long diskId,
-            @Nullable ProtocolSwitch since) {
-        super(settings, ports, start, commands);
-        this.core = new Zab(settings.self(), settings.zab(), restored);
+            @Nullable ProtocolSwitch since) {}
+
+    /** Called by {@link ZabStart#start}. */
+    ZabReplica(ZabReplicaSettings settings, ZabPorts ports, ServerStart start, ZabStorage storage, Stored stored) {
+        this.settings = settings;
+        this.ports = ports;
+        this.now = start.now();
+        this.wallMillis = start.wallMillis();
+        this.service = new ZabService(settings, ports, start, stored.commands, this::toLeader, this::onTouched);
+        this.front = service.front();
+        this.core = new Zab(settings.self(), settings.zab(), stored.history);
         this.storage = storage;
-        this.restored = founding == null ? null : restored;
-        this.founding = founding;
+        this.founding = stored.founding == null ? null : new Founding(stored.founding, stored.history);
         this.learners = new LearnerConnections(settings.maxBytes(), settings.memory(), ports, new FromLearners());
         this.limits = new ZabLimits(settings, ports, () -> core, learners, storage, this::drop);
-        this.switcher = new ZabSwitcher(settings.self(), diskId, since, ports, () -> core, learners);
+        this.switcher = new ZabSwitcher(settings.self(), stored.diskId, stored.since, ports, () -> core, learners);
         this.codec = new QuorumMessageCodec(settings.self().value(), switcher::tag);
     }
 
     @Override
-    void onTouched(long[] sessions) {
+    public Set<Capability> capabilities() {
+        return Capability.of(ServerProtocol.ZAB);
+    }
+
+    @Override
+    public ZooKeeperFront front() {
+        return front;
+    }
+
+    private void onTouched(long[] sessions) {
         if (leadership != null) {
-            clients.onTouched(sessions);
+            front.clients().onTouched(sessions);
         } else {
-            writes.onTouched(sessions);
+            service.writes().onTouched(sessions);
         }
     }
 
@@ -109,7 +139,7 @@ public final class ZabReplica extends ZabService {
 
     private void onVote(NodeId from, Message.Notification vote) {
         if (founding != null && settings.membership().indexOf(from) >= 0) {
-            founding.onVote(from, vote);
+            founding.votes.onVote(from, vote);
             checkFounding();
         }
         step(new Event.Received(from, vote));
@@ -117,15 +147,15 @@ public final class ZabReplica extends ZabService {
 
     /** Starts with an empty history if no voter has data. */
     private void checkFounding() {
-        if (founding != null && (core.state() != ServerState.LOOKING || founding.isConfirmed())) {
-            if (core.state() == ServerState.LOOKING && restored != null) {
+        if (founding != null && (core.state() != ServerState.LOOKING || founding.votes.isConfirmed())) {
+            if (core.state() == ServerState.LOOKING) {
+                RestoredHistory restored = founding.restored;
                 core = new Zab(
                         settings.self(),
                         settings.zab(),
                         new RestoredHistory(restored.members(), 0, restored.records(), restored.coin()));
             }
             founding = null;
-            restored = null;
         }
     }
 
@@ -134,7 +164,7 @@ public final class ZabReplica extends ZabService {
         LeaderStream current = stream;
         try {
             if (current != null && current.connection == connection) {
-                if (!isServing) {
+                if (!service.isServing()) {
                     // A long transfer has no pings, but each piece shows that the leader works.
                     step(new Event.Received(Objects.requireNonNull(core.leader()), new Message.Ping(connection, 0)));
                 }
@@ -227,7 +257,7 @@ public final class ZabReplica extends ZabService {
         @Override
         public void propose(OrderedTransaction content, Transaction transaction) {
             decoded.put(content);
-            proposals.add(transaction.data().length());
+            service.proposals().add(transaction.data().length());
             step(new Event.Propose(transaction.data(), transaction.members()));
         }
 
@@ -235,7 +265,7 @@ public final class ZabReplica extends ZabService {
         public void reply(long connection, QuorumPacket packet) {
             LearnerOutbox outbox = learners.outbox(connection);
             if (connection == RequestResolver.SELF) {
-                onReply(packet);
+                service.onReply(packet);
             } else if (outbox != null) {
                 outbox.add(now, packet);
             }
@@ -253,7 +283,7 @@ public final class ZabReplica extends ZabService {
 
         @Override
         public void onTouched(long session) {
-            clients.onTouched(new long[] {session});
+            front.clients().onTouched(new long[] {session});
         }
     }
 
@@ -271,7 +301,7 @@ public final class ZabReplica extends ZabService {
         public boolean onPacket(QuorumPacket packet) throws MalformedBytesException {
             LeaderStream current = stream;
             if (packet.type() == SessionPackets.SYNC || packet.type() == SessionPackets.REVALIDATE) {
-                onReply(packet);
+                service.onReply(packet);
             } else if (current != null) {
                 Message message = QuorumMessageCodec.decode(packet, current.connection);
                 if (message != null) {
@@ -281,8 +311,8 @@ public final class ZabReplica extends ZabService {
                         storage.beginReceiving(packet.zxid());
                     }
                 }
-                initialBytes += isServing ? 0 : ZabMemory.cost(packet);
-                if (!isServing && initialBytes > settings.memory().replayBytes()) {
+                initialBytes += service.isServing() ? 0 : ZabMemory.cost(packet);
+                if (!service.isServing() && initialBytes > settings.memory().replayBytes()) {
                     core.preferSnapshot(now, effects);
                     takeOwn();
                 }
@@ -326,26 +356,26 @@ public final class ZabReplica extends ZabService {
         if (core.isEstablished() != (leadership != null)) {
             changeLeadership();
         }
-        serveWith(core);
+        service.serveWith(core);
     }
 
     private void changeLeadership() {
         boolean isLeading = core.isEstablished();
-        leadership = isLeading ? new Leadership(new LeaderHost(), settings, state(), core) : null;
+        leadership = isLeading ? new Leadership(new LeaderHost(), settings, front.state(), core) : null;
         switcher.onLeadership();
-        clients.onLeading(isLeading);
+        front.clients().onLeading(isLeading);
         if (isLeading) {
             // A session can have ended in a snapshot that still has its znodes.
             for (long owner : tree().ephemeralOwners()) {
                 if (!sessions().contains(owner)) {
-                    writes.expireSession(owner);
+                    service.writes().expireSession(owner);
                 }
             }
         }
     }
 
-    @Override
-    void toLeader(QuorumPacket packet) {
+    /** Sends a packet to the leader, which can be this server. */
+    private void toLeader(QuorumPacket packet) {
         LeaderStream current = stream;
         if (leadership != null) {
             leadership.take(packet);
@@ -359,7 +389,8 @@ public final class ZabReplica extends ZabService {
         public void persist(Record record) {
             storage.persist(record);
             if (record.kind() == Record.Kind.REPLACED) {
-                replaceState(Objects.requireNonNull(received, "the leader has not sent its state"));
+                service.replaceState(
+                        Objects.requireNonNull(received, "the leader has not sent its state"), now, wallMillis);
                 received = null;
             }
         }
@@ -398,7 +429,9 @@ public final class ZabReplica extends ZabService {
                 }
                 case PING ->
                     toLeader(new QuorumPacket(
-                            SessionPackets.PING, ((Message.Ping) message).zxid(), writes.takeTouched()));
+                            SessionPackets.PING,
+                            ((Message.Ping) message).zxid(),
+                            service.writes().takeTouched()));
                 default -> {
                     // The connection of a message that has waited for the disk can have ended.
                     if (isToLeader(message)) {
@@ -421,11 +454,11 @@ public final class ZabReplica extends ZabService {
         @Override
         public void deliver(long position, Transaction transaction) {
             limits.onApplied(now, transaction);
-            if (switcher.onDelivered(transaction, state())) {
+            if (switcher.onDelivered(transaction, front.state())) {
                 return;
             }
             OrderedTransaction content = decoded.take(transaction);
-            writes.apply(content, transactions);
+            service.apply(content);
             if (leadership != null) {
                 leadership.onApplied(content);
             }
@@ -464,18 +497,25 @@ public final class ZabReplica extends ZabService {
     // Time.
 
     @Override
+    public void advance(long newNow, long newWallMillis) {
+        now = Math.max(now, newNow);
+        wallMillis = newWallMillis;
+        front.clients().advance(now, wallMillis);
+    }
+
+    @Override
     public void onTick(long coin) {
         switcher.onTick(now);
         checkFounding();
         step(new Event.Tick());
-        clients.onTick(core.isEstablished());
+        front.clients().onTick(core.isEstablished());
     }
 
     @Override
     public void endOfBatch(long freshNow) {
         now = Math.max(now, freshNow);
-        clients.advance(now, wallMillis);
-        writes.endOfBatch(clients.figures()::sessionOf);
+        front.clients().advance(now, wallMillis);
+        service.forwardWrites(membership());
         ProtocolSwitch due = switcher.takeDue();
         if (due != null) {
             learners.matching(server -> !membership().contains(server)).forEach(this::drop);
@@ -485,13 +525,13 @@ public final class ZabReplica extends ZabService {
         if (leadership != null && !switcher.holdsProposals()) {
             leadership.run(wallMillis);
         }
-        if (isServing && storage.isDue() && !switcher.hasLeft() && tree().newestZxid() == tree().lastZxid()) {
-            storage.begin(state().zxid(), commands.snapshot());
+        if (service.isServing() && storage.isDue() && !switcher.hasLeft() && tree().newestZxid() == tree().lastZxid()) {
+            storage.begin(front.state().zxid(), service.snapshot());
         }
         storage.advance();
         limits.paceLearners(now, leadership);
         limits.endOfBatch(stream);
-        clients.endOfBatch();
+        front.clients().endOfBatch();
     }
 
     @Override
@@ -500,7 +540,7 @@ public final class ZabReplica extends ZabService {
             return now;
         }
         long ofHost = Math.min(switcher.deadline(), limits.deadline(now));
-        return Math.min(core.deadline(), Math.min(clients.deadline(), ofHost));
+        return Math.min(core.deadline(), Math.min(front.clients().deadline(), ofHost));
     }
 
     /** Checks the limits of the memory, for the simulator. See {@link ZabLimits#check}. */
@@ -543,6 +583,27 @@ public final class ZabReplica extends ZabService {
     // Operator.
 
     @Override
+    public void handOver() {
+        service.handOver();
+    }
+
+    @Override
+    public boolean isHandedOver() {
+        return service.isHandingOver();
+    }
+
+    @Override
+    public ReplicaStats figures() {
+        return service.figures();
+    }
+
+    /** Returns 0, because ZooKeeper does not number its ensembles. */
+    @Override
+    public long ensembleId() {
+        return 0;
+    }
+
+    @Override
     public Switcher switcher() {
         return switcher;
     }
@@ -559,7 +620,7 @@ public final class ZabReplica extends ZabService {
 
     @Override
     public @Nullable ServerLine lineOf(NodeId server) {
-        ServerLine active = super.lineOf(server);
+        ServerLine active = Node.super.lineOf(server);
         return active != null
                 ? active
                 : ServerList.of(core.newestMembers().membership()).find(server);
@@ -567,7 +628,7 @@ public final class ZabReplica extends ZabService {
 
     @Override
     public Status status() {
-        return ZabStatus.of(core, settings, isServing, state(), clients, storage.isRunning());
+        return ZabStatus.of(core, settings, service.isServing(), front.state(), front.clients(), storage.isRunning());
     }
 
     @Override

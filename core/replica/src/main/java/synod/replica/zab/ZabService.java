@@ -1,11 +1,13 @@
 package synod.replica.zab;
 
 import java.util.Objects;
+import java.util.function.Consumer;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
+import synod.kernel.SnapshotSection;
 import synod.replica.ReplicaNote;
 import synod.replica.ReplicaStats;
-import synod.replica.ZooKeeperNode;
-import synod.replica.log.ClientSide;
+import synod.replica.ZooKeeperFront;
 import synod.replica.log.ProposalSizes;
 import synod.replica.log.ServerStart;
 import synod.replica.log.ServingMode;
@@ -15,82 +17,128 @@ import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.clients.ZooKeeperService;
 import synod.service.zookeeper.commands.OrderedTransactions;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
-import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.wire.zookeeper.OrderedTransaction;
 import synod.zab.Zab;
 import synod.zab.Zxid;
 
 /** The ZooKeeper service of a server with ZAB: its state, which a leader can replace, and its clients. */
-abstract class ZabService extends ZooKeeperNode {
-    final ZabReplicaSettings settings;
-    final ZabPorts ports;
-    final ForwardedWrites writes;
-    final ProposalSizes proposals = new ProposalSizes();
+final class ZabService {
+    private final ZabReplicaSettings settings;
+    private final ZabPorts ports;
     private final ServerStart start;
-    ZooKeeperCommands commands;
-    OrderedTransactions transactions;
-    ZooKeeperClients clients;
-    boolean isServing;
-    long now;
-    long wallMillis;
+    private final Consumer<long[]> touched;
+    private final ForwardedWrites writes;
+    private final ProposalSizes proposals = new ProposalSizes();
+    private final ZooKeeperFront front;
+    private ZooKeeperCommands commands;
+    private OrderedTransactions transactions;
+    private boolean isServing;
     private boolean isHandingOver;
 
-    ZabService(ZabReplicaSettings settings, ZabPorts ports, ServerStart start, ZooKeeperCommands first) {
+    /**
+     * @param leader sends a packet to the leader, which can be this server
+     * @param touched receives the sessions whose clients were heard here; the leader counts their time
+     */
+    ZabService(
+            ZabReplicaSettings settings,
+            ZabPorts ports,
+            ServerStart start,
+            ZooKeeperCommands first,
+            Consumer<QuorumPacket> leader,
+            Consumer<long[]> touched) {
         this.settings = settings;
         this.ports = ports;
         this.start = start;
-        this.now = start.now();
-        this.wallMillis = start.wallMillis();
+        this.touched = touched;
         this.writes = new ForwardedWrites(
                 new SessionIds(settings.self().value(), start.wallMillis()),
                 first.state().sessions(),
-                this::toLeader,
-                // Half of the leader's limit: the leader may have a smaller heap, or more members by now.
-                settings.memory()
-                                .forwardedBytesOfOne(settings.membership().all().size())
-                        / 2);
-        load(first);
+                leader,
+                windowBytes(settings.membership()));
+        this.commands = first;
+        this.transactions = prepare(first);
+        this.front = new ZooKeeperFront(first.state(), newClients(start.now(), start.wallMillis()), null);
     }
 
-    /** Sends a packet to the leader, which can be this server. */
-    abstract void toLeader(QuorumPacket packet);
+    /** Returns half of the leader's limit for one server, because the leader may have a smaller heap. */
+    private long windowBytes(Membership members) {
+        return settings.memory()
+                        .forwardedBytesOfOne(
+                                members.voters().size() + members.observers().size())
+                / 2;
+    }
 
-    /** Clients of these sessions were heard here; the leader counts their time. */
-    abstract void onTouched(long[] sessions);
-
-    private void load(ZooKeeperCommands loaded) {
-        commands = loaded;
+    private OrderedTransactions prepare(ZooKeeperCommands loaded) {
         // Each server writes its own configuration file to /zookeeper/config, as in ZooKeeper.
         loaded.restoreMembership(settings.membership(), false);
-        transactions = new OrderedTransactions(loaded);
-        clients = new ZooKeeperService(settings.zookeeper()).clientSide(loaded, writes, ports, start);
-        clients.reportTouched(this::onTouched);
+        return new OrderedTransactions(loaded);
+    }
+
+    private ZooKeeperClients newClients(long now, long wallMillis) {
+        ZooKeeperClients clients =
+                new ZooKeeperService(settings.zookeeper()).clientSide(commands, writes, ports, start);
+        clients.reportTouched(touched);
         clients.advance(now, wallMillis);
+        return clients;
+    }
+
+    ZooKeeperFront front() {
+        return front;
+    }
+
+    ForwardedWrites writes() {
+        return writes;
+    }
+
+    ProposalSizes proposals() {
+        return proposals;
+    }
+
+    boolean isServing() {
+        return isServing;
     }
 
     /** Replaces the state by the one that the leader has sent. No client is connected meanwhile. */
-    final void replaceState(ZooKeeperCommands arrived) {
-        clients.onServing(ServingMode.NONE);
-        clients.endOfBatch();
+    void replaceState(ZooKeeperCommands arrived, long now, long wallMillis) {
+        front.clients().onServing(ServingMode.NONE);
+        front.clients().endOfBatch();
         writes.reset(arrived.state().sessions());
-        load(arrived);
-        onClientsReplaced();
+        commands = arrived;
+        transactions = prepare(arrived);
+        front.replace(arrived.state(), newClients(now, wallMillis));
+    }
+
+    /** Applies a committed transaction. */
+    void apply(OrderedTransaction content) {
+        writes.apply(content, transactions);
+    }
+
+    /** Freezes the present state for a snapshot. */
+    SnapshotSection snapshot() {
+        return commands.snapshot();
+    }
+
+    /** Sends the writes of this batch of inputs to the leader, as far as its limit for this number of members allows. */
+    void forwardWrites(Membership members) {
+        writes.resizeWindow(windowBytes(members));
+        writes.endOfBatch(front.clients().figures()::sessionOf);
     }
 
     /** Serves clients as long as the core is in sync. */
-    final void serveWith(Zab core) {
+    void serveWith(Zab core) {
         if (core.isServing() == isServing) {
             return;
         }
         isServing = core.isServing();
         if (isServing) {
-            clients.acceptEpochStart(Zxid.of(core.epoch(), 0));
+            front.clients().acceptEpochStart(Zxid.of(core.epoch(), 0));
             commands.showVersion(core.members().membership(), core.members().version());
             ports.note(new ReplicaNote.Serving(Objects.requireNonNull(core.leader())));
         } else {
-            writes.reset(sessions());
+            writes.reset(front.state().sessions());
             ports.note(new ReplicaNote.NotServing(0));
         }
-        clients.onServing(mode());
+        front.clients().onServing(mode());
     }
 
     private ServingMode mode() {
@@ -101,9 +149,9 @@ abstract class ZabService extends ZooKeeperNode {
     }
 
     /** The leader, which can be this server, has answered a question about a session or the end of the history. */
-    final void onReply(QuorumPacket packet) {
+    void onReply(QuorumPacket packet) {
         if (packet.type() == SessionPackets.SYNC) {
-            writes.onSynced((service, waiter) -> clients.onReadable(waiter));
+            writes.onSynced((service, waiter) -> front.clients().onReadable(waiter));
             return;
         }
         try {
@@ -113,47 +161,17 @@ abstract class ZabService extends ZooKeeperNode {
         }
     }
 
-    @Override
-    protected ZooKeeperClients clients() {
-        return clients;
-    }
-
-    @Override
-    protected ClientSide entrance() {
-        return clients;
-    }
-
-    @Override
-    protected ZooKeeperState state() {
-        return commands.state();
-    }
-
-    @Override
-    public void advance(long newNow, long newWallMillis) {
-        now = Math.max(now, newNow);
-        wallMillis = newWallMillis;
-        clients.advance(now, wallMillis);
-    }
-
-    @Override
-    public void handOver() {
+    /** Takes no new clients from now on. */
+    void handOver() {
         isHandingOver = true;
-        clients.onServing(mode());
+        front.clients().onServing(mode());
     }
 
-    @Override
-    public boolean isHandedOver() {
+    boolean isHandingOver() {
         return isHandingOver;
     }
 
-    @Override
-    public ReplicaStats figures() {
-        return new ReplicaStats(state(), writes::hasPending, proposals, clients);
-    }
-
-    /** Returns 0, because ZooKeeper does not number its ensembles. */
-    @Override
-    public long ensembleId() {
-        return 0;
+    ReplicaStats figures() {
+        return new ReplicaStats(front.state(), writes::hasPending, proposals, front.clients());
     }
 }

@@ -141,8 +141,12 @@ public final class ZabStart implements DiskReader {
         boolean isVoter = settings.membership().indexOf(settings.self()) >= 0;
         NewEnsemble founding =
                 isEmpty && isVoter && since == null ? new NewEnsemble(settings.membership(), settings.self()) : null;
-        ZabReplica replica =
-                new ZabReplica(settings, ports, start, restored, commands, storage, founding, opened.diskId(), since);
+        ZabReplica replica = new ZabReplica(
+                settings,
+                ports,
+                start,
+                storage,
+                new ZabReplica.Stored(restored, commands, founding, opened.diskId(), since));
         ports.note(new ZabReplicaNote.Loaded(
                 zxid, replica.tree().nodeCount(), replica.status().chosenSlot()));
         return replica;

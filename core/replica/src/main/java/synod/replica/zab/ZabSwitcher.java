@@ -2,6 +2,7 @@ package synod.replica.zab;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,7 @@ final class ZabSwitcher implements Switcher {
     }
 
     @Override
-    public @Nullable String obstacle(boolean dropsLocks) {
+    public @Nullable String obstacle(Set<String> dropped) {
         Zab zab = core.get();
         if (!zab.isEstablished() || isProposed || hasLeft) {
             return "this server does not lead, or a switch has begun";
@@ -119,7 +120,7 @@ final class ZabSwitcher implements Switcher {
     }
 
     @Override
-    public void begin(boolean dropsLocks) {
+    public void begin(Set<String> dropped) {
         isRequested = core.get().isEstablished();
     }
 
@@ -147,7 +148,7 @@ final class ZabSwitcher implements Switcher {
             return null;
         }
         isRequested = false;
-        if (obstacle(false) != null) {
+        if (obstacle(Set.of()) != null) {
             return null;
         }
         NodeNumbers diskIds = NodeNumbers.NONE;

@@ -27,7 +27,7 @@ import synod.tree.Identity;
  * Decides when the requests of ZooKeeper's clients run. It passes a request on at once unless the present turn of the event loop
  * has enough work, the log has enough writes, a limit is reached, or the server is overloaded.
  */
-public final class Admission implements ClientSide, RequestGate {
+public final class Admission implements ClientSide {
     private final FlowSettings settings;
     private final ZooKeeperClients clients;
     private final ClientControl control;
@@ -84,12 +84,7 @@ public final class Admission implements ClientSide, RequestGate {
         }
     }
 
-    @Override
-    public ClientSide front() {
-        return this;
-    }
-
-    @Override
+    /** Applies the limits for single clients to the clients of another service. */
     public void cover(CallLimits.Limited service) {
         limits.cover(service);
     }
@@ -136,7 +131,7 @@ public final class Admission implements ClientSide, RequestGate {
         }
     }
 
-    @Override
+    /** A client has sent a request that waited too long before it came here: an operation is refused in its turn. */
     public void onLateRequest(long connection, Bytes request) {
         sort(connection, request, true);
     }
@@ -165,7 +160,7 @@ public final class Admission implements ClientSide, RequestGate {
         }
     }
 
-    @Override
+    /** Passes on waiting requests while the turn has room. Called once in each turn, before writes go to the log. */
     public void release() {
         pace.follow(now, log.leader());
         if (isDirect) {
@@ -231,7 +226,7 @@ public final class Admission implements ClientSide, RequestGate {
         events.onTurn(now, waiting.wasBusy(), control.hasEvents());
     }
 
-    @Override
+    /** All answers of the last batch are written to the sockets. */
     public void endOfTurn(long newNow) {
         work.end(newNow);
     }
@@ -262,7 +257,7 @@ public final class Admission implements ClientSide, RequestGate {
         waiting.review();
     }
 
-    @Override
+    /** Returns true if snapshots should wait, because the server is overloaded. */
     public boolean delaysSnapshots() {
         return overload.delaysSnapshots(now);
     }
@@ -272,7 +267,7 @@ public final class Admission implements ClientSide, RequestGate {
         return overload.step();
     }
 
-    @Override
+    /** A server has sent its requests for limits, or the leader has divided the rates. */
     public void onLimits(NodeId from, PeerMessage.Limits message) {
         limits.onMessage(from, message);
     }

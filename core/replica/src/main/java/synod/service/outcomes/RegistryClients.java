@@ -6,12 +6,12 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.registry.RegistryCommand;
 import synod.registry.RegistryRequest;
+import synod.replica.log.CallPort;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CommandLog;
 import synod.replica.log.ServingMode;
 import synod.service.outcomes.state.OutcomeRegistry;
 import synod.service.zookeeper.access.AccessControl;
-import synod.service.zookeeper.clients.ServiceCalls;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
 import synod.tree.Acl;
@@ -20,7 +20,7 @@ import synod.tree.Identity;
 import synod.tree.Paths;
 
 /** Checks the requests for the outcome registry, submits them, and returns the results. It has no connections of its own. */
-final class RegistryClients implements ClientSide, ServiceCalls.Served {
+final class RegistryClients implements ClientSide {
     private final OutcomeRegistry state;
     private final CommandLog log;
     private final Znode realm = new Znode();
@@ -30,8 +30,8 @@ final class RegistryClients implements ClientSide, ServiceCalls.Served {
         this.log = log;
     }
 
-    @Override
-    public void serve(ServiceCalls calls, Tree tree, LongSupplier ensemble) {
+    /** Takes the calls of the clients of the ZooKeeper service from now on. */
+    void serve(CallPort calls, Tree tree, LongSupplier ensemble) {
         calls.register(RegistryRequest.SERVICE, (caller, body) -> {
             ErrorCode refusal = refusal(tree, caller.identities(), body);
             if (refusal == ErrorCode.OK) {

@@ -1,36 +1,23 @@
 package synod.service.outcomes;
 
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.function.Supplier;
-import synod.kernel.Bytes;
-import synod.kernel.DataRoom;
-import synod.kernel.MalformedBytesException;
+import java.util.List;
+import java.util.Set;
 import synod.kernel.SectionLoader;
 import synod.registry.RegistryLimits;
 import synod.registry.RegistryRequest;
-import synod.replica.log.ClientPort;
 import synod.replica.log.ClientSide;
-import synod.replica.log.CommandLog;
-import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
+import synod.replica.log.ServiceContext;
 import synod.service.outcomes.state.OutcomeRegistry;
+import synod.service.zookeeper.clients.ZooKeeperService;
 
 /** The outcome registry: the state in {@link OutcomeRegistry}, and the clients in {@link RegistryClients}. */
 public final class RegistryService implements Service<OutcomeRegistry> {
-    private final LongPredicate isSessionOpen;
-    private final Supplier<DataRoom> room;
-    private final Consumer<OutcomeRegistry> onLoaded;
+    private final ZooKeeperService zookeeper;
 
-    /**
-     * @param isSessionOpen reads the replicated table of sessions
-     * @param room the memory that all services share
-     * @param onLoaded gets each state before its first command
-     */
-    public RegistryService(LongPredicate isSessionOpen, Supplier<DataRoom> room, Consumer<OutcomeRegistry> onLoaded) {
-        this.onLoaded = onLoaded;
-        this.room = room;
-        this.isSessionOpen = isSessionOpen;
+    /** @param zookeeper has the sessions of the transaction managers, and the permissions of the realms */
+    public RegistryService(ZooKeeperService zookeeper) {
+        this.zookeeper = zookeeper;
     }
 
     @Override
@@ -40,25 +27,32 @@ public final class RegistryService implements Service<OutcomeRegistry> {
 
     @Override
     public SectionLoader<OutcomeRegistry> loader() {
-        SectionLoader<OutcomeRegistry> section =
-                new OutcomeRegistry(RegistryLimits.USUAL, isSessionOpen, room).loader();
-        return new SectionLoader<>() {
-            @Override
-            public void accept(Bytes block) throws MalformedBytesException {
-                section.accept(block);
-            }
-
-            @Override
-            public OutcomeRegistry finish() throws MalformedBytesException {
-                OutcomeRegistry registry = section.finish();
-                onLoaded.accept(registry);
-                return registry;
-            }
-        };
+        return new OutcomeRegistry(
+                        RegistryLimits.USUAL,
+                        session -> zookeeper.state().sessions().contains(session),
+                        () -> zookeeper.state().memory())
+                .loader();
     }
 
     @Override
-    public ClientSide clientSide(OutcomeRegistry state, CommandLog log, ClientPort port, ServerStart start) {
-        return new RegistryClients(state, log);
+    public void onLoaded(OutcomeRegistry registry) {
+        zookeeper.commands().handOverRegistry(registry.handover());
+        zookeeper.state().memory().count(registry::dataBytes);
+    }
+
+    @Override
+    public ClientSide clientSide(OutcomeRegistry registry, ServiceContext context) {
+        RegistryClients clients = new RegistryClients(registry, context.log());
+        clients.serve(context.calls(), zookeeper.state().tree(), context.ensembleId());
+        return clients;
+    }
+
+    /** The operator cannot drop outcomes: the resources of their transactions would stay in doubt. */
+    @Override
+    public List<String> obstaclesToZab(OutcomeRegistry registry, Set<String> dropped) {
+        return registry.inUse() == 0
+                ? List.of()
+                : List.of(
+                        "ZAB cannot hold the outcome registry: let synod tx list become empty, and stop the transaction managers");
     }
 }

@@ -3,7 +3,10 @@ package synod.replica.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
@@ -43,11 +46,11 @@ class LogSwitcherTest {
                 .membership();
     }
 
-    private static LogSwitcher leader(Membership inFile, long lockItems) {
-        return leader(inFile, new LogSwitcher.Losses(lockItems, 0));
+    private static LogSwitcher leader(Membership inFile) {
+        return leader(inFile, dropped -> List.of());
     }
 
-    private static LogSwitcher leader(Membership inFile, LogSwitcher.Losses losses) {
+    private static LogSwitcher leader(Membership inFile, Function<Set<String>, List<String>> obstacles) {
         ZooKeeperState state =
                 new ZooKeeperState(new Tree(), new Sessions(Sessions.ZOOKEEPER_SECRET), 0, 0).copyForSwitch(1);
         ProtocolSwitch since =
@@ -61,7 +64,7 @@ class LogSwitcherTest {
                         OrderedLog.class,
                         Map.of("isLeading", true, "isVoting", true, "membership", MEMBERS, "durableUpTo", 0L)),
                 new LogApplier(new ZooKeeperCommands(state), new AppliedBatches(), 1, 0, 1, FeatureLevel.SUPPORTED),
-                new LogSwitcher.Host(state, stub(CommandLog.class, Map.of()), () -> losses, () -> true));
+                new LogSwitcher.Host(state, stub(CommandLog.class, Map.of()), obstacles, () -> true));
         switcher.endOfBatch(0, true);
         switcher.onReport(OTHER, READY);
         return switcher;
@@ -69,35 +72,31 @@ class LogSwitcherTest {
 
     @Test
     void everyMemberMustBeConnectedAndInSync() {
-        LogSwitcher switcher = leader(MEMBERS, 0);
-        assertThat(switcher.obstacle(false)).isNull();
+        LogSwitcher switcher = leader(MEMBERS);
+        assertThat(switcher.obstacle(Set.of())).isNull();
 
         switcher.onReport(OTHER, new PeerMessage.SwitchReport(7, false, true, false));
-        assertThat(switcher.obstacle(true)).startsWith("server 2 is not in sync");
+        assertThat(switcher.obstacle(Set.of("locks"))).startsWith("server 2 is not in sync");
         switcher.onLinkDown(OTHER);
-        assertThat(switcher.obstacle(true)).startsWith("server 2 is not connected");
+        assertThat(switcher.obstacle(Set.of("locks"))).startsWith("server 2 is not connected");
     }
 
     /** Without reconfiguration, ZAB takes the members from the files. Old files could make a second majority. */
     @Test
     void filesMustListTheMembersOfTheLog() {
-        assertThat(leader(Membership.ofVoters(1, 2, 3), 0).obstacle(false))
+        assertThat(leader(Membership.ofVoters(1, 2, 3)).obstacle(Set.of()))
                 .startsWith("the file of server 1 lists other members");
-        assertThat(leader(members("a", "moved"), 0).obstacle(false)).contains("lists other members");
-        assertThat(leader(members("0.0.0.0", "b"), 0).obstacle(false)).isNull();
+        assertThat(leader(members("a", "moved")).obstacle(Set.of())).contains("lists other members");
+        assertThat(leader(members("0.0.0.0", "b")).obstacle(Set.of())).isNull();
     }
 
     @Test
-    void locksAreDroppedOnlyOnRequest() {
-        LogSwitcher switcher = leader(MEMBERS, 3);
+    void obstaclesOfAllServicesAreReported() {
+        LogSwitcher switcher = leader(
+                MEMBERS, dropped -> dropped.contains("both") ? List.of() : List.of("one is used", "two is used"));
 
-        assertThat(switcher.obstacle(false)).contains("3 nodes and sessions", "--drop locks");
-        assertThat(switcher.obstacle(true)).isNull();
-    }
-
-    @Test
-    void outcomesOfTransactionsAreNeverDropped() {
-        assertThat(leader(MEMBERS, new LogSwitcher.Losses(0, 1)).obstacle(true)).contains("outcome registry");
+        assertThat(switcher.obstacle(Set.of())).isEqualTo("one is used. two is used");
+        assertThat(switcher.obstacle(Set.of("both"))).isNull();
     }
 
     @Test

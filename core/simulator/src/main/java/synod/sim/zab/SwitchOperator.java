@@ -3,6 +3,7 @@ package synod.sim.zab;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,7 @@ final class SwitchOperator {
         return servers.stream().allMatch(server -> server.replica() instanceof ZabReplica)
                 && servers.stream()
                         .map(ZabServer::replica)
-                        .anyMatch(node -> node != null && node.switcher().obstacle(false) == null);
+                        .anyMatch(node -> node != null && node.switcher().obstacle(Set.of()) == null);
     }
 
     /** Lets one server miss some writes, and cuts off a second one. A third one must not forget these writes in a change. */
@@ -108,8 +109,8 @@ final class SwitchOperator {
 
     private void begin(Switcher switcher) {
         // Ask in spite of an obstacle too: the leader has to refuse.
-        switcher.begin(false);
-        if (switcher.obstacle(false) == null) {
+        switcher.begin(Set.of());
+        if (switcher.obstacle(Set.of()) == null) {
             world.count("switch begun");
             for (int faults = random.nextInt(4); faults > 0; faults--) {
                 long delay = random.nextLong(MILLISECOND << random.nextInt(10));

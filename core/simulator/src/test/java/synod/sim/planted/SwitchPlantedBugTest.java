@@ -23,7 +23,7 @@ final class SwitchPlantedBugTest {
                 PlantedBug.of(
                         "SW5: the log ends while a member is missing",
                         "LogSwitcher",
-                        "obstacle(mayDropLocks) != null",
+                        "obstacle(mayDrop) != null",
                         "false"),
                 PlantedBug.of(
                         "SW6: a transaction follows the switch",
@@ -73,7 +73,7 @@ final class SwitchPlantedBugTest {
                                 "LogApplier",
                                 "if (end != null) {",
                                 "if (false) {")
-                        .and("Replica", "&& !switcher.holdsProposals()", ""),
+                        .and("Proposer", "&& !switcher.holdsProposals()", ""),
                 PlantedBug.of(
                         "SW14: a server leaves the log before a quorum has stored the switch",
                         "LogSwitcher",

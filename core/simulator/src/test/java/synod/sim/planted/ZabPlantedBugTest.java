@@ -99,9 +99,9 @@ final class ZabPlantedBugTest {
                 PlantedBug.of(
                         "I19: followers end sessions",
                         "ZabReplica",
-                        "clients.onTick(core.isEstablished());",
-                        "if (clients.figures().leadingSinceNanos() == 0) { clients.onLeading(true); }"
-                                + " clients.onTick(true);"),
+                        "front.clients().onTick(core.isEstablished());",
+                        "if (front.clients().figures().leadingSinceNanos() == 0) { front.clients().onLeading(true); }"
+                                + " front.clients().onTick(true);"),
                 PlantedBug.of(
                         "ephemeral znodes outlive their session (as in ZOOKEEPER-2355)",
                         "OrderedTransactions",

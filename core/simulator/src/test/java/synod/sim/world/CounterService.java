@@ -1,6 +1,7 @@
 package synod.sim.world;
 
 import java.util.List;
+import java.util.Set;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -15,8 +16,8 @@ import synod.replica.log.ClientPort;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CloseReason;
 import synod.replica.log.CommandLog;
-import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
+import synod.replica.log.ServiceContext;
 import synod.replica.log.ServingMode;
 import synod.tree.Identity;
 
@@ -120,7 +121,9 @@ public final class CounterService implements Service<CounterService.Counter> {
     }
 
     @Override
-    public ClientSide clientSide(Counter state, CommandLog log, ClientPort port, ServerStart start) {
+    public ClientSide clientSide(Counter state, ServiceContext context) {
+        CommandLog log = context.log();
+        ClientPort port = context.port();
         state.listener = number -> {
             if (log.waiter() != 0) {
                 ByteWriter out = new ByteWriter(REPLY_BYTES);
@@ -130,6 +133,11 @@ public final class CounterService implements Service<CounterService.Counter> {
             }
         };
         return new Clients(log, port);
+    }
+
+    @Override
+    public List<String> obstaclesToZab(Counter state, Set<String> dropped) {
+        return state.count == 0 ? List.of() : List.of("ZAB cannot hold the counter");
     }
 
     /** Submits each request as a command, unless its operation needs a higher feature level. */

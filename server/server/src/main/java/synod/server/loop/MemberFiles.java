@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
 import synod.members.ServerList;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberSettings;
@@ -85,8 +86,8 @@ public final class MemberFiles {
     /** The node has loaded or changed its members. Connects to new members, and no longer to former ones. */
     void onMembers() {
         Node replica = node.replica();
-        MemberChanges changes = replica == null ? null : replica.members();
-        if (changes != null) {
+        if (replica != null && replica.supports(Capability.MEMBER_REQUESTS)) {
+            MemberChanges changes = replica.members();
             if (version >= 0 && version != changes.newestVersion()) {
                 record(currentLines);
             } else if (version < 0 && changes.newestVersion() > 0 && areLinesInForce()) {

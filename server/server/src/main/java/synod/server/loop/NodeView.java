@@ -4,6 +4,7 @@ import io.netty.channel.SingleThreadEventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -12,6 +13,7 @@ import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.members.ServerList;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.Replica;
 import synod.replica.ServerReports;
@@ -77,6 +79,16 @@ public final class NodeView {
         return state().protocol().kind();
     }
 
+    /** Returns true if the present protocol can do this, also while the data is loaded. Any thread may call it. */
+    public boolean can(Capability capability) {
+        return capabilities().contains(capability);
+    }
+
+    /** Returns everything that the present protocol can do. Any thread may call it. */
+    public Set<Capability> capabilities() {
+        return Capability.of(protocol());
+    }
+
     /** Returns the number of this server. Any thread may call it. */
     public NodeId self() {
         return state().protocol().settings().replica().self();
@@ -109,7 +121,8 @@ public final class NodeView {
      */
     public void toService(int service, Consumer<ClientSide> input, Runnable refused) {
         executor.execute(() -> {
-            if (loop().current() instanceof Replica replica) {
+            Node replica = loop().current();
+            if (replica != null && replica.supports(Capability.SERVICES)) {
                 loop().take("service", service, node -> input.accept(replica.clientSide(service)));
             } else {
                 refused.run();
@@ -155,8 +168,8 @@ public final class NodeView {
         long fsyncMicros = Math.max(running, journalTimes.takeAverageNanos()) / 1_000;
         long[] last = {backupMillis};
         loop().take("report", fsyncMicros, node -> {
-            ServerReports reports = node.reports();
-            if (reports != null) {
+            if (node.supports(Capability.DISK_REPORTS)) {
+                ServerReports reports = node.reports();
                 reports.onOwn(loop().now(), isShort, fsyncMicros, backupMillis);
                 last[0] = reports.lastBackupMillis();
             }
@@ -187,9 +200,8 @@ public final class NodeView {
      */
     public void changeMembers(ObjLongConsumer<MemberChanges> change) {
         loop().take("change members", 0, node -> {
-            MemberChanges members = node.members();
-            if (members != null) {
-                change.accept(members, loop().now());
+            if (node.supports(Capability.MEMBER_REQUESTS)) {
+                change.accept(node.members(), loop().now());
             }
         });
     }

@@ -1,41 +1,32 @@
 package synod.service.locks.master;
 
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import synod.kernel.Bytes;
+import java.util.Set;
+import synod.kernel.FeatureLevel;
 import synod.kernel.SectionLoader;
-import synod.replica.log.CallLimits;
-import synod.replica.log.ClientPort;
 import synod.replica.log.ClientSide;
 import synod.replica.log.CommandLog;
-import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
-import synod.service.locks.state.LockFences;
+import synod.replica.log.ServiceContext;
 import synod.service.locks.state.LockTable;
 import synod.service.locks.state.LockTableLoader;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.clients.ZooKeeperService;
+import synod.service.zookeeper.commands.StateMemory;
 
 /** The lock service: the state in {@link LockTable}, and the clients in {@link LockClients}. */
 public final class LockService implements Service<LockTable> {
     /** The id of the service in the log and in snapshots. */
     public static final int ID = 16;
 
-    private final LockFences fences;
-    private final long masterBytes;
-    private final List<Bytes> requiredSchemes;
-    private final Consumer<LockTable> onLoaded;
+    /** The name of the service in {@code synod migrate switch --drop}. */
+    private static final String NAME = "locks";
 
-    /**
-     * @param fences shows the locks to the clients of ZooKeeper
-     * @param masterBytes the memory in which the master remembers the caches, events and handles of clients
-     * @param requiredSchemes a session needs an identity of one of these schemes; empty for no requirement
-     * @param onLoaded gets each state before its first command
-     */
-    public LockService(LockFences fences, long masterBytes, List<Bytes> requiredSchemes, Consumer<LockTable> onLoaded) {
-        this.requiredSchemes = requiredSchemes;
-        this.onLoaded = onLoaded;
-        this.masterBytes = masterBytes;
-        this.fences = fences;
+    private final ZooKeeperService zookeeper;
+
+    /** @param zookeeper shows the locks to its clients as znodes */
+    public LockService(ZooKeeperService zookeeper) {
+        this.zookeeper = zookeeper;
     }
 
     @Override
@@ -45,26 +36,49 @@ public final class LockService implements Service<LockTable> {
 
     @Override
     public SectionLoader<LockTable> loader() {
-        return new LockTableLoader(fences, onLoaded);
+        return new LockTableLoader(new ZnodeFences(zookeeper::commands));
     }
 
     @Override
-    public ClientSide clientSide(LockTable state, CommandLog log, ClientPort port, ServerStart start) {
-        return new LockClients(state, log, port, masterBytes, requiredSchemes);
+    public void onLoaded(LockTable table) {
+        zookeeper.commands().handOver(table.handover());
+        zookeeper.state().memory().count(new StateMemory.Share() {
+            @Override
+            public long dataBytes() {
+                return table.dataBytes();
+            }
+
+            @Override
+            public long sessionBytes() {
+                return table.sessionBytes();
+            }
+        });
     }
 
-    /** Returns the part of a server's lock service that applies the limits for single clients, given its client side. */
-    public static CallLimits.Limited limited(ClientSide side) {
-        return ((LockClients) side).limited;
+    @Override
+    public ClientSide clientSide(LockTable table, ServiceContext context) {
+        ZooKeeperSettings settings = zookeeper.settings();
+        CommandLog log = context.log();
+        LockClients clients = new LockClients(
+                table,
+                log,
+                context.port(),
+                settings.limits().lockBytes(),
+                settings.rules().requiredSchemes());
+        context.flowControl().accept(clients.limited);
+        clients.succession.follow(() -> log.turn().featureLevel() >= FeatureLevel.SECOND
+                ? context.ensembleId().getAsLong()
+                : 0);
+        return clients;
     }
 
-    /**
-     * Lets a server's lock service notice data of another ensemble, given its client side.
-     *
-     * @param ensemble supplies the id of this ensemble; 0 below feature level 2
-     */
-    public static void follow(ClientSide side, LongSupplier ensemble) {
-        ((LockClients) side).succession.follow(ensemble);
+    @Override
+    public List<String> obstaclesToZab(LockTable table, Set<String> dropped) {
+        long items = table.itemsOfClients();
+        return items == 0 || dropped.contains(NAME)
+                ? List.of()
+                : List.of("ZAB cannot hold the " + items
+                        + " nodes and sessions of the lock service: delete them, or add --drop " + NAME);
     }
 
     /** Returns the state of a server's lock service, given its client side. Only the thread of the replica may read it. */

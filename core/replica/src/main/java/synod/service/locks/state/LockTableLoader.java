@@ -1,6 +1,5 @@
 package synod.service.locks.state;
 
-import java.util.function.Consumer;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -10,20 +9,13 @@ import synod.kernel.SectionLoader;
 public final class LockTableLoader implements SectionLoader<LockTable> {
     private final LockState state = new LockState();
     private final LockFences fences;
-    private final Consumer<LockTable> onLoaded;
     private boolean hasHeader;
     private boolean isComplete;
     private int sessionsLeft;
     private int nodesLeft;
 
     public LockTableLoader(LockFences fences) {
-        this(fences, table -> {});
-    }
-
-    /** Creates a loader that passes the finished table to {@code onLoaded}. */
-    public LockTableLoader(LockFences fences, Consumer<LockTable> onLoaded) {
         this.fences = fences;
-        this.onLoaded = onLoaded;
     }
 
     @Override
@@ -93,8 +85,6 @@ public final class LockTableLoader implements SectionLoader<LockTable> {
         if (hasHeader && !isComplete) {
             throw new MalformedBytesException("the end of the locks is missing");
         }
-        LockTable table = hasHeader ? new LockTable(state, fences) : new LockTable(fences);
-        onLoaded.accept(table);
-        return table;
+        return hasHeader ? new LockTable(state, fences) : new LockTable(fences);
     }
 }

@@ -1,37 +1,15 @@
 package synod.service.zookeeper.clients;
 
-import java.util.List;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import synod.kernel.Bytes;
+import synod.replica.log.CallPort;
 import synod.service.zookeeper.commands.ZooKeeperState;
-import synod.service.zookeeper.tree.Tree;
 import synod.tree.ErrorCode;
-import synod.tree.Identity;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ReplyEncoder;
 
 /** Passes requests from the client port to other services of the log. A call is answered in its turn, like a write. */
-public final class ServiceCalls {
-    /** The sender of a call. */
-    public record Sender(long connection, int xid, long session, List<Identity> identities) {}
-
-    /** A service that takes calls. */
-    public interface Receiver {
-        /** Submits a command with the connection as its waiter and returns OK, or submits nothing and returns the reason. */
-        ErrorCode submit(Sender caller, Bytes body);
-    }
-
-    /** The client side of a service that has no port of its own. */
-    public interface Served {
-        /**
-         * Takes the calls of the clients of the ZooKeeper service from now on.
-         *
-         * @param ensemble supplies the random id of the ensemble
-         */
-        void serve(ServiceCalls calls, Tree tree, LongSupplier ensemble);
-    }
-
+public final class ServiceCalls implements CallPort {
     private final TreeMap<Integer, Receiver> receivers = new TreeMap<>();
     private final ZooKeeperState state;
     private final ClientTable clients;
@@ -45,7 +23,7 @@ public final class ServiceCalls {
         this.router = router;
     }
 
-    /** Registers the receiver of the calls for a service. */
+    @Override
     public void register(int service, Receiver receiver) {
         receivers.put(service, receiver);
     }
@@ -62,7 +40,7 @@ public final class ServiceCalls {
                 new Sender(connection.id, xid, connection.session, connection.identities()), call.body());
     }
 
-    /** Sends the result of a submitted call, unless the connection is gone. */
+    @Override
     public void answer(long id, int xid, Bytes result) {
         ClientState connection = clients.find(id);
         if (connection != null) {

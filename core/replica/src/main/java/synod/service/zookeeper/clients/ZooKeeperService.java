@@ -1,7 +1,6 @@
 package synod.service.zookeeper.clients;
 
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.SectionLoader;
 import synod.replica.log.ClientPort;
@@ -9,38 +8,33 @@ import synod.replica.log.CommandLog;
 import synod.replica.log.ServerStart;
 import synod.replica.log.Service;
 import synod.service.zookeeper.ZooKeeperSettings;
-import synod.service.zookeeper.commands.StateMemory;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperLoader;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.LocalSessions;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.service.zookeeper.tree.Tree;
 
-/** ZooKeeper: znodes, sessions and watches. */
-public final class ZooKeeperService implements Service<ZooKeeperCommands> {
+/**
+ * ZooKeeper: znodes, sessions and watches, during one start of a server. It is the only service of both protocols, and each {@link
+ * Service} builds on it: they share its client port, its memory and its znodes.
+ */
+public final class ZooKeeperService {
     private final ZooKeeperSettings settings;
-    private final Supplier<StateMemory.Others> others;
     private @Nullable ZooKeeperLoader latest;
+    private @Nullable ZooKeeperCommands loaded;
 
     public ZooKeeperService(ZooKeeperSettings settings) {
-        this(settings, () -> StateMemory.Others.NONE);
-    }
-
-    /** Creates the service for a server whose memory it shares with others. */
-    public ZooKeeperService(ZooKeeperSettings settings, Supplier<StateMemory.Others> others) {
-        this.others = others;
         this.settings = settings;
     }
 
-    @Override
-    public int id() {
-        return ZOOKEEPER;
+    public ZooKeeperSettings settings() {
+        return settings;
     }
 
-    @Override
+    /** See {@link Service#loader}. */
     public SectionLoader<ZooKeeperCommands> loader() {
         latest = new ZooKeeperLoader(settings.sessionSecret());
-        latest.shareMemoryWith(others);
         return latest;
     }
 
@@ -49,7 +43,22 @@ public final class ZooKeeperService implements Service<ZooKeeperCommands> {
         return Objects.requireNonNull(latest).partialTree();
     }
 
-    @Override
+    /** Takes the result of the loader. */
+    public void onLoaded(ZooKeeperCommands commands) {
+        loaded = commands;
+    }
+
+    /** Returns the state machine, when it is loaded. */
+    public ZooKeeperCommands commands() {
+        return Objects.requireNonNull(loaded, "the znodes are not loaded yet");
+    }
+
+    /** Returns the state, when it is loaded. */
+    public ZooKeeperState state() {
+        return commands().state();
+    }
+
+    /** Creates the client side of a state. */
     public ZooKeeperClients clientSide(ZooKeeperCommands state, CommandLog log, ClientPort port, ServerStart start) {
         LocalSessions locals =
                 new LocalSessions(start.self().value(), start.wallMillis(), start.coin(), settings.tickNanos());

@@ -1,5 +1,7 @@
 package synod.service.zookeeper.commands;
 
+import java.util.Arrays;
+import java.util.function.LongSupplier;
 import synod.kernel.DataRoom;
 import synod.service.zookeeper.ClientLimits;
 
@@ -11,45 +13,34 @@ public final class StateMemory implements DataRoom {
     /** A session in the table, in a snapshot and in the leader's timers. Another value needs a new feature level. */
     public static final int SESSION_BYTES = 200;
 
-    /** The part of the state that other services hold. */
-    public interface Others {
-        /** For a server with no other service, whose log has no limit. */
-        Others NONE = new Others() {
-            @Override
-            public long limitBytes() {
-                return ClientLimits.UNLIMITED;
-            }
-
-            @Override
-            public long dataBytes() {
-                return 0;
-            }
-
-            @Override
-            public long sessionBytes() {
-                return 0;
-            }
-        };
-
-        /** Returns the limit in the log; {@link ClientLimits#UNLIMITED} if it has none. */
-        long limitBytes();
-
-        /** Returns the memory of their data. */
+    /** The part of the state that another service holds. */
+    public interface Share {
+        /** Returns the memory of its data. */
         long dataBytes();
 
-        /** Returns the memory of their sessions. */
-        long sessionBytes();
+        /** Returns the memory of its sessions. */
+        default long sessionBytes() {
+            return 0;
+        }
     }
 
     private final ZooKeeperState state;
-    private Others others = Others.NONE;
+    private Share[] shares = new Share[0];
+    private LongSupplier limit = () -> ClientLimits.UNLIMITED;
 
     StateMemory(ZooKeeperState state) {
         this.state = state;
     }
 
-    void shareWith(Others services) {
-        others = services;
+    /** Counts the state of another service from now on. */
+    public void count(Share share) {
+        shares = Arrays.copyOf(shares, shares.length + 1);
+        shares[shares.length - 1] = share;
+    }
+
+    /** Sets the source of {@link #limitBytes}. It must depend on the log alone. */
+    public void limitBy(LongSupplier bytes) {
+        limit = bytes;
     }
 
     /** Returns the part of a limit that is for data. */
@@ -69,17 +60,25 @@ public final class StateMemory implements DataRoom {
 
     /** Returns the limit in the log; {@link ClientLimits#UNLIMITED} with ZAB, and at the first feature level. */
     public long limitBytes() {
-        return others.limitBytes();
+        return limit.getAsLong();
     }
 
     /** Returns the memory of znodes, ACLs, copies of mirrors, lock nodes and transaction outcomes. */
     public long dataBytes() {
-        return state.tree().memoryBytes() + state.shipping().copyBytes() + others.dataBytes();
+        long bytes = state.tree().memoryBytes() + state.shipping().copyBytes();
+        for (Share share : shares) {
+            bytes += share.dataBytes();
+        }
+        return bytes;
     }
 
     /** Returns the memory of sessions and of requests for locks. */
     public long sessionBytes() {
-        return (long) SESSION_BYTES * state.sessions().size() + others.sessionBytes();
+        long bytes = (long) SESSION_BYTES * state.sessions().size();
+        for (Share share : shares) {
+            bytes += share.sessionBytes();
+        }
+        return bytes;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package synod.service.zookeeper.commands;
 
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -32,7 +31,6 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     private long attachments;
     private boolean isMigrating;
     private Bytes key = Bytes.EMPTY;
-    private Supplier<StateMemory.Others> others = () -> StateMemory.Others.NONE;
 
     /** @param sessionSecret the key of the sessions' passwords */
     public ZooKeeperLoader(Bytes sessionSecret) {
@@ -85,25 +83,15 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     @Override
     public ZooKeeperCommands finish() throws MalformedBytesException {
         if (part == Part.HEAD) {
-            return commands(new ZooKeeperState(new Tree(), new Sessions(sessionSecret), 0, 0));
+            return new ZooKeeperCommands(new ZooKeeperState(new Tree(), new Sessions(sessionSecret), 0, 0));
         }
         try {
             ZooKeeperState state = new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments, shipping);
             state.setMigrating(isMigrating);
             state.sessions().useKey(key);
-            return commands(state);
+            return new ZooKeeperCommands(state);
         } catch (MalformedSnapshotException e) {
             throw new MalformedBytesException(String.valueOf(e.getMessage()));
         }
-    }
-
-    private ZooKeeperCommands commands(ZooKeeperState state) {
-        state.memory().shareWith(others.get());
-        return new ZooKeeperCommands(state);
-    }
-
-    /** Names the services whose memory counts together with the loaded state. */
-    public void shareMemoryWith(Supplier<StateMemory.Others> services) {
-        others = services;
     }
 }

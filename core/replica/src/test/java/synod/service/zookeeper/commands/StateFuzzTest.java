@@ -15,7 +15,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.ReplicaStart;
-import synod.replica.log.HostedService;
+import synod.replica.Services;
 import synod.replica.log.Incarnation;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OutgoingBatches;
@@ -24,7 +24,6 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.snapshot.SnapshotHeader;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.snapshot.StateSnapshot;
-import synod.service.zookeeper.clients.ZooKeeperService;
 import synod.snapshot.SnapshotInfo;
 import synod.wire.zookeeper.OpCode;
 
@@ -46,10 +45,9 @@ final class StateFuzzTest {
         private long session;
 
         Machine() {
-            HostedService<ZooKeeperCommands> zookeeper =
-                    new HostedService<>(new ZooKeeperService(SETTINGS.zookeeper()));
-            applier = new StateLoader(FeatureLevel.SUPPORTED, List.of(zookeeper)).finish();
-            zookeeper.state().setResults(this);
+            Services services = new Services(SETTINGS.zookeeper());
+            applier = new StateLoader(FeatureLevel.SUPPORTED, services.hosted()).finish();
+            services.commands().setResults(this);
             apply(LogApplier.raise(FeatureLevel.FIRST));
         }
 

@@ -35,7 +35,7 @@ public final class MixedLevelWorld implements Workload {
 
     @Override
     public Services services(ReplicaSettings settings, Services usual) {
-        return new Services(settings.zookeeper()).withFlowControl().with(new CounterService());
+        return new Services(settings.zookeeper()).with(new CounterService());
     }
 
     @Override

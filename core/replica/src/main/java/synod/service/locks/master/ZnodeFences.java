@@ -1,4 +1,4 @@
-package synod.replica;
+package synod.service.locks.master;
 
 import java.util.function.Supplier;
 import synod.kernel.Bytes;

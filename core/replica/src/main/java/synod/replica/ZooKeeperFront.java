@@ -1,0 +1,84 @@
+package synod.replica;
+
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.replica.log.ClientSide;
+import synod.service.flow.Admission;
+import synod.service.zookeeper.ClientMeter;
+import synod.service.zookeeper.WriteLimit;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.ZooKeeperState;
+
+/**
+ * The ZooKeeper service of one server, with either protocol: its state, its clients, and the flow control before them. It takes
+ * the inputs of the client port.
+ */
+public final class ZooKeeperFront {
+    private final @Nullable Admission admission;
+    private ZooKeeperState state;
+    private ZooKeeperClients clients;
+
+    /** The first receiver of connections and requests. */
+    private ClientSide entrance;
+
+    private ClientMeter meter = ClientMeter.NONE;
+    private WriteLimit writeLimit = WriteLimit.NONE;
+
+    /** @param admission the flow control before these clients; null to pass on every request at once */
+    public ZooKeeperFront(ZooKeeperState state, ZooKeeperClients clients, @Nullable Admission admission) {
+        this.state = state;
+        this.clients = clients;
+        this.admission = admission;
+        this.entrance = admission == null ? clients : admission;
+    }
+
+    /** Continues with another state. The meter and the limit for writes stay. Only without flow control. */
+    public void replace(ZooKeeperState newState, ZooKeeperClients newClients) {
+        if (admission != null) {
+            throw new IllegalStateException("flow control cannot move to other clients");
+        }
+        state = newState;
+        clients = newClients;
+        entrance = newClients;
+        clients.measureWith(meter);
+        clients.limitWrites(writeLimit);
+    }
+
+    public ZooKeeperState state() {
+        return state;
+    }
+
+    public ZooKeeperClients clients() {
+        return clients;
+    }
+
+    /** See {@link Node#admission}. */
+    public Admission admission() {
+        if (admission == null) {
+            throw Capability.FLOW_CONTROL.missing();
+        }
+        return admission;
+    }
+
+    ClientSide entrance() {
+        return entrance;
+    }
+
+    void onLateRequest(long connection, Bytes frame) {
+        if (admission == null) {
+            clients.onLateRequest(connection, frame);
+        } else {
+            admission.onLateRequest(connection, frame);
+        }
+    }
+
+    void limitWrites(WriteLimit limit) {
+        writeLimit = limit;
+        clients.limitWrites(limit);
+    }
+
+    void measureWith(ClientMeter receiver) {
+        meter = receiver;
+        clients.measureWith(receiver);
+    }
+}
