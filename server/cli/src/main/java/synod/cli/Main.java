@@ -17,7 +17,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 import synod.cli.shell.ClientCommands;
 import synod.cli.shell.UnknownVerb;
 import synod.server.Logs;
-import synod.server.Release;
+import synod.server.state.Release;
 
 /** Command line of Synod. Exit codes: 0 success, 1 failure, 2 invalid command line, or not enough memory. A server has more exit codes. */
 @Command(

@@ -16,6 +16,7 @@ import synod.client.lock.HeldLock;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.client.lock.OpenMode;
+import synod.server.data.DataFolder;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;

@@ -27,6 +27,7 @@ import synod.server.http.AdminCommand;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
 import synod.server.net.Sockets;
+import synod.server.state.Release;
 import synod.service.zookeeper.commands.DigestHistory;
 import synod.service.zookeeper.watch.Watches;
 

@@ -15,6 +15,7 @@ import synod.feature.backup.BackupSettings;
 import synod.feature.backup.BackupWriter;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.data.DiskSpace;
 import synod.server.data.Volume;
 import synod.server.files.TransferException;
 import synod.server.loop.Backups;

@@ -8,6 +8,8 @@ import synod.journal.JournalSettings;
 import synod.journal.UnusableFormatException;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.Detachment;
+import synod.server.data.DataFolder;
+import synod.server.data.DataFolderException;
 import synod.server.disk.FileDisk;
 
 /** Command that turns a stopped voter into a server alone, after the disks of a majority of its ensemble were lost. */

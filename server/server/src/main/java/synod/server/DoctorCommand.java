@@ -23,7 +23,6 @@ import synod.feature.doctor.ProcessState;
 import synod.feature.doctor.ServerSetup;
 import synod.feature.doctor.ServerSetup.OwnPort;
 import synod.feature.migration.MigrationKeys;
-import synod.feature.migration.VoterFolder;
 import synod.kernel.HostPort;
 import synod.members.ServerList;
 import synod.replica.wire.quorum.ServerProtocol;
@@ -33,6 +32,10 @@ import synod.server.config.KnownKeys;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
 import synod.server.config.Timing;
+import synod.server.data.ApacheBlock;
+import synod.server.data.DataFolder;
+import synod.server.data.DataFolderException;
+import synod.server.data.DiskSpace;
 import synod.server.data.Volume;
 import synod.server.files.TransferException;
 import synod.server.security.TlsSettings;
@@ -194,7 +197,7 @@ public final class DoctorCommand {
                 ? configuration.get(MigrationKeys.GROUP)
                 : configuration.protocol() == ServerProtocol.ZAB;
         try {
-            return !usesIt && DataFolder.isOfZooKeeperAlone(data) && !new VoterFolder(data, data).isBlocked();
+            return !usesIt && DataFolder.isOfZooKeeperAlone(data) && !ApacheBlock.isIn(data);
         } catch (IOException | TransferException e) {
             // The server also refuses files that it cannot read.
             return Files.exists(data.resolve("version-2"));

@@ -14,7 +14,6 @@ import synod.feature.doctor.CheckedMachine;
 import synod.feature.doctor.Doctor;
 import synod.feature.doctor.DoctorReport;
 import synod.feature.doctor.LocalMachine;
-import synod.feature.doctor.NearLimit;
 import synod.feature.doctor.ProcessState;
 import synod.members.ServerList;
 import synod.replica.Node;
@@ -27,6 +26,7 @@ import synod.server.http.AdminRequest;
 import synod.server.loop.NodeView;
 import synod.server.net.ConnectionBudget;
 import synod.server.process.Background;
+import synod.server.state.NearLimit;
 
 /**
  * Answers {@code GET /doctor} with the findings of this server. Callers share one run of the checks, so that they cannot

@@ -8,6 +8,8 @@ import org.slf4j.LoggerFactory;
 import synod.feature.migration.MigrationKeys;
 import synod.feature.migration.SavedState;
 import synod.server.config.ServerConfiguration;
+import synod.server.data.DataFolder;
+import synod.server.data.DataFolderException;
 import synod.server.files.TransferException;
 
 /**

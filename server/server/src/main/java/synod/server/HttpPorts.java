@@ -38,6 +38,8 @@ import synod.server.net.ConnectionBudget;
 import synod.server.net.ConnectionBudget.Port;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
+import synod.server.state.HealthPages;
+import synod.server.state.StatePublisher;
 
 /**
  * HTTP ports of a server: the port for commands and pages, and ZooKeeper's separate port for metrics. They share one

@@ -18,11 +18,14 @@ import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
+import synod.server.data.DataFolder;
+import synod.server.data.DataFolderException;
 import synod.server.net.Sockets;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
 import synod.server.process.StopSignal;
 import synod.server.security.SaslConfigurationException;
+import synod.server.state.Release;
 
 /**
  * Entry point of a server process. Without arguments, the server runs alone on port 2181 and stores its data in

@@ -23,6 +23,8 @@ import synod.server.metrics.MetricsText;
 import synod.server.metrics.PauseMeter;
 import synod.server.net.ConnectionBudget;
 import synod.server.peers.PeerProgress;
+import synod.server.state.PublishedState;
+import synod.server.state.Release;
 import synod.service.flow.LimitNames;
 
 /**

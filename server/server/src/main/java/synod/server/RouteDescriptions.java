@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import synod.server.http.AdminPage;
+import synod.server.state.Release;
 
 /** Description of the HTTP port in the format of OpenAPI 3.0. A test compares it with the routes of a server. */
 final class RouteDescriptions {

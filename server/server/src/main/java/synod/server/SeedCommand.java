@@ -9,6 +9,8 @@ import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
 import synod.replica.EnsembleSeed;
 import synod.replica.log.UnusableStateException;
+import synod.server.data.DataFolder;
+import synod.server.data.DataFolderException;
 import synod.server.disk.FileDisk;
 import synod.server.files.TransferException;
 import synod.snapshot.DamagedSnapshotException;

@@ -13,6 +13,9 @@ import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
+import synod.server.data.DiskState;
+import synod.server.state.PublishedState;
+import synod.server.state.Release;
 
 /** Finds the events of a server by comparing its state with that of the second before. For the event loop only. */
 final class ServerEvents {

@@ -7,17 +7,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.feature.console.EventFeed;
 import synod.feature.console.FigureSeries;
-import synod.feature.doctor.NearLimit;
 import synod.feature.mirror.MirrorHost;
 import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
 import synod.server.config.ServerConfiguration;
+import synod.server.data.DiskState;
 import synod.server.gateway.stats.RequestTimes;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
 import synod.server.net.ConnectionBudget;
+import synod.server.state.HealthPages;
+import synod.server.state.NearLimit;
+import synod.server.state.PublishedState;
+import synod.server.state.Release;
 import synod.service.flow.AdmissionStats;
 
 /** Builds the answer of {@code /api/v1/now} once a second, for all pages together. For the event loop only. */

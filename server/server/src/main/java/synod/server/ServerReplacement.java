@@ -27,6 +27,8 @@ import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
+import synod.server.data.DataFolder;
+import synod.server.data.DataFolderException;
 import synod.server.disk.FileDisk;
 import synod.server.files.TransferException;
 import synod.server.net.Sockets;

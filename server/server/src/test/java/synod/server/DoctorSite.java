@@ -18,9 +18,10 @@ import synod.feature.doctor.DoctorReport;
 import synod.feature.doctor.EnsembleChecks;
 import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
 import synod.feature.doctor.Fix;
-import synod.feature.doctor.NearLimit;
 import synod.feature.doctor.ProcessState;
 import synod.members.ServerList;
+import synod.server.data.DataFolder;
+import synod.server.state.NearLimit;
 
 /** Three servers on fake machines, and an operator who follows the proposals of {@code doctor}. */
 final class DoctorSite {

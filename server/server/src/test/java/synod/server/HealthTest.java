@@ -17,6 +17,8 @@ import synod.server.gateway.Wire;
 import synod.server.http.AdminPage;
 import synod.server.peers.PeerProgress;
 import synod.server.process.HostEnvironment;
+import synod.server.state.HealthPages;
+import synod.server.state.PublishedState;
 import synod.testkit.Ports;
 
 /** Tests of the health checks and of the polite stop, against running servers. */

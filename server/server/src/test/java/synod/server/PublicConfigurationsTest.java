@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
+import synod.server.data.DataFolder;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
 import synod.testkit.FourLetters;

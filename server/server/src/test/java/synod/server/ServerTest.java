@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.StoppedFolder;
+import synod.server.data.DataFolderException;
 import synod.server.gateway.Wire;
 import synod.server.process.HostEnvironment;
 import synod.testkit.FourLetters;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import synod.server.config.ServerConfiguration;
+import synod.server.data.DataFolder;
 import synod.server.gateway.Wire;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;

@@ -6,6 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.kernel.MemoryBudget;
 import synod.server.gateway.GatewaySettings;
+import synod.server.state.NearLimit;
 
 /** Checks of the clock, of the memory, of the limits of the process, and of the tools that use the server. */
 record ProcessChecks(ServerSetup setup, ProcessState process, CheckedMachine machine, List<DoctorFinding> findings) {

@@ -1,6 +1,7 @@
 package synod.feature.doctor;
 
 import java.util.List;
+import synod.server.state.NearLimit;
 
 /**
  * The process of a server.

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.ZabTransactions;
 import synod.replica.zab.ZabData;
+import synod.server.data.ApacheBlock;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
 import synod.wire.zookeeper.TransactionCodec;
@@ -31,7 +32,6 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
     private static final String VERSION = "version-2";
     private static final String CURRENT = "currentEpoch";
     private static final String ACCEPTED = "acceptedEpoch";
-    private static final String BLOCK = "Replaced by Synod. To return to Apache ZooKeeper, run: synod migrate export";
 
     /** Returns true if Apache ZooKeeper has used the folder and can still start on it. */
     public boolean belongsToApache() throws TransferException {
@@ -40,7 +40,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
 
     /** Returns true if Synod has taken over. */
     public boolean isBlocked() throws TransferException {
-        return Files.exists(file(CURRENT)) && text(CURRENT).equals(BLOCK);
+        return ApacheBlock.isIn(dataDirectory);
     }
 
     /** Returns true if there is a snapshot. A standalone server has no epochs. */
@@ -81,7 +81,7 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
     /** Keeps Apache ZooKeeper from starting on this folder. Its other files stay. */
     public void block() throws IOException {
         Files.createDirectories(dataDirectory.resolve(VERSION));
-        replace(CURRENT, BLOCK);
+        replace(CURRENT, ApacheBlock.TEXT);
         SavedState.force(dataDirectory);
     }
 

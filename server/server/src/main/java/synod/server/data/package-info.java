@@ -1,4 +1,6 @@
-/** The data folder of a server, and the space on its volumes. */
+/**
+ * The data folder of a server: its layout, its lock, and the free space of its disks.
+ */
 @NullMarked
 package synod.server.data;
 

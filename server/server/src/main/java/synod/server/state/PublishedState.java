@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.state;
 
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ import synod.service.flow.LimitNames;
  * @param publicLimits the names of limits that a caller without a login may see
  * @param snapshotMillis the time of the last snapshot since the start, in milliseconds since 1970; 0 without one
  */
-record PublishedState(
+public record PublishedState(
         long nanos,
         @Nullable Status status,
         @Nullable ServerProtocol protocol,
@@ -45,7 +45,7 @@ record PublishedState(
         LimitNames publicLimits,
         long snapshotMillis) {
     /** Returns the state of a server that has not loaded its data. */
-    static PublishedState loading(long nanos) {
+    public static PublishedState loading(long nanos) {
         return new PublishedState(
                 nanos,
                 null,

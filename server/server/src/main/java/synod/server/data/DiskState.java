@@ -1,9 +1,7 @@
-package synod.server;
-
-import synod.server.data.Volume;
+package synod.server.data;
 
 /** Free space of the fullest disk of a server, in steps. */
-enum DiskState {
+public enum DiskState {
     /** There is enough. */
     OK,
     /** The operator should free space. Nothing changes for clients. */

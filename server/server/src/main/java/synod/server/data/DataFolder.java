@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.data;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.client.text.TypedText;
-import synod.feature.migration.VoterFolder;
 import synod.kernel.NodeId;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
@@ -34,7 +33,7 @@ import synod.server.files.TransferException;
  * dataLogDir/synod/relay/        the relay logs, if this ensemble is a mirror
  * </pre>
  */
-final class DataFolder implements AutoCloseable {
+public final class DataFolder implements AutoCloseable {
     /** The layout version that this release writes and reads. */
     static final int FORMAT = 3;
 
@@ -64,7 +63,7 @@ final class DataFolder implements AutoCloseable {
      * @param expected the number of this server; null for a server alone, which uses the number stored in the folder
      * @throws DataFolderException if the folders are in use, cannot be accessed, or belong to another server or format
      */
-    static DataFolder open(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
+    public static DataFolder open(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
         try {
             refuseApacheData(dataDirectory, expected != null);
         } catch (IOException | TransferException e) {
@@ -74,7 +73,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     /** Opens the folders as {@link #open} does, also if they have data of Apache ZooKeeper. */
-    static DataFolder openBesideApache(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
+    public static DataFolder openBesideApache(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
         List<FileChannel> locks = new ArrayList<>();
         try {
             Path root = dataDirectory.resolve("synod");
@@ -104,7 +103,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     /** Returns the text of {@code myid}, or null if the file does not exist. */
-    static @Nullable String readMyId(Path dataDirectory) {
+    public static @Nullable String readMyId(Path dataDirectory) {
         Path file = dataDirectory.resolve("myid");
         try {
             // As in ZooKeeper, only the first line counts, so a comment after it may have any encoding.
@@ -122,7 +121,7 @@ final class DataFolder implements AutoCloseable {
      *
      * @throws DataFolderException if a server has already used the folder
      */
-    static Path forSeed(Path dataDirectory, Path journalDirectory) {
+    public static Path forSeed(Path dataDirectory, Path journalDirectory) {
         try {
             for (Path used : List.of(dataDirectory.resolve("synod"), journalDirectory.resolve("synod"))) {
                 if (Files.exists(used)) {
@@ -156,7 +155,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     private static void refuseApacheData(Path dataDirectory, boolean isMember) throws IOException, TransferException {
-        if (isOfZooKeeperAlone(dataDirectory) && !new VoterFolder(dataDirectory, dataDirectory).isBlocked()) {
+        if (isOfZooKeeperAlone(dataDirectory) && !ApacheBlock.isIn(dataDirectory)) {
             String direct = isMember
                     ? "set synod.protocol=zab (see synod migrate --help); synod.import is only for a server alone"
                     : "set synod.import=auto";
@@ -169,7 +168,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     /** Returns true if the folder has data of ZooKeeper, and no Synod server has used it or was prepared for it. */
-    static boolean isOfZooKeeperAlone(Path dataDirectory) throws IOException {
+    public static boolean isOfZooKeeperAlone(Path dataDirectory) throws IOException {
         Path root = dataDirectory.resolve("synod");
         return hasFiles(dataDirectory.resolve("version-2"))
                 && (!Files.exists(root) || hasUnfinishedSeed(root) || isUnused(root));
@@ -192,7 +191,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     /** Deletes what {@link #forSeed} and an unfinished seed have left. */
-    static void deleteUnfinishedSeed(Path dataDirectory) throws IOException {
+    public static void deleteUnfinishedSeed(Path dataDirectory) throws IOException {
         Path root = dataDirectory.resolve("synod");
         if (Files.exists(root) && hasUnfinishedSeed(root)) {
             try (Stream<Path> files = Files.walk(root)) {
@@ -263,12 +262,12 @@ final class DataFolder implements AutoCloseable {
     }
 
     /** Returns the number of the server that the folder belongs to. */
-    NodeId server() {
+    public NodeId server() {
         return server;
     }
 
     /** Renames the folders of the journal and of the snapshots, and creates empty ones durably. */
-    void setAside() throws IOException {
+    public void setAside() throws IOException {
         String suffix = ".old-" + System.currentTimeMillis();
 
         for (Path folder : List.of(snapshots, journal)) {
@@ -282,12 +281,12 @@ final class DataFolder implements AutoCloseable {
     }
 
     /** Returns true if the journal has files that are no leftovers of an interrupted takeover or export. */
-    boolean hasOwnData() throws IOException {
+    public boolean hasOwnData() throws IOException {
         return (hasFiles(journal) || hasFiles(snapshots)) && !Files.exists(root.resolve(EXCHANGE));
     }
 
     /** Marks the time in which both Synod and Apache ZooKeeper have files with the same data. */
-    void markExchange(boolean isOpen) throws IOException {
+    public void markExchange(boolean isOpen) throws IOException {
         if (isOpen) {
             Files.writeString(root.resolve(EXCHANGE), "");
         } else {
@@ -297,17 +296,17 @@ final class DataFolder implements AutoCloseable {
     }
 
     /** Returns the folder of the snapshots. */
-    Path snapshots() {
+    public Path snapshots() {
         return snapshots;
     }
 
     /** Returns the folder of the journal. */
-    Path journal() {
+    public Path journal() {
         return journal;
     }
 
     /** Returns the Synod folder in {@code dataDir}. */
-    Path root() {
+    public Path root() {
         return root;
     }
 

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.state;
 
 import java.util.Map;
 import java.util.function.Supplier;
@@ -13,7 +13,7 @@ import synod.server.peers.PeerProgress;
  * Pages below {@code /health} for probes and load balancers. They use the published state of the server, so they also
  * answer while the event loop is busy.
  */
-final class HealthPages {
+public final class HealthPages {
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
@@ -21,7 +21,7 @@ final class HealthPages {
     private static final long HANGING_NANOS = 10_000_000_000L;
 
     /** Reason for a failed check: a word for programs and a sentence for people, both without quotation marks. */
-    record Problem(String reason, String text) {}
+    public record Problem(String reason, String text) {}
 
     private static final Problem LOADING = new Problem("loading", "this server has not loaded its data yet");
     private static final Problem HANGS = new Problem("hangs", "the event loop has not turned for 10 seconds");
@@ -29,17 +29,17 @@ final class HealthPages {
     private final Supplier<PublishedState> state;
     private volatile boolean isStopping;
 
-    HealthPages(Supplier<PublishedState> state) {
+    public HealthPages(Supplier<PublishedState> state) {
         this.state = state;
     }
 
     /** Makes the readiness check fail from now on. */
-    void onStopping() {
+    public void onStopping() {
         isStopping = true;
     }
 
     /** Returns the pages by path. */
-    Map<String, AdminPage> all() {
+    public Map<String, AdminPage> all() {
         return Map.of(
                 "/health/live", (accept, authorization) -> page(live(state.get())),
                 "/health/ready", (accept, authorization) -> page(ready(state.get())),
@@ -63,7 +63,7 @@ final class HealthPages {
 
     /** Returns the reason why this server is not ready, or null. */
     @Nullable
-    Problem ready(PublishedState latest) {
+    public Problem ready(PublishedState latest) {
         if (isStopping) {
             return new Problem("stopping", "this server was asked to stop");
         }

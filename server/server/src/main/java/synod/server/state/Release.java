@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.state;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +18,7 @@ public record Release(String version, String builtOn) {
     /** Returns the release of the loaded classes. */
     public static Release current() {
         Properties properties = new Properties();
-        try (InputStream in = Release.class.getResourceAsStream("release.properties")) {
+        try (InputStream in = Release.class.getResourceAsStream("/synod/server/release.properties")) {
             if (in != null) {
                 properties.load(in);
             }

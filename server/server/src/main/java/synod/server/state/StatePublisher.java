@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.state;
 
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import synod.service.flow.load.LoadSignal;
 import synod.service.zookeeper.ClientRules;
 
 /** Task of the event loop that publishes the state of the server every second, for the threads that report it. */
-final class StatePublisher implements AutoCloseable {
+public final class StatePublisher implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 1_000;
 
     private final Sockets sockets;
@@ -31,7 +31,7 @@ final class StatePublisher implements AutoCloseable {
     private volatile PublishedState latest = PublishedState.loading(System.nanoTime());
     private @Nullable ScheduledFuture<?> task;
 
-    StatePublisher(Sockets sockets, NodeView node, GatewayReport report, ClientRules rules) {
+    public StatePublisher(Sockets sockets, NodeView node, GatewayReport report, ClientRules rules) {
         this.rules = rules;
         this.sockets = sockets;
         this.node = node;
@@ -43,7 +43,7 @@ final class StatePublisher implements AutoCloseable {
      *
      * @param receiver gets each new state, on the event loop
      */
-    void start(Consumer<PublishedState> receiver) {
+    public void start(Consumer<PublishedState> receiver) {
         Runnable turn = () -> {
             publish();
             receiver.accept(latest);
@@ -79,7 +79,7 @@ final class StatePublisher implements AutoCloseable {
     }
 
     /** Returns the latest state. Any thread may call it. */
-    PublishedState latest() {
+    public PublishedState latest() {
         return latest;
     }
 

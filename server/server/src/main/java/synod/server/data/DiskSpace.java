@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.data;
 
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -11,13 +11,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.server.api.JsonObject;
-import synod.server.data.Volume;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
 import synod.server.process.Background;
 
 /** Space of the disks that hold the data. A background thread measures it, because a sick disk may not answer. */
-final class DiskSpace {
+public final class DiskSpace {
     private static final Logger log = LoggerFactory.getLogger("disk");
 
     private static final long INTERVAL_NANOS = 2_000_000_000L;
@@ -35,14 +34,14 @@ final class DiskSpace {
     private long askedNanos = System.nanoTime() - INTERVAL_NANOS;
 
     /** Takes the first measurement, so that the limits apply to the first write. Not for the event loop. */
-    DiskSpace(DataFolder folder, Background background) {
+    public DiskSpace(DataFolder folder, Background background) {
         this.folder = folder;
         this.background = background;
         this.volumes = Volume.Pair.measure(folder.snapshots(), folder.journal());
     }
 
     /** Starts a measurement if the last one is too old, and then returns true. For one thread. */
-    boolean refresh(long now) {
+    public boolean refresh(long now) {
         if (now - askedNanos < INTERVAL_NANOS) {
             return false;
         }
@@ -55,7 +54,7 @@ final class DiskSpace {
     }
 
     /** Returns the length of the largest file in a folder; 0 if it is unknown. */
-    static long largestFile(Path folder) {
+    public static long largestFile(Path folder) {
         try (Stream<Path> files = Files.list(folder)) {
             return files.mapToLong(file -> file.toFile().length()).max().orElse(0);
         } catch (IOException e) {
@@ -65,16 +64,16 @@ final class DiskSpace {
     }
 
     /** Sets the approximate length of a snapshot of the present state. */
-    void onData(long bytes) {
+    public void onData(long bytes) {
         dataBytes = bytes;
     }
 
-    Volume journal() {
+    public Volume journal() {
         return volumes.journal();
     }
 
     /** Returns the state of the fullest disk. */
-    DiskState next(DiskState before) {
+    public DiskState next(DiskState before) {
         Volume.Pair now = volumes;
         DiskState ofData = before.next(now.snapshots(), dataBytes);
         DiskState ofJournal = before.next(now.journal(), dataBytes);
@@ -82,13 +81,13 @@ final class DiskSpace {
     }
 
     /** Returns true if new snapshots would free space that is needed. */
-    boolean hasOutdatedFiles() {
+    public boolean hasOutdatedFiles() {
         Volume.Pair now = volumes;
         return now.snapshots().hasOutdatedFiles(dataBytes) || now.journal().hasOutdatedFiles(dataBytes);
     }
 
     /** Returns the free space that other files at a path must leave for the journal and the snapshots. It reads the disk. */
-    long reserveAt(Path path) throws IOException {
+    public long reserveAt(Path path) throws IOException {
         Volume.Pair now = Volume.Pair.measure(folder.snapshots(), folder.journal());
         FileStore store = Volume.storeOf(path);
         if (store.equals(Volume.storeOf(folder.snapshots()))) {
@@ -121,7 +120,7 @@ final class DiskSpace {
     }
 
     /** Writes the metrics. */
-    void write(MetricsText text) {
+    public void write(MetricsText text) {
         text.begin(MetricNames.of("synod_disk_free_bytes"));
         forEach((name, volume) -> text.sample("", volume.free(), "folder", name));
         text.begin(MetricNames.of("synod_disk_size_bytes"));
@@ -131,7 +130,7 @@ final class DiskSpace {
     }
 
     /** Returns the fields for {@code /api/v1/now}. */
-    JsonObject json() {
+    public JsonObject json() {
         List<JsonObject> disks = new ArrayList<>();
         forEach((name, volume) -> disks.add(JsonObject.of("folder", name)
                 .with("freeBytes", volume.free())

@@ -1,4 +1,4 @@
-package synod.feature.doctor;
+package synod.server.state;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.data;
 
 /** Thrown if the server must not use a data folder. */
 public final class DataFolderException extends RuntimeException {

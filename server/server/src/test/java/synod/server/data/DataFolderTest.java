@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

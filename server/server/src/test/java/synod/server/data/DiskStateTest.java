@@ -1,9 +1,8 @@
-package synod.server;
+package synod.server.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import synod.server.data.Volume;
 
 final class DiskStateTest {
     private static final long MEBIBYTE = 1L << 20;

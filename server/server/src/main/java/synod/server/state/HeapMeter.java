@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.state;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.state;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
@@ -14,7 +14,7 @@ import synod.server.metrics.MetricsText;
  * @param hasNewFile true if this server's configuration has edited server lines that are not in force
  * @param isRemoved true if this server is no member
  */
-record MemberFigures(long version, long changeNanos, boolean hasNewFile, boolean isRemoved) {
+public record MemberFigures(long version, long changeNanos, boolean hasNewFile, boolean isRemoved) {
     /** The figures of a server that loads its data, or cannot change its members. */
     static final MemberFigures NONE = new MemberFigures(0, 0, false, false);
 
@@ -29,7 +29,7 @@ record MemberFigures(long version, long changeNanos, boolean hasNewFile, boolean
     }
 
     /** Writes the metrics. */
-    void write(MetricsText text) {
+    public void write(MetricsText text) {
         text.begin(MetricNames.of("synod_configuration_version"));
         text.sample("", version);
         text.begin(MetricNames.of("synod_membership_change_age_seconds"));
