@@ -3,8 +3,8 @@ package synod.cli;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import synod.cli.client.VerbContext;
 import synod.cli.shell.ClientCommands;
-import synod.cli.shell.VerbContext;
 
 /**
  * An entry of {@link Verbs}. It creates its command only on demand, because Picocli needs some milliseconds for each one.

@@ -4,7 +4,7 @@
  *
  * <p>Rules: an error of the user gives one sentence and exit code 2, never a stack trace.
  *
- * <p>The package {@code synod.cli.shell} contains the commands of a ZooKeeper client.
+ * <p>{@link synod.cli.Verbs} lists all commands. Those of a feature are in a package below this one.
  *
  * <p>Durable: nothing. Deliberately absent: code that other programs could use.
  */

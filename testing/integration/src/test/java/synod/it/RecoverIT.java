@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import synod.cli.transfer.RecoverVerb;
+import synod.cli.backup.RecoverVerb;
 import synod.it.cluster.Clients;
 import synod.server.SeedCommand;
 import synod.testkit.Cluster;

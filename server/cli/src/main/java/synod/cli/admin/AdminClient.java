@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.cli.shell.JsonText;
+import synod.cli.output.JsonText;
 import synod.feature.backup.BackupName;
 import synod.feature.backup.BackupWriter;
 import synod.kernel.Bytes;
@@ -24,7 +24,7 @@ import synod.server.files.TransferException;
 import synod.server.security.Tls;
 
 /** Client for the HTTP commands of one server. */
-final class AdminClient {
+public final class AdminClient {
     static final String DEFAULT_ADDRESS = "127.0.0.1:8080";
 
     static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -62,24 +62,24 @@ final class AdminClient {
      *
      * @throws AdminException if the server does not answer, or refuses the command
      */
-    JsonPart run(String command) throws InterruptedException {
+    public JsonPart run(String command) throws InterruptedException {
         return run(command, Map.of());
     }
 
     /** Runs a command with arguments, see {@link #run(String)}. */
-    JsonPart run(String command, Map<String, String> arguments) throws InterruptedException {
+    public JsonPart run(String command, Map<String, String> arguments) throws InterruptedException {
         return run(command, arguments, TIMEOUT);
     }
 
     /** Runs a command that may take longer, see {@link #run(String)}. */
-    JsonPart run(String command, Map<String, String> arguments, Duration timeout) throws InterruptedException {
+    public JsonPart run(String command, Map<String, String> arguments, Duration timeout) throws InterruptedException {
         HttpResponse<String> response = get(uri(command + query(arguments)), timeout);
         body = response.body();
         return new JsonPart(fields(response, command));
     }
 
     /** Returns the fields of a route below {@code /api/v1}. Several threads may call it. Fails as {@link #run(String)} does. */
-    JsonPart api(String route, Map<String, String> arguments) throws InterruptedException {
+    public JsonPart api(String route, Map<String, String> arguments) throws InterruptedException {
         return new JsonPart(fields(get(uri("").resolve("/api/v1/" + route + query(arguments)), TIMEOUT), route));
     }
 
@@ -93,12 +93,12 @@ final class AdminClient {
     }
 
     /** Returns the fields of a JSON page outside the commands. Fails as {@link #run(String)} does. */
-    Map<String, @Nullable Object> page(String path) throws InterruptedException {
+    public Map<String, @Nullable Object> page(String path) throws InterruptedException {
         return fields(get(uri("").resolve(path), PAGE_TIMEOUT), path);
     }
 
     /** Returns the page {@code /metrics}. Fails as {@link #run(String)} does. */
-    String metrics() throws InterruptedException {
+    public String metrics() throws InterruptedException {
         HttpResponse<String> response = get(uri("").resolve("/metrics"), TIMEOUT);
         if (response.statusCode() != 200) {
             String reason = response.statusCode() == 401 ? reason(401) : "status " + response.statusCode();
@@ -143,7 +143,7 @@ final class AdminClient {
      * @param target the file, or a folder for a new file
      * @return the file
      */
-    Path download(Path target) throws InterruptedException, TransferException {
+    public Path download(Path target) throws InterruptedException, TransferException {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri("snapshot")).timeout(SNAPSHOT_TIMEOUT);
         if (authorization != null) {
             request.header("Authorization", authorization);
@@ -199,7 +199,7 @@ final class AdminClient {
     }
 
     /** Runs a command and returns its answer as it was sent. */
-    String json(String command) throws InterruptedException {
+    public String json(String command) throws InterruptedException {
         run(command);
         return body.strip();
     }

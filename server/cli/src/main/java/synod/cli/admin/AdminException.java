@@ -1,10 +1,10 @@
 package synod.cli.admin;
 
 /** An error of a command that uses the HTTP port. The message is for the user. */
-final class AdminException extends RuntimeException {
-    static final int FAILED = 1;
-    static final int USAGE = 2;
-    static final int NOT_CONNECTED = 3;
+public final class AdminException extends RuntimeException {
+    public static final int FAILED = 1;
+    public static final int USAGE = 2;
+    public static final int NOT_CONNECTED = 3;
 
     private static final long serialVersionUID = 1L;
 
@@ -15,12 +15,12 @@ final class AdminException extends RuntimeException {
         initCause(cause);
     }
 
-    AdminException(int exitCode, String message) {
+    public AdminException(int exitCode, String message) {
         super(message);
         this.exitCode = exitCode;
     }
 
-    int exitCode() {
+    public int exitCode() {
         return exitCode;
     }
 }

@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import synod.cli.shell.TlsOptions;
-import synod.cli.shell.UsageException;
+import synod.cli.client.TlsOptions;
+import synod.cli.client.UsageException;
 import synod.client.text.TypedText;
 
 /** Options for the HTTP ports of any number of servers: the login and TLS. */
-final class AdminLogin {
+public final class AdminLogin {
     @Option(names = "--auth-file", paramLabel = "FILE", description = "File with your login, from synod token create.")
     private @Nullable Path authFile;
 
@@ -30,7 +30,7 @@ final class AdminLogin {
     }
 
     /** Returns a client for the HTTP port with this address. The TLS options imply {@code https://}. */
-    AdminClient client(String address) {
+    public AdminClient client(String address) {
         if (tls.isUsed() && address.contains("://") && !address.startsWith("https://")) {
             throw new AdminException(AdminException.USAGE, "the TLS options contradict the address " + address);
         }

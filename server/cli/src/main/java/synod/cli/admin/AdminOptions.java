@@ -4,7 +4,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options that name the HTTP port of a server and the login for it. */
-final class AdminOptions {
+public final class AdminOptions {
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
@@ -16,12 +16,12 @@ final class AdminOptions {
     private AdminLogin login = new AdminLogin();
 
     /** Returns these options as the end of a command line. */
-    String text() {
+    public String text() {
         return (address.equals(AdminClient.DEFAULT_ADDRESS) ? "" : " --admin " + address) + login.text();
     }
 
     /** Returns a client for the server. */
-    AdminClient client() {
+    public AdminClient client() {
         return login.client(address);
     }
 }

@@ -1,4 +1,4 @@
-/** Commands that use the HTTP port of a server. */
+/** The client of the HTTP port, and the commands for its logins. */
 @NullMarked
 package synod.cli.admin;
 

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.cli.shell.UsageException;
+import synod.cli.client.UsageException;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockServiceException;
 import synod.client.tls.TlsConfigurationException;

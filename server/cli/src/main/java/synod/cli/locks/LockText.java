@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import synod.cli.shell.Table;
+import synod.cli.output.Table;
 import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
 import synod.kernel.Json;

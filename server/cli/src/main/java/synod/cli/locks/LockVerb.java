@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.cli.shell.UsageException;
+import synod.cli.client.UsageException;
 import synod.client.lock.HeldLock;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;

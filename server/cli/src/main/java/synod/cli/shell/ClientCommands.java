@@ -10,6 +10,10 @@ import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
+import synod.cli.client.ConnectionOptions;
+import synod.cli.client.FailureHandler;
+import synod.cli.client.SingleCommand;
+import synod.cli.client.VerbContext;
 
 /** Creates the command lines of the verbs that work in a session: as single commands, and in a shell. */
 public final class ClientCommands implements AutoCloseable {

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
+import synod.cli.client.ShellPaths;
 
 /** Completes words on a line of the shell: verbs, options and paths. */
 final class Completion {

@@ -3,6 +3,8 @@ package synod.cli.shell;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
+import synod.cli.client.InputLimit;
+import synod.cli.output.Printer;
 import synod.client.text.TypedText;
 
 /** Lines from a pipe or a file, without a prompt and a history. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import synod.cli.client.ShellPaths;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.NotConnectedException;

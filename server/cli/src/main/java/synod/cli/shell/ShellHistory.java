@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import org.jline.reader.impl.history.DefaultHistory;
+import synod.cli.client.Tokenizer;
+import synod.cli.client.UsageException;
 
 /** History of the shell, without credentials. */
 final class ShellHistory extends DefaultHistory {

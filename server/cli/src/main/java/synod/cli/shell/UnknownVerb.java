@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import synod.cli.output.HumanText;
 import synod.server.config.EditDistance;
 
 /** Error messages for unknown commands. They suggest the right command for a name of ZooKeeper's shell, or for a misspelling. */

@@ -1,14 +1,7 @@
 /**
- * Commands that read and write znodes. Each works on its own, as in {@code synod get}, and inside {@code synod shell}.
+ * The shell, which runs commands in one session. It gets its commands from {@code synod.cli.Verbs}.
  *
- * <p>A command is a class that parses its words, sends requests with a {@link synod.client.Client}, and prints through its
- * {@link synod.cli.shell.VerbContext}. It does not need to know if it runs in a shell. {@code FailureHandler} handles all
- * exceptions, and reads more data from the server if the error message needs it.
- *
- * <p>Rules: standard output and exit codes are for scripts, and {@code docs/reference/commands.md} describes them. Messages for people go
- * to standard error.
- *
- * <p>Durable: the history of the shell. Deliberately absent: the protocol, which {@link synod.client} implements.
+ * <p>Durable: the history of the shell.
  */
 @NullMarked
 package synod.cli.shell;

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import synod.cli.Verbs;
+import synod.cli.output.Printer;
 
 final class CompletionTest {
     private final Completion completion = new Completion(

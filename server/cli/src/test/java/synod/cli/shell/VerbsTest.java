@@ -20,6 +20,9 @@ import picocli.CommandLine;
 import synod.cli.Main;
 import synod.cli.Verb;
 import synod.cli.Verbs;
+import synod.cli.client.ConnectionOptions;
+import synod.cli.client.SingleCommand;
+import synod.cli.client.VerbContext;
 
 /** Commands without a server. */
 final class VerbsTest {

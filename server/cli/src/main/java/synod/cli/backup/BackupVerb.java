@@ -1,0 +1,129 @@
+package synod.cli.backup;
+
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import synod.cli.admin.AdminClient;
+import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminOptions;
+import synod.feature.backup.BackupFolder;
+import synod.feature.backup.BackupName;
+import synod.feature.migration.SavedState;
+import synod.server.files.TransferException;
+
+/** Implements {@code synod backup}, which saves and checks backups. */
+@Command(
+        name = "backup",
+        description = "Saves, checks and lists backups of an ensemble.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "A backup is one file with all znodes, access lists and sessions. To restore it,",
+            "start a new ensemble with synod seed, or bring back a part with synod restore.",
+            "Servers also take backups on a schedule, see synod.backup.dir in",
+            "docs/operate/backup.md.",
+            "",
+            "Exit codes: 0 success, 1 the backup failed or is damaged, 2 invalid command",
+            "            line, 3 no answer from the server.",
+            "",
+            "Examples:",
+            "  synod token create backup --data-dir /var/lib/synod > auth",
+            "  synod backup save /backups --auth-file auth",
+            "  synod backup save today.backup --admin db1:8080 --auth-file auth",
+            "  synod backup verify /backups/*.backup",
+            "  synod backup list /backups"
+        })
+public final class BackupVerb {
+    // Picocli sets it before a subcommand is called.
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    private interface Action {
+        void run(PrintWriter out) throws TransferException, InterruptedException;
+    }
+
+    private int run(Action action) throws InterruptedException {
+        try {
+            action.run(spec.commandLine().getOut());
+            return 0;
+        } catch (TransferException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return AdminException.FAILED;
+        } catch (AdminException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return e.exitCode();
+        }
+    }
+
+    @Command(
+            name = "save",
+            mixinStandardHelpOptions = true,
+            description = "Saves a backup, and checks it.",
+            footer = {"", "Clients are not affected. The file appears only when it is complete."})
+    int save(
+            @Parameters(paramLabel = "FILE", description = "New file, or a folder, which then gets a new file.")
+                    Path target,
+            @Mixin AdminOptions server)
+            throws InterruptedException {
+        return run(out -> {
+            AdminClient client = server.client();
+            Path file = client.download(target);
+            out.println(file + " contains " + summary(file));
+        });
+    }
+
+    private static String summary(Path file) throws TransferException {
+        SavedState saved = SavedState.read(file, null);
+        BackupName name = BackupName.parse(file.getFileName().toString());
+        return saved.state().tree().nodeCount() + " znodes and "
+                + saved.state().sessions().size() + " sessions at zxid 0x"
+                + Long.toHexString(saved.state().zxid())
+                + (name == null
+                        ? ""
+                        : ", of ensemble " + Long.toHexString(name.ensemble()) + " at "
+                                + Instant.ofEpochMilli(name.timeMillis()));
+    }
+
+    @Command(
+            name = "verify",
+            mixinStandardHelpOptions = true,
+            description = "Reads backups completely and checks them.")
+    int verify(@Parameters(paramLabel = "FILE", arity = "1..*", description = "The backups.") List<Path> files)
+            throws InterruptedException {
+        int code = 0;
+        for (Path file : files) {
+            code = Math.max(code, run(out -> out.println(file + ": good, " + summary(file))));
+        }
+        return code;
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "Lists the backups in a folder, newest first.")
+    int list(@Parameters(paramLabel = "DIR", description = "The folder.") Path folder) throws InterruptedException {
+        return run(out -> {
+            if (!Files.isDirectory(folder)) {
+                throw new AdminException(AdminException.USAGE, "there is no folder " + folder);
+            }
+            out.println("TIME                  ENSEMBLE          ZXID                BYTES  FILE");
+            for (BackupFolder.Entry entry : BackupFolder.list(folder)) {
+                out.printf(
+                        "%s  %016x  0x%-12x %10d  %s%n",
+                        Instant.ofEpochMilli(entry.name().timeMillis()),
+                        entry.name().ensemble(),
+                        entry.name().zxid(),
+                        entry.bytes(),
+                        entry.path().getFileName());
+            }
+        });
+    }
+}

@@ -1,0 +1,77 @@
+package synod.cli.backup;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import synod.replica.EnsembleSeed;
+import synod.server.SeedCommand;
+import synod.server.files.FolderOwner;
+
+/** Implements {@code synod seed}, which writes a snapshot into the data folder of a new server. */
+@Command(
+        name = "seed",
+        description = "Writes a snapshot into the empty data folder of a new server.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "To get a snapshot, send a request to /commands/snapshot of a server, with a",
+            "token from synod token. The command checks the whole file. Seed every voter",
+            "of the new ensemble with the same snapshot before you start any of them.",
+            "Voters without it, or with another one, cannot join. Observers need no seed,",
+            "and a new server of an existing ensemble gets its data from the others.",
+            "",
+            "Exit codes: 0 success, 1 the file is damaged or the folder is not empty,",
+            "            2 invalid command line.",
+            "",
+            "Examples:",
+            "  curl -fH 'Authorization: Bearer TOKEN' -o backup \\",
+            "      http://a:8080/commands/snapshot",
+            "  synod seed --from backup --data-dir /var/lib/synod",
+            "  synod seed --from backup --data-dir /data/synod --data-log-dir /log/synod"
+        })
+public final class SeedVerb implements Callable<Integer> {
+    // Picocli sets these before call().
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Option(names = "--from", required = true, paramLabel = "FILE", description = "File with the snapshot.")
+    @SuppressWarnings("NullAway.Init")
+    private Path from;
+
+    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "dataDir of the new server.")
+    @SuppressWarnings("NullAway.Init")
+    private Path dataDirectory;
+
+    @Option(names = "--data-log-dir", paramLabel = "DIR", description = "dataLogDir of the new server, if it has one.")
+    private @Nullable Path journalDirectory;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        Path journal = journalDirectory == null ? dataDirectory : journalDirectory;
+        try {
+            EnsembleSeed seed = SeedCommand.seed(from, dataDirectory, journal);
+            out.printf(
+                    "%s now contains %d znodes and %d sessions at zxid 0x%x (seed %016x)%n",
+                    dataDirectory, seed.znodes(), seed.sessions(), seed.zxid(), seed.identity());
+            out.println("Seed every other voter with the same file before you start any.");
+            FolderOwner.restore(dataDirectory.resolve("synod"));
+            FolderOwner.restore(journal.resolve("synod"));
+            return ExitCode.OK;
+        } catch (IOException e) {
+            spec.commandLine().getErr().println("synod: give the new files to the user of the server with chown: " + e);
+            return ExitCode.SOFTWARE;
+        } catch (SeedCommand.SeedException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return ExitCode.SOFTWARE;
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package synod.cli.backup;
+
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import synod.cli.output.JsonText;
+import synod.feature.backup.TreeDifference;
+import synod.feature.migration.SavedState;
+import synod.feature.migration.SavedZnodes;
+import synod.kernel.Bytes;
+import synod.kernel.Json;
+import synod.server.files.TransferException;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.tree.StoredZnode;
+import synod.tree.Paths;
+
+/** Implements {@code synod snapshot}, which works on the files of stopped servers. */
+@Command(
+        name = "snapshot",
+        description = "Imports and exports data of Apache ZooKeeper, and shows what files contain.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "FILE is a backup, a snapshot of Apache ZooKeeper (also .gz and .snappy), or the",
+            "dataDir of a stopped ZooKeeper server. Files are only read, never changed.",
+            "",
+            "Exit codes: 0 success, 1 a file cannot be used, or diff found a difference,",
+            "            2 invalid command line.",
+            "",
+            "Examples:",
+            "  synod snapshot import --from /var/lib/zookeeper -o zk.backup",
+            "  synod seed --from zk.backup --data-dir /var/lib/synod",
+            "  synod snapshot export --from zk.backup -o /var/lib/zookeeper-new",
+            "  synod snapshot dump zk.backup --path /app",
+            "  synod snapshot diff monday.backup tuesday.backup"
+        })
+public final class SnapshotVerb {
+    private static final int FAILED = 1;
+
+    // Picocli sets it before a subcommand is called.
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    private interface Action {
+        int run(PrintWriter out) throws TransferException;
+    }
+
+    private int run(Action action) {
+        try {
+            return action.run(spec.commandLine().getOut());
+        } catch (TransferException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return FAILED;
+        }
+    }
+
+    @Command(
+            name = "import",
+            mixinStandardHelpOptions = true,
+            description = "Makes a backup from the data of a stopped ZooKeeper server.",
+            footer = {
+                "",
+                "The backup has all data, access lists, versions and sessions. Clients continue",
+                "their sessions if they come back within their timeout. Then run synod seed on",
+                "every voter of the new ensemble."
+            })
+    int importData(
+            @Option(names = "--from", required = true, paramLabel = "DIR", description = "dataDir of the server.")
+                    Path from,
+            @Option(names = "--log-dir", paramLabel = "DIR", description = "dataLogDir of the server, if it has one.")
+                    @Nullable
+                    Path logDirectory,
+            @Option(names = "-o", required = true, paramLabel = "FILE", description = "Name of the backup.")
+                    Path target) {
+        return run(out -> {
+            SavedState saved = SavedState.read(from, logDirectory);
+            if (logDirectory == null && Files.isDirectory(from) && !SavedState.hasLog(from)) {
+                throw new TransferException(from + " has no transaction log, so all changes after its last snapshot"
+                        + " would be lost. Name the dataLogDir of the server with --log-dir. If no server has run on this"
+                        + " folder, add --log-dir " + from);
+            }
+            saved.writeBackup(target);
+            out.println("read " + saved.source());
+            out.println(target + " contains " + summary(saved));
+            return 0;
+        });
+    }
+
+    private static String summary(SavedState saved) {
+        return saved.state().tree().nodeCount() + " znodes and "
+                + saved.state().sessions().size() + " sessions at zxid 0x"
+                + Long.toHexString(saved.state().zxid());
+    }
+
+    @Command(
+            name = "export",
+            mixinStandardHelpOptions = true,
+            description = "Makes a dataDir from which Apache ZooKeeper 3.9 starts.",
+            footer = {"", "For an ensemble, run it for each server, with its own --myid and the same FILE."})
+    int exportData(
+            @Option(names = "--from", required = true, paramLabel = "FILE", description = "Backup of the ensemble.")
+                    Path from,
+            @Option(names = "-o", required = true, paramLabel = "DIR", description = "The dataDir to make.")
+                    Path target,
+            @Option(names = "--myid", paramLabel = "N", description = "Number of the server in its ensemble.") @Nullable
+                    Integer myid) {
+        if (myid != null && myid < 0) {
+            throw new ParameterException(spec.commandLine(), "--myid must not be negative");
+        }
+        return run(out -> {
+            SavedState saved = SavedState.read(from, null);
+            saved.writeZooKeeper(target, myid);
+            out.println(target + " contains " + summary(saved));
+            return 0;
+        });
+    }
+
+    @Command(
+            name = "stat",
+            mixinStandardHelpOptions = true,
+            description = "Prints the number of znodes and sessions, and the largest znodes.")
+    int stat(@Parameters(paramLabel = "FILE", description = "File or dataDir.") Path file) {
+        return run(out -> {
+            SavedState saved = SavedState.read(file, null);
+            LargestZnodes largest = new LargestZnodes(saved.state().tree());
+            out.println(saved.source());
+            out.println(summary(saved));
+            out.println(saved.state().tree().ephemeralCount() + " ephemeral znodes, "
+                    + saved.state().tree().approximateDataSize() + " bytes of paths and data");
+            largest.print(out);
+            return 0;
+        });
+    }
+
+    @Command(
+            name = "verify",
+            mixinStandardHelpOptions = true,
+            description = "Reads files completely and checks all checksums.")
+    int verify(@Parameters(paramLabel = "FILE", arity = "1..*", description = "Files or dataDirs.") List<Path> files) {
+        int code = 0;
+        for (Path file : files) {
+            code = Math.max(code, run(out -> {
+                out.println(file + ": good, " + summary(SavedState.read(file, null)));
+                return 0;
+            }));
+        }
+        return code;
+    }
+
+    @Command(name = "dump", mixinStandardHelpOptions = true, description = "Prints the znodes, one per line.")
+    int dump(
+            @Parameters(paramLabel = "FILE", description = "File or dataDir.") Path file,
+            @Option(names = "--path", defaultValue = "/", paramLabel = "PATH", description = "Only this subtree.")
+                    String path,
+            @Option(names = "--json", description = "Prints one JSON object per line.") boolean isJson) {
+        Bytes below = subtree(spec, path);
+        return run(out -> {
+            SavedZnodes.visit(file, node -> {
+                Bytes visited = node.path();
+                if (TreeDifference.isBelow(visited, below)) {
+                    out.println(isJson ? json(visited, node) : name(visited) + "\t" + data(node));
+                }
+            });
+            return 0;
+        });
+    }
+
+    /** Checks the value of {@code --path}. An invalid path would match nothing, and look like a result. */
+    static Bytes subtree(CommandSpec command, String path) {
+        Bytes bytes = Paths.of(path);
+        if (!Paths.isValid(bytes)) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "--path must start with a slash and must not end with one, for example /app");
+        }
+        return bytes;
+    }
+
+    private static String name(Bytes path) {
+        return path.length() == 0 ? "/" : text(path);
+    }
+
+    private static String text(Bytes bytes) {
+        return new String(bytes.toArray(), StandardCharsets.UTF_8);
+    }
+
+    private static String data(StoredZnode node) {
+        Bytes data = node.data();
+        return data == null ? "null" : JsonText.inline(data.toArray());
+    }
+
+    private static String json(Bytes path, StoredZnode node) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        object.put("path", name(path));
+        Bytes data = node.data();
+        JsonText.putData(object, data == null ? null : data.toArray());
+        object.put("czxid", "0x" + Long.toHexString(node.czxid()));
+        object.put("mzxid", "0x" + Long.toHexString(node.mzxid()));
+        object.put("ctime", node.ctime());
+        object.put("mtime", node.mtime());
+        object.put("version", node.version());
+        object.put("aversion", node.aversion());
+        object.put(
+                "acl",
+                node.acl().stream()
+                        .map(entry -> entry.perms() + ":"
+                                + text(entry.scheme() == null ? Bytes.EMPTY : entry.scheme()) + ":"
+                                + text(entry.id() == null ? Bytes.EMPTY : entry.id()))
+                        .toList());
+        return Json.compact(object);
+    }
+
+    @Command(
+            name = "diff",
+            mixinStandardHelpOptions = true,
+            description = "Compares the znodes of two files.",
+            footer = {"", "Exit codes: 0 equal, 1 different or unreadable, 2 invalid command line."})
+    int diff(
+            @Parameters(index = "0", paramLabel = "BEFORE", description = "File or dataDir.") Path before,
+            @Parameters(index = "1", paramLabel = "AFTER", description = "File or dataDir.") Path after,
+            @Option(names = "--path", defaultValue = "/", paramLabel = "PATH", description = "Only this subtree.")
+                    String path) {
+        Bytes below = subtree(spec, path);
+        return run(out -> {
+            SavedState one = SavedState.read(before, null);
+            SavedState other = SavedState.read(after, null);
+            return printDifferences(one.state(), other.state(), below, out) == 0 ? 0 : FAILED;
+        });
+    }
+
+    /** Prints one line for each znode that differs, and returns their number. */
+    static int printDifferences(ZooKeeperState before, ZooKeeperState after, Bytes below, PrintWriter out) {
+        int[] count = new int[1];
+        TreeDifference.between(before, after, below, found -> {
+            count[0]++;
+            String fields = found.fields().isEmpty() ? "" : "  " + String.join(", ", found.fields());
+            out.printf("%-8s %s%s%n", found.change().name().toLowerCase(Locale.ROOT), name(found.path()), fields);
+        });
+        return count[0];
+    }
+}

@@ -1,0 +1,130 @@
+package synod.cli.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+import synod.cli.output.Printer;
+import synod.client.Client;
+import synod.client.Event;
+import synod.client.NotConnectedException;
+import synod.client.Servers;
+import synod.client.Transport;
+
+/** Context of a single command: a session that ends with the command. */
+public final class SingleCommand implements VerbContext, AutoCloseable {
+    private final ConnectionOptions options;
+    private final InputStream in;
+    private final Printer out;
+    private final Printer err;
+    private final boolean isTerminal;
+    private final BlockingQueue<Notice> notices = new LinkedBlockingQueue<>();
+    private @Nullable Client client;
+
+    /** Event, or the reason why no more events can arrive. */
+    private record Notice(@Nullable Event event, String end) {}
+
+    public SingleCommand(
+            ConnectionOptions options, InputStream in, OutputStream out, OutputStream err, boolean isTerminal) {
+        this.options = options;
+        this.in = in;
+        this.out = new Printer(out);
+        this.err = new Printer(err);
+        this.isTerminal = isTerminal;
+    }
+
+    @Override
+    public Client client() throws InterruptedException {
+        Client known = client;
+        if (known == null) {
+            try {
+                known = options.connect(new Listener());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            client = known;
+            // After Ctrl-C the session ends too, and the server deletes its ephemeral znodes.
+            Runtime.getRuntime().addShutdownHook(new Thread(known::close, "synod-close"));
+        }
+        return known;
+    }
+
+    @Override
+    public Servers servers() {
+        return options.servers();
+    }
+
+    @Override
+    public Transport transport() {
+        return options.transport();
+    }
+
+    @Override
+    public int replyTimeoutMillis() {
+        return options.replyTimeoutMillis();
+    }
+
+    @Override
+    public Printer out() {
+        return out;
+    }
+
+    @Override
+    public Printer err() {
+        return err;
+    }
+
+    @Override
+    public boolean isTerminal() {
+        return isTerminal;
+    }
+
+    @Override
+    public boolean isShell() {
+        return false;
+    }
+
+    @Override
+    public byte[] standardInput() throws IOException {
+        return InputLimit.ofRequest().read("the standard input", in);
+    }
+
+    @Override
+    public Event awaitEvent() throws InterruptedException {
+        Notice next = notices.take();
+        Event event = next.event();
+        if (event == null) {
+            throw new NotConnectedException(next.end());
+        }
+        return event;
+    }
+
+    @Override
+    public void close() {
+        out.flush();
+        err.flush();
+        if (client != null) {
+            client.close();
+        }
+    }
+
+    private final class Listener implements Client.Listener {
+        @Override
+        public void onEvent(Event event) {
+            notices.add(new Notice(event, ""));
+        }
+
+        @Override
+        public void onState(Client.State state, String detail) {
+            if (state == Client.State.EXPIRED) {
+                notices.add(new Notice(null, detail));
+            } else if (state == Client.State.CONNECTING) {
+                err.line("synod: " + detail + "; reconnecting");
+                err.flush();
+            }
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package synod.cli.flow;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import synod.cli.admin.AdminClient;
+import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminOptions;
+
+/** Implements {@code synod ladder}, which shows the overload step of a server, or keeps it within a range. */
+@Command(
+        name = "ladder",
+        description = "Shows or forces the overload step of one server.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "Each step includes the earlier ones: 0 normal, 1 session timers run slower,",
+            "2 bulk reads are slower, 3 bulk reads wait, 4 new sessions wait, 5 writes wait.",
+            "To force a step, you need the role operator, see synod token --help.",
+            "",
+            "Exit codes: 0 success, 1 the server refused, 2 invalid command line,",
+            "3 no answer from the server.",
+            "",
+            "Examples:",
+            "  synod ladder",
+            "  synod ladder --at-least 3 --seconds 60 --auth-file admin.auth",
+            "  synod ladder --at-least 0 --auth-file admin.auth     ends a forced step"
+        })
+public final class LadderVerb implements Callable<Integer> {
+    // Picocli sets it before call() is called.
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Mixin
+    private AdminOptions server = new AdminOptions();
+
+    @Option(names = "--json", description = "Prints the answer of the server as JSON.")
+    private boolean isJson;
+
+    @Option(names = "--at-least", paramLabel = "STEP", description = "The lowest step.")
+    private @Nullable Integer lowest;
+
+    @Option(names = "--at-most", paramLabel = "STEP", description = "The highest step.")
+    private @Nullable Integer highest;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "600",
+            description = "Time after which the load decides again (${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (lowest == null
+                && highest == null
+                && spec.commandLine().getParseResult().hasMatchedOption("--seconds")) {
+            throw new ParameterException(spec.commandLine(), "--seconds needs --at-least or --at-most");
+        }
+        try {
+            AdminClient client = server.client();
+            Map<String, String> range = new LinkedHashMap<>();
+            if (lowest != null) {
+                range.put("at_least", lowest.toString());
+            }
+            if (highest != null) {
+                range.put("at_most", highest.toString());
+            }
+            if (!range.isEmpty()) {
+                range.put("seconds", Integer.toString(seconds));
+                client.run("flow_steps", range);
+            }
+            List<String> lines = isJson ? List.of(client.json("flow")) : FlowReport.step(client.run("flow"));
+            lines.forEach(spec.commandLine().getOut()::println);
+            boolean isForced = highest != null || (lowest != null && lowest > 0);
+            if (isForced && !isJson) {
+                spec.commandLine().getOut().println("The load alone decides again in " + seconds + " s.");
+            }
+            return 0;
+        } catch (AdminException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return e.exitCode();
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package synod.cli.members;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import synod.cli.admin.AdminException;
+import synod.kernel.JsonPart;
+
+/**
+ * The members of an ensemble, as one server reports them.
+ *
+ * @param leader the number of the leader, or null
+ * @param version changes with the members
+ * @param awaited the event that an open change waits for; null without such a change
+ * @param changeSeconds the age of that change
+ * @param request {@code open} while the server carries out a change, then its outcome; null before the first one
+ */
+record MemberStatus(
+        @Nullable Long leader,
+        @Nullable Long version,
+        @Nullable String awaited,
+        @Nullable Long changeSeconds,
+        @Nullable String request,
+        List<Server> servers) {
+    /**
+     * A server.
+     *
+     * @param role {@code voter}, {@code observer}, {@code learner} for a server that comes or leaves, or {@code none}
+     * @param line its server line without the number; null if it has none
+     * @param behind the number of slots that it lacks; null if it is unknown
+     * @param release the version of its software; null if it is unknown
+     * @param silentSeconds the time since its last report; null without one
+     * @param isVoting false for a voter that recovers
+     * @param hasNewFile true if its configuration file was edited and lists other servers
+     * @param file the server lines in its configuration file
+     */
+    record Server(
+            long id,
+            String role,
+            @Nullable String line,
+            boolean isConnected,
+            boolean isLeader,
+            @Nullable Long behind,
+            @Nullable String release,
+            @Nullable Long silentSeconds,
+            boolean isVoting,
+            boolean hasNewFile,
+            List<String> file) {
+        boolean isVoter() {
+            return role.equals("voter");
+        }
+
+        /** Returns a few words for the list. */
+        String state() {
+            if (!isConnected) {
+                return silentSeconds == null ? "not connected" : "silent for " + silentSeconds + " s";
+            }
+            if (role.equals("none")) {
+                return "waits to be added";
+            }
+            if (isLeader) {
+                return "leads";
+            }
+            if (isVoter()) {
+                return isVoting ? "follows" : "recovering";
+            }
+            return "learns";
+        }
+
+        /** Returns true if this server counts for a quorum, now or after its promotion. */
+        boolean isAvailable() {
+            return isConnected && (isVoting || !isVoter());
+        }
+    }
+
+    static MemberStatus of(JsonPart answer) {
+        List<Server> servers =
+                answer.at("servers").list().stream().map(MemberStatus::server).toList();
+        return new MemberStatus(
+                answer.numberOrNull("leader"),
+                answer.numberOrNull("version"),
+                answer.textOrNull("change_waits_for"),
+                answer.numberOrNull("change_seconds"),
+                answer.textOrNull("request"),
+                servers);
+    }
+
+    private static Server server(JsonPart fields) {
+        Long id = fields.numberOrNull("id");
+        String role = fields.textOrNull("role");
+        if (id == null || role == null) {
+            throw new AdminException(AdminException.FAILED, "the answer of the server is incomplete");
+        }
+        return new Server(
+                id,
+                role,
+                fields.textOrNull("line"),
+                fields.flag("is_connected"),
+                fields.flag("is_leader"),
+                fields.numberOrNull("behind"),
+                fields.textOrNull("release"),
+                fields.numberOrNull("silent_seconds"),
+                fields.flag("is_voting"),
+                fields.flag("has_new_file"),
+                fields.at("file").texts());
+    }
+
+    /** Returns a sentence about the open change, or null. */
+    @Nullable
+    String change() {
+        if (awaited == null) {
+            return null;
+        }
+        return "A change has been open for " + changeSeconds + " s. It waits for "
+                + switch (awaited) {
+                    case "catch_up" -> "a new voter to catch up.";
+                    case "completion" -> "the new voters to store it: do not stop servers that have left.";
+                    default -> "the decision of the present voters.";
+                };
+    }
+
+    /** Returns a server, or null. */
+    @Nullable
+    Server find(long id) {
+        return servers.stream().filter(server -> server.id == id).findFirst().orElse(null);
+    }
+
+    /** Returns the numbers of the voters. */
+    List<Long> voters() {
+        return servers.stream().filter(Server::isVoter).map(Server::id).toList();
+    }
+
+    /** Returns how many of these voters may still fail; negative if they have no quorum. */
+    int mayFail(List<Long> voters) {
+        long running = voters.stream()
+                .map(this::find)
+                .filter(server -> server == null || server.isAvailable())
+                .count();
+        return (int) running - quorum(voters.size());
+    }
+
+    static int quorum(int voters) {
+        return voters / 2 + 1;
+    }
+
+    /** Returns the effect of other voters on one line, and a warning if no server may fail afterwards. */
+    String preview(List<Long> next) {
+        List<Long> now = voters();
+        int left = mayFail(next);
+        String text = "voters " + numbers(now) + " -> " + numbers(next) + "     quorum " + quorum(now.size()) + " of "
+                + now.size() + " -> " + quorum(next.size()) + " of " + next.size() + "     may fail: "
+                + Math.max(0, mayFail(now)) + " -> " + Math.max(0, left);
+        String silent = next.stream()
+                .map(this::find)
+                .filter(server -> server != null && !server.isAvailable())
+                .map(server -> server.id + " is " + server.state())
+                .collect(Collectors.joining(", "));
+        return silent.isEmpty() || left > 0
+                ? text
+                : text + System.lineSeparator() + "  " + silent
+                        + (left < 0
+                                ? ": there would be NO quorum after this change."
+                                : ": after this change NO further server may fail.");
+    }
+
+    private static String numbers(List<Long> ids) {
+        return ids.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+}

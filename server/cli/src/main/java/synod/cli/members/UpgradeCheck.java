@@ -1,0 +1,139 @@
+package synod.cli.members;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Decides from the metrics of all servers whether they can be restarted one after the other, and in which order. */
+final class UpgradeCheck {
+    /** The leader goes last, so that the leadership moves only once. */
+    private static final List<String> ROLES = List.of("observer", "follower", "leader", "standalone");
+
+    /** A stopping server accepts the same lag. */
+    private static final double MAX_LAG_SECONDS = 2;
+
+    /** The metrics of one server. */
+    private record Scrape(String text) {
+        /** Returns the value of a series, or 0 if it is missing. */
+        double value(String series) {
+            String value = find("^" + Pattern.quote(series) + " (\\S+)$");
+            return value.isEmpty() ? 0 : Double.parseDouble(value);
+        }
+
+        String info(String label) {
+            return find("^synod_info\\{.*\\b" + label + "=\"([^\"]*)\"");
+        }
+
+        /** Returns the label of the one series of a metric that has the value 1. */
+        String state(String metric) {
+            return find("^" + metric + "\\{\\w+=\"(\\w+)\"\\} 1$");
+        }
+
+        String role() {
+            return state("synod_role");
+        }
+
+        private String find(String expression) {
+            Matcher found = Pattern.compile(expression, Pattern.MULTILINE).matcher(text);
+            return found.find() ? found.group(1) : "";
+        }
+    }
+
+    private final List<Scrape> servers = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    /**
+     * @param metrics the page {@code /metrics} of each address
+     * @param members the numbers of all members
+     */
+    UpgradeCheck(Map<String, String> metrics, List<Long> members) {
+        metrics.forEach((address, text) -> {
+            Scrape server = new Scrape(text);
+            if (server.info("member").isEmpty()) {
+                problems.add(address + " has not loaded its data: wait for it");
+            } else {
+                servers.add(server);
+            }
+        });
+        servers.sort(Comparator.comparingInt(server -> ROLES.indexOf(server.role())));
+        servers.forEach(this::checkServer);
+        checkEnsemble(members);
+    }
+
+    private void checkServer(Scrape server) {
+        String id = server.info("member");
+        String disk = server.state("synod_disk_state");
+        if (server.value("synod_ready") == 0) {
+            problems.add("server " + id + " does not serve clients: see its page /health/ready");
+        } else if (server.value("synod_voting") == 0 && !server.role().equals("observer")) {
+            problems.add("server " + id + " does not vote yet: wait until it has recovered");
+        } else if (servers.stream()
+                .anyMatch(other -> other.value("synod_peer_behind_seconds{peer=\"" + id + "\"}") > MAX_LAG_SECONDS)) {
+            problems.add("server " + id + " is behind: wait until it has caught up");
+        }
+        if (disk.equals("reserve") || disk.equals("full")) {
+            problems.add("the disk of server " + id + " is full: free some space");
+        } else if (disk.equals("low")) {
+            notes.add("The disk of server " + id + " has little free space.");
+        }
+        if (server.value("synod_membership_change_age_seconds") > 0) {
+            problems.add("server " + id + " is changing the members: wait, or see synod member list");
+        }
+    }
+
+    private void checkEnsemble(List<Long> members) {
+        if (servers.stream().map(server -> server.info("ensemble")).distinct().count() > 1) {
+            problems.add("the servers belong to different ensembles: correct --admin");
+        }
+        for (long member : members) {
+            if (servers.stream().noneMatch(server -> server.info("member").equals(Long.toString(member)))) {
+                problems.add("server " + member + " was not asked: start it, and name it with --admin");
+            }
+        }
+        if (problems.isEmpty()
+                && servers.stream()
+                                .filter(server -> !server.role().equals("observer"))
+                                .count()
+                        < 3) {
+            notes.add("With fewer than 3 voters, the ensemble stops while a voter restarts.");
+        }
+        long backup = servers.stream()
+                .mapToLong(server -> (long) server.value("synod_backup_last_success_seconds"))
+                .max()
+                .orElse(0);
+        notes.add(
+                backup == 0
+                        ? "There is no scheduled backup: take one with synod backup save."
+                        : "The last scheduled backup is from " + Instant.ofEpochSecond(backup) + ".");
+    }
+
+    /** Returns the reasons why no server should be stopped now. */
+    List<String> problems() {
+        return problems;
+    }
+
+    /** Returns the servers, the findings, and the order if there is no problem. */
+    List<String> lines() {
+        String row = "%-8s%-12s%-9s%s";
+        List<String> lines = new ArrayList<>(List.of(row.formatted("SERVER", "ROLE", "DISK", "RELEASE")));
+        for (Scrape server : servers) {
+            lines.add(row.formatted(
+                    server.info("member"), server.role(), server.state("synod_disk_state"), server.info("version")));
+        }
+        lines.add("");
+        lines.addAll(notes);
+        problems.forEach(problem -> lines.add("Problem: " + problem));
+        if (problems.isEmpty()) {
+            lines.add(servers.stream()
+                    .map(server -> server.info("member"))
+                    .collect(Collectors.joining(", ", "Upgrade the servers in this order: ", ".")));
+        }
+        return lines;
+    }
+}

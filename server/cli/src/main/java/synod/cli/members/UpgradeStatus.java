@@ -1,0 +1,70 @@
+package synod.cli.members;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.cli.admin.AdminException;
+import synod.kernel.JsonPart;
+
+/**
+ * The feature level of an ensemble, as one server reports it.
+ *
+ * @param level the level in force
+ * @param common the highest level that all servers support; null if the server is not connected to all others
+ * @param servers the members, in the order of the configuration
+ */
+record UpgradeStatus(long level, @Nullable Long common, List<Server> servers) {
+    /**
+     * A member.
+     *
+     * @param supported the levels that its release supports, such as {@code 1 to 2}; null if it is not connected
+     */
+    record Server(long id, @Nullable String supported) {}
+
+    static UpgradeStatus of(JsonPart answer) {
+        List<Server> servers = answer.at("members").list().stream()
+                .map(member -> new Server(required(member, "id"), supported(member)))
+                .toList();
+        return new UpgradeStatus(required(answer, "feature_level"), answer.numberOrNull("common_level"), servers);
+    }
+
+    private static @Nullable String supported(JsonPart member) {
+        String lowest = member.textOrNull("lowest_level");
+        String highest = member.textOrNull("highest_level");
+        if (lowest == null || highest == null) {
+            return null;
+        }
+        return lowest.equals(highest) ? lowest : lowest + " to " + highest;
+    }
+
+    private static long required(JsonPart object, String name) {
+        Long number = object.numberOrNull(name);
+        if (number == null) {
+            throw new AdminException(AdminException.FAILED, "the answer of the server is incomplete");
+        }
+        return number;
+    }
+
+    /** Returns true if all servers are connected and support a higher level. */
+    boolean isPossible() {
+        return common != null && common > level;
+    }
+
+    /** Returns one sentence: the level, and the next step of the operator. */
+    String summary() {
+        String now = "The ensemble has feature level " + level + ". ";
+        Long next = common;
+        if (next == null) {
+            String missing = String.join(
+                    ", ",
+                    servers.stream()
+                            .filter(server -> server.supported() == null)
+                            .map(server -> Long.toString(server.id()))
+                            .toList());
+            return now + "Not connected: server " + missing + ". Start it to finish an upgrade.";
+        }
+        return now
+                + (next > level
+                        ? "All servers support level " + next + ": run \"synod upgrade finish\" to use it."
+                        : "This is the highest level that all servers support.");
+    }
+}

@@ -1,0 +1,149 @@
+package synod.cli.members;
+
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import synod.cli.admin.AdminClient;
+import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminLogin;
+import synod.cli.admin.AdminOptions;
+
+/** Implements {@code synod upgrade}, which shows and ends a rolling upgrade. */
+@Command(
+        name = "upgrade",
+        description = "Shows the feature level of an ensemble, and raises it after a rolling upgrade.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "An upgrade has two steps. First install the new release on one server after",
+            "the other. The ensemble behaves as before, and you can go back to the old",
+            "release. Then run \"synod upgrade finish\". From then on the ensemble uses the",
+            "new features, and the old release cannot join it any more.",
+            "",
+            "Exit codes: 0 success, 1 check found a problem or the level cannot rise,",
+            "2 invalid command line, 3 no answer from the server.",
+            "",
+            "Examples:",
+            "  synod upgrade check --admin db1:8080,db2:8080,db3:8080",
+            "  synod upgrade status",
+            "  synod upgrade status --admin db1:8080",
+            "  synod upgrade finish --auth-file admin.auth"
+        })
+public final class UpgradeVerb {
+    private static final long POLL_MILLIS = 200;
+
+    // Picocli sets it before a subcommand is called.
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    private int run(Action action) throws InterruptedException {
+        try {
+            return action.run();
+        } catch (AdminException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return e.exitCode();
+        }
+    }
+
+    private interface Action {
+        int run() throws InterruptedException;
+    }
+
+    @Command(
+            name = "check",
+            mixinStandardHelpOptions = true,
+            description = "Checks that a server can be stopped now, and prints the order of the servers.")
+    int check(
+            @Option(
+                            names = "--admin",
+                            required = true,
+                            split = ",",
+                            paramLabel = "HOST:PORT",
+                            description = "HTTP ports of all servers.")
+                    List<String> addresses,
+            @Mixin AdminLogin login)
+            throws InterruptedException {
+        return run(() -> {
+            Map<String, String> metrics = new LinkedHashMap<>();
+            for (String address : addresses) {
+                metrics.put(address, login.client(address).metrics());
+            }
+            UpgradeStatus status =
+                    UpgradeStatus.of(login.client(addresses.get(0)).run("upgrade"));
+            UpgradeCheck check = new UpgradeCheck(
+                    metrics,
+                    status.servers().stream().map(UpgradeStatus.Server::id).toList());
+            check.lines().forEach(out()::println);
+            return check.problems().isEmpty() ? 0 : AdminException.FAILED;
+        });
+    }
+
+    @Command(
+            name = "status",
+            mixinStandardHelpOptions = true,
+            description = "Prints the feature level and the levels that each server supports.")
+    int status(@Mixin AdminOptions options) throws InterruptedException {
+        return run(() -> {
+            UpgradeStatus status = UpgradeStatus.of(options.client().run("upgrade"));
+            out().println("SERVER  SUPPORTS");
+            for (UpgradeStatus.Server server : status.servers()) {
+                String supported = server.supported();
+                out().printf("%-8d%s%n", server.id(), supported == null ? "not connected" : "level " + supported);
+            }
+            out().println();
+            out().println(status.summary());
+            return 0;
+        });
+    }
+
+    @Command(
+            name = "finish",
+            mixinStandardHelpOptions = true,
+            description = "Raises the feature level to the highest one that all servers support.",
+            footer = {"", "You need a login with the role operator, see synod token --help."})
+    int finish(
+            @Mixin AdminOptions server,
+            @Option(
+                            names = "--timeout",
+                            paramLabel = "SECONDS",
+                            defaultValue = "30",
+                            description = "Maximum time to wait for the new level (${DEFAULT-VALUE}).")
+                    int seconds)
+            throws InterruptedException {
+        return run(() -> {
+            AdminClient client = server.client();
+            UpgradeStatus status = UpgradeStatus.of(client.run("upgrade"));
+            if (!status.isPossible()) {
+                out().println(status.summary());
+                return status.common() == null ? AdminException.FAILED : 0;
+            }
+            long next = status.common() == null ? 0 : status.common();
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+            while (status.level() < next) {
+                if (System.nanoTime() - end > 0) {
+                    throw new AdminException(
+                            AdminException.FAILED,
+                            "the level is still " + status.level() + " after " + seconds
+                                    + " s. Run \"synod upgrade status\", and try again");
+                }
+                // The request is lost if the leader changes.
+                status = UpgradeStatus.of(client.run("upgrade_finish"));
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+            out().println("The ensemble has feature level " + next + " now.");
+            return 0;
+        });
+    }
+}

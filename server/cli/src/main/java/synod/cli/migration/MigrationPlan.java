@@ -1,0 +1,135 @@
+package synod.cli.migration;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import synod.members.ServerLine;
+import synod.members.ServerList;
+import synod.server.ServerReplacement;
+import synod.server.files.TransferException;
+
+/** Decides whether the servers of an ensemble can be replaced, and in which order. */
+final class MigrationPlan {
+    /** The leader goes last, so that there is only one election. */
+    private static final List<String> ROLES = List.of("observer", "follower", "leader");
+
+    private static final int ID_BITS = 0xff;
+
+    private final List<LiveServer> servers;
+    private final List<String> problems = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private ServerList members = ServerList.EMPTY;
+
+    /**
+     * @param membersText the content of {@code /zookeeper/config}
+     * @param files configuration files of the servers
+     */
+    MigrationPlan(List<LiveServer> servers, String membersText, List<Path> files) {
+        this.servers = servers;
+        servers.forEach(this::checkServer);
+        if (problems.isEmpty()) {
+            checkMembers(membersText);
+            files.forEach(this::checkFile);
+        }
+    }
+
+    private void checkServer(LiveServer server) {
+        String runs = server.address() + " runs " + server.product();
+        if (!ROLES.contains(server.role())) {
+            problems.add(server.address() + " is " + server.role()
+                    + ", and no working member of an ensemble. Move a single server with synod snapshot import");
+        } else if (!server.version().startsWith("3.9.")) {
+            problems.add(runs
+                    + ", and only 3.9 is supported. Upgrade to 3.9.5 first, or move to a new ensemble with synod mirror add"
+                    + " --zookeeper (docs/move/with-a-mirror.md), or stop the ensemble and use synod snapshot import");
+        } else if (server.version().matches("3\\.9\\.3\\D.*")) {
+            warnings.add(runs + ", whose leaders can lose data (ZOOKEEPER-4925). Upgrade to 3.9.5 first");
+        } else if (server.version().matches("3\\.9\\.[01]\\D.*")) {
+            warnings.add(runs + ", whose followers can lose data (ZOOKEEPER-4785). Upgrade to 3.9.5 first");
+        }
+    }
+
+    private void checkMembers(String text) {
+        try {
+            members = ServerList.parse(text);
+        } catch (IllegalArgumentException e) {
+            problems.add("Synod cannot use the members in /zookeeper/config: " + e.getMessage());
+            return;
+        }
+        if (text.contains("|")) {
+            problems.add("a server has several addresses. Give each server one address first");
+        }
+        List<Integer> listed = members.servers().stream()
+                .map(line -> line.id().value() & ID_BITS)
+                .sorted()
+                .toList();
+        // With Multi-Paxos, the ids of sessions begin in the same way on all servers.
+        if (servers.size() > 1
+                && servers.stream()
+                        .allMatch(server -> server.isSynod()
+                                && server.id() == servers.get(0).id())) {
+            problems.add(
+                    "the ensemble uses Multi-Paxos already. For the way back, run synod migrate switch --to zab first");
+        } else if (!servers.stream().map(LiveServer::id).sorted().toList().equals(listed)) {
+            problems.add("--server must name each member once, also the observers. The members are "
+                    + members.servers().stream()
+                            .map(line -> line.id().value() + " on "
+                                    + line.peerAddress().host())
+                            .collect(Collectors.joining(", ")));
+        }
+        int voters = members.voters().size();
+        if (voters < 3) {
+            warnings.add("with fewer than 3 voters, the ensemble stops while a voter is replaced");
+        } else if (voters < 5) {
+            warnings.add("with " + voters + " voters, no other voter may fail while one is replaced");
+        }
+    }
+
+    /** A file from another machine does not say to which server it belongs. It has to fit one of them. */
+    private void checkFile(Path file) {
+        List<String> reasons = new ArrayList<>();
+        for (ServerLine member : members.servers()) {
+            try {
+                warnings.addAll(ServerReplacement.check(file, member.id()));
+                return;
+            } catch (TransferException e) {
+                reasons.add(String.valueOf(e.getMessage()));
+            }
+        }
+        reasons.stream().min(Comparator.comparingInt(String::length)).ifPresent(problems::add);
+    }
+
+    /** Returns everything that has to change before the first step. */
+    List<String> problems() {
+        return problems;
+    }
+
+    Set<String> warnings() {
+        return warnings;
+    }
+
+    /** Returns the whole number of a server. */
+    int numberOf(LiveServer server) {
+        return members.servers().stream()
+                .map(line -> line.id().value())
+                .filter(number -> (number & ID_BITS) == server.id())
+                .findFirst()
+                .orElse(server.id());
+    }
+
+    /**
+     * Returns the servers that still have to be replaced, in order.
+     *
+     * @param isBack true to return to Apache ZooKeeper
+     */
+    List<LiveServer> steps(boolean isBack) {
+        return servers.stream()
+                .filter(server -> server.isSynod() == isBack)
+                .sorted(Comparator.comparingInt(server -> ROLES.indexOf(server.role())))
+                .toList();
+    }
+}

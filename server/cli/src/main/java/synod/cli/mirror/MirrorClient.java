@@ -1,0 +1,222 @@
+package synod.cli.mirror;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import synod.cli.admin.AdminClient;
+import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminOptions;
+import synod.cli.output.HumanText;
+import synod.kernel.Json;
+import synod.kernel.JsonPart;
+import synod.server.files.DurableFile;
+import synod.service.mirror.state.Position;
+
+/** The steps of {@code synod mirror} that need several requests to a server. */
+final class MirrorClient {
+    private static final Duration TIMEOUT = Duration.ofMinutes(11);
+    private static final long POLL_MILLIS = 100;
+    private static final int POLLS_PER_PROGRESS = 20;
+
+    private final AdminOptions options;
+    private final AdminClient client;
+    private final PrintWriter out;
+
+    MirrorClient(AdminOptions options, PrintWriter out) {
+        this.options = options;
+        this.client = options.client();
+        this.out = out;
+    }
+
+    /** Runs a command. The server answers or gives up before the timeout. */
+    JsonPart run(String command, Map<String, String> arguments) throws InterruptedException {
+        return client.run(command, arguments, TIMEOUT);
+    }
+
+    JsonPart status() throws InterruptedException {
+        return client.run("mirrors");
+    }
+
+    static JsonPart find(JsonPart status, String name) {
+        List<JsonPart> all = status.at("mirrors").list();
+        return all.stream()
+                .filter(mirror -> mirror.is("name", name))
+                .findFirst()
+                .orElseThrow(() -> failure("there is no mirror " + name + ". The mirrors are "
+                        + all.stream().map(mirror -> mirror.shown("name")).toList()));
+    }
+
+    private static AdminException failure(String text) {
+        return new AdminException(AdminException.FAILED, text);
+    }
+
+    /** Waits for the end of a copy. Gives up if the links to all servers of the source fail without progress. */
+    void awaitCopy(String name) throws InterruptedException {
+        long allowed = 0;
+        long copied = -1;
+        for (int polls = 1; ; polls++) {
+            JsonPart mirror = find(status(), name);
+            if (mirror.flag("copying") && mirror.is("apply", "stopped")) {
+                throw failure("the copy waits for the apply task: run synod mirror start " + name);
+            }
+            if (!mirror.is("apply", "copying") && !mirror.is("io", "connecting") && !mirror.is("io", "refused")) {
+                out.println("The mirror " + name + " is at " + mirror.shown("applied") + ": io " + mirror.shown("io")
+                        + ", apply " + mirror.shown("apply") + ".");
+                return;
+            }
+            if (mirror.is("io", "refused") && !mirror.flag("receives")) {
+                throw failure(mirror.shown("lastIoError"));
+            }
+            if (mirror.is("io", "stopped")) {
+                throw failure("the copy waits for the I/O task: run synod mirror start " + name);
+            }
+            if (copied != mirror.number("copiedZnodes")) {
+                copied = mirror.number("copiedZnodes");
+                allowed = mirror.number("retries");
+            }
+            if (mirror.has("lastIoError")
+                    && mirror.number("retries")
+                            > allowed + mirror.at("source").texts().size() + 1) {
+                throw failure(mirror.shown("lastIoError") + ". The mirror " + name
+                        + " goes on trying, see synod mirror status");
+            }
+            if (polls % POLLS_PER_PROGRESS == 0) {
+                out.println(mirror.is("io", "connecting") ? "connecting" : MirrorText.progress(mirror));
+            }
+            if (polls == POLLS_PER_PROGRESS && mirror.is("io", "standby")) {
+                out.println("Only the leader reads Apache ZooKeeper. Ask it for errors, with synod mirror status.");
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Prints each step of a promotion until its end. */
+    void awaitPromotion(String name) throws InterruptedException {
+        for (String shown = ""; ; Thread.sleep(POLL_MILLIS)) {
+            JsonPart server = status();
+            JsonPart mirror = find(server, name);
+            if (mirror.is("phase", "following")) {
+                throw failure("the promotion was cancelled: " + mirror.shown("cancellation")
+                        + ". The mirror follows its source again");
+            }
+            if (!mirror.is("phase", shown)) {
+                shown = mirror.shown("phase");
+                out.println("The mirror " + name + " " + MirrorText.phase(mirror) + ".");
+            }
+            if (MirrorText.isPromoted(mirror)) {
+                MirrorText.lockDelay(server).forEach(out::println);
+                if (mirror.flag("whole") && !mirror.flag("zookeeper")) {
+                    out.println("For a way back, let the old source follow this ensemble: run synod mirror add there.");
+                }
+                return;
+            }
+        }
+    }
+
+    /** Prints the effect of a promotion, and the command that begins it. */
+    void plan(String name, boolean asItIs) throws InterruptedException {
+        JsonPart status = status();
+        JsonPart mirror = find(status, name);
+        if (MirrorText.isPromoted(mirror)) {
+            throw failure("the mirror " + name + " was promoted already");
+        }
+        if (!mirror.has("applied")) {
+            throw failure("the mirror " + name + " has no complete copy yet");
+        }
+        if (!asItIs
+                && (mirror.flag("copying")
+                        || mirror.is("apply", "stopped")
+                        || mirror.is("apply", "failed")
+                        || mirror.has("stopsBeforeZxid")
+                        || mirror.has("stopsBeforeMillis"))) {
+            throw failure("the mirror " + name
+                    + " cannot apply all that it has received, see synod mirror status. Start or repair it, or add --as-it-is to promote it at "
+                    + mirror.shown("applied"));
+        }
+        MirrorText.plan(status, mirror, asItIs).forEach(out::println);
+        if (MirrorText.isReachable(mirror) && !asItIs) {
+            out.println(
+                    "The source answers, so nothing needs to be lost:\n  synod mirror switch " + name + options.text());
+        }
+        out.println("To accept the loss:\n  synod mirror promote " + name + (asItIs ? " --as-it-is" : "")
+                + " --accept-loss " + mirror.shown(asItIs ? "applied" : "received") + options.text());
+    }
+
+    /**
+     * Reads a log up to its present end.
+     *
+     * @param name the mirror whose relay log is read; null for the change log
+     * @param after null for all entries that wait in a relay log, or for the whole change log
+     * @param filter further arguments of {@code mirror_log}
+     */
+    void read(@Nullable String name, @Nullable String after, Map<String, String> filter, Consumer<JsonPart> events)
+            throws InterruptedException {
+        JsonPart status = status();
+        JsonPart log = name == null ? status : find(status, name);
+        String first = name == null ? "oldest" : "applied";
+        if (!log.has(first)) {
+            throw failure(
+                    name == null
+                            ? "this ensemble has no change log: it begins with the first mirror or reader of /changes. To read a relay log, name its mirror"
+                            : "the mirror " + name + " has no complete copy yet");
+        }
+        Position end = Position.parse(log.shown(name == null ? "position" : "received"));
+        Map<String, String> arguments = new LinkedHashMap<>(filter);
+        if (name != null) {
+            arguments.put("name", name);
+        }
+        for (String next = after == null ? log.shown(first) : after;
+                Position.parse(next).isBefore(end); ) {
+            arguments.put("after", next);
+            JsonPart answer = run("mirror_log", arguments);
+            if (!answer.has("next")) {
+                throw failure("this server does not have the entries after " + next
+                        + " any more. Ask another server, or begin after " + log.shown(first));
+            }
+            answer.at("events").list().forEach(events);
+            next = answer.shown("next");
+        }
+    }
+
+    /** Writes the changes that only this ensemble has to a new file, before a new copy replaces them. */
+    void saveBranch(JsonPart mirror) throws InterruptedException {
+        if (!mirror.has("branchedAt")) {
+            if (mirror.is("io", "connecting") || mirror.is("io", "full") || !mirror.flag("receives")) {
+                throw failure(
+                        "the mirror has no link to its source, so a branch cannot be saved: see synod mirror status, or add --discard-branch");
+            }
+            return;
+        }
+        if (!mirror.flag("whole")) {
+            throw failure(
+                    "a mirror of subtrees cannot list its branch. Nothing has changed. Export the subtrees, and add --discard-branch");
+        }
+        String after = mirror.shown("branchedAt");
+        Path file =
+                Path.of("branch-" + mirror.shown("name") + "-" + after.substring(after.indexOf(':') + 1) + ".jsonl");
+        List<String> lines = new ArrayList<>();
+        try {
+            read(null, after, Map.of(), event -> lines.add(Json.compact(event.value())));
+            // The file has data and access lists, whatever these allow.
+            if (Files.exists(file)) {
+                throw new FileAlreadyExistsException(file.toString());
+            }
+            DurableFile.secret(file)
+                    .replace(lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
+        } catch (IOException | AdminException e) {
+            throw failure("cannot save the branch (" + (e instanceof IOException ? e : e.getMessage())
+                    + "). Nothing has changed. Take a backup, and add --discard-branch");
+        }
+        out.println("Saved " + HumanText.count(lines.size(), "change", "changes") + " of the branch in " + file + ".");
+    }
+}

@@ -1,0 +1,121 @@
+package synod.cli.mirror;
+
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/** The settings of a mirror on the command line, and the formats of its durations and times. */
+final class MirrorOptions {
+    private static final Pattern DURATION = Pattern.compile("([0-9]{1,6})([smhd])");
+
+    @Option(
+            names = "--from",
+            required = true,
+            split = ",",
+            paramLabel = "HOST:PORT",
+            description = "HTTP ports of the source's servers. Write https://HOST:PORT for TLS.")
+    private List<String> sources = new ArrayList<>();
+
+    @Option(names = "--zookeeper", description = "The source is Apache ZooKeeper, and --from has its client ports.")
+    private boolean isApache;
+
+    @Option(
+            names = "--credentials",
+            paramLabel = "NAME",
+            description = "Name of the login file in dataDir/mirror-logins, if it is not the name of the mirror.")
+    private String credentials = "";
+
+    @Option(names = "--include", paramLabel = "PATH", description = "Mirrors only this subtree. Repeat it for more.")
+    private List<String> includes = new ArrayList<>();
+
+    @Option(names = "--exclude", paramLabel = "PATH", description = "Leaves out a part of an included subtree.")
+    private List<String> excludes = new ArrayList<>();
+
+    @Option(names = "--under", paramLabel = "PATH", description = "Puts the included subtrees below this path.")
+    private String under = "/";
+
+    @Option(names = "--no-ephemerals", description = "Leaves out the ephemerals of included subtrees.")
+    private boolean skipsEphemerals;
+
+    @Option(
+            names = "--no-sessions",
+            description = "Leaves out the sessions. Clients then need new ones after a promotion.")
+    private boolean skipsSessions;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "DURATION",
+            description = "Applies each change this much later, such as 90s, 30m or 1h.")
+    private String delay = "0s";
+
+    @Option(names = "--serve", paramLabel = "CLIENTS", description = "all, readonly or none (all).")
+    private String serve = "all";
+
+    @Option(
+            names = "--semi-sync",
+            description = "The source answers a write when this mirror has it, or after a second.")
+    private boolean isSemiSync;
+
+    @Option(names = "--replace", description = "Allows the mirror to overwrite znodes of this ensemble.")
+    private boolean replacesData;
+
+    @Option(names = "--skip-delay", description = "Allows a delayed mirror to copy the present state of its source.")
+    private boolean skipsDelay;
+
+    /** Returns the arguments of {@code mirror_add}. */
+    Map<String, String> arguments(String name) {
+        Map<String, String> arguments = new LinkedHashMap<>();
+        arguments.put("name", name);
+        arguments.put("from", String.join("\n", sources));
+        arguments.put("zookeeper", Boolean.toString(isApache));
+        arguments.put("credentials", credentials);
+        arguments.put("include", String.join("\n", includes));
+        arguments.put("exclude", String.join("\n", excludes));
+        arguments.put("under", under);
+        arguments.put("ephemerals", Boolean.toString(!skipsEphemerals));
+        arguments.put("sessions", Boolean.toString(!skipsSessions));
+        arguments.put("delay_millis", Long.toString(millis(delay)));
+        arguments.put("serve", serve);
+        arguments.put("ack", Boolean.toString(isSemiSync));
+        arguments.put("replace", Boolean.toString(replacesData));
+        arguments.put("skip_delay", Boolean.toString(skipsDelay));
+        return arguments;
+    }
+
+    private static long millis(String duration) {
+        Matcher parts = DURATION.matcher(duration);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(
+                    "a duration looks like 90s, 30m, 1h or 2d, not like \"" + duration + "\"");
+        }
+        TimeUnit unit = List.of(TimeUnit.SECONDS, TimeUnit.MINUTES, TimeUnit.HOURS, TimeUnit.DAYS)
+                .get("smhd".indexOf(parts.group(2)));
+        return unit.toMillis(Long.parseLong(parts.group(1)));
+    }
+
+    /** Returns milliseconds since 1970 for a duration before now, or for a time. A time without an offset is a local one. */
+    static long timeMillis(String text) {
+        if (DURATION.matcher(text).matches()) {
+            return Math.max(0, System.currentTimeMillis() - millis(text));
+        }
+        try {
+            return ZonedDateTime.parse(
+                            text.replace(' ', 'T'), DateTimeFormatter.ISO_DATE_TIME.withZone(ZoneId.systemDefault()))
+                    .toInstant()
+                    .toEpochMilli();
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(
+                    "a time looks like 2026-05-04T14:02:11 or like 10m for ten minutes ago, not like \"" + text + "\"",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package synod.cli.mirror;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import synod.cli.admin.AdminException;
+import synod.cli.client.ConnectionOptions;
+import synod.cli.client.UsageException;
+import synod.cli.output.HumanText;
+import synod.client.Call;
+import synod.client.Client;
+import synod.client.Event;
+import synod.client.LoginFailedException;
+import synod.client.NotConnectedException;
+import synod.client.ServerError;
+import synod.client.ServerErrorException;
+import synod.client.Servers;
+
+/** Implements {@code synod mirror write-back}, which keeps the old ensemble of ZooKeeper up to date after a switch. */
+@Command(
+        name = "write-back",
+        description = "Writes the changes since a switch to the old ZooKeeper ensemble.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "Run it after synod mirror switch, for as long as you may go back. It copies",
+            "persistent znodes with their data, access lists and counters of sequential",
+            "names, and deletes all others at ZooKeeper. The login must be that of the",
+            "super user of both ensembles. It ends if a client writes to ZooKeeper.",
+            "",
+            "Exit codes: 0 both are equal (with --once), 1 refused or failed, 2 invalid",
+            "command line, 3 no connection.",
+            "",
+            "Examples:",
+            "  synod mirror write-back --server new:2181 --to zk1:2181 --auth-file auth",
+            "  synod mirror write-back --once --to zk1:2181 --auth-file auth"
+        })
+final class WriteBackVerb implements Callable<Integer> {
+    private static final Duration COMPARE_EVERY = Duration.ofMinutes(10);
+    private static final long COLLECT_MILLIS = 100;
+    private static final long RETRY_MILLIS = 1_000;
+    private static final int MAX_CHANGED_PATHS = 100_000;
+    private static final int LAST_PASSES = 3;
+
+    // Picocli sets it before the call.
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Option(names = "--to", required = true, paramLabel = "HOST:PORT[,...]", description = "The old servers.")
+    private String to = "";
+
+    @Option(names = "--once", description = "Ends when both ensembles are equal. Stop the clients first.")
+    private boolean isOnce;
+
+    @Mixin
+    private ConnectionOptions connection = new ConnectionOptions();
+
+    /** The paths that have changed at Synod, and their parents. Thread-safe. */
+    private static final class ChangedPaths implements Client.Listener {
+        private Set<String> paths = new HashSet<>();
+        private boolean isComplete;
+
+        @Override
+        public synchronized void onEvent(Event event) {
+            isComplete &= paths.size() < MAX_CHANGED_PATHS;
+            if (isComplete) {
+                paths.add(event.path());
+                paths.add(event.path().substring(0, Math.max(1, event.path().lastIndexOf('/'))));
+            }
+        }
+
+        /** A recursive watch misses the events between two connections. */
+        @Override
+        public void onState(Client.State state, String detail) {
+            markIncomplete();
+        }
+
+        synchronized void markIncomplete() {
+            isComplete = false;
+        }
+
+        /** Returns true if events are missing since the last call. */
+        synchronized boolean takeIncomplete() {
+            boolean wasComplete = isComplete;
+            isComplete = true;
+            return !wasComplete;
+        }
+
+        synchronized Set<String> take() {
+            Set<String> taken = paths;
+            paths = new HashSet<>();
+            return taken;
+        }
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ChangedPaths changed = new ChangedPaths();
+        try (Client synod = connection.connect(connection.servers(), changed);
+                Client old = connection.connect(Servers.parse(to), changed)) {
+            WriteBack writeBack = new WriteBack(synod, old);
+            writeBack.begin();
+            if (isOnce) {
+                finish(writeBack);
+            } else {
+                follow(writeBack, synod, changed);
+            }
+            return 0;
+        } catch (WriteBack.StoppedException e) {
+            return fail(HumanText.inline(String.valueOf(e.getMessage())), AdminException.FAILED);
+        } catch (AdminException e) {
+            return fail(e.getMessage(), e.exitCode());
+        } catch (IllegalArgumentException | UsageException | IOException e) {
+            return fail(e.getMessage(), AdminException.USAGE);
+        } catch (NotConnectedException e) {
+            return fail(e.getMessage(), AdminException.NOT_CONNECTED);
+        } catch (LoginFailedException e) {
+            return fail(e.getMessage(), AdminException.FAILED);
+        } catch (ServerErrorException e) {
+            String advice = e.code() == ServerError.NO_AUTH ? ". Log in as the super user, with --auth-file" : "";
+            return fail(e.getMessage() + advice, AdminException.FAILED);
+        }
+    }
+
+    private int fail(@Nullable String text, int exitCode) {
+        spec.commandLine().getErr().println("synod: " + text);
+        return exitCode;
+    }
+
+    private void reportRetry(Exception reason) {
+        String text = HumanText.inline(String.valueOf(reason.getMessage()));
+        spec.commandLine().getErr().println("synod: " + text + "; comparing again");
+    }
+
+    private int compareAll(WriteBack writeBack) throws InterruptedException, WriteBack.ChangedMeanwhileException {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("Comparing all znodes ...");
+        int differences = writeBack.equalize(List.of("/"), true);
+        out.println("Wrote " + HumanText.count(differences, "change", "changes") + " to ZooKeeper.");
+        return differences;
+    }
+
+    /** Repeats the comparison until one finds nothing. */
+    private void finish(WriteBack writeBack) throws InterruptedException {
+        for (int pass = 0; pass < LAST_PASSES; pass++) {
+            try {
+                if (compareAll(writeBack) == 0) {
+                    spec.commandLine().getOut().println("Both ensembles have the same persistent znodes.");
+                    return;
+                }
+            } catch (WriteBack.ChangedMeanwhileException e) {
+                reportRetry(e);
+            }
+        }
+        throw new AdminException(AdminException.FAILED, "Synod still takes writes. Stop its clients, and try again");
+    }
+
+    /** Runs until the process is stopped. Access lists have no events, so a comparison brings their changes. */
+    private void follow(WriteBack writeBack, Client synod, ChangedPaths changed) throws InterruptedException {
+        long comparedAt = System.nanoTime();
+        while (true) {
+            try {
+                if (changed.takeIncomplete() || System.nanoTime() - comparedAt > COMPARE_EVERY.toNanos()) {
+                    synod.call(Call.watch("/", true));
+                    compareAll(writeBack);
+                    comparedAt = System.nanoTime();
+                }
+                Set<String> paths = changed.take();
+                if (!paths.isEmpty()) {
+                    writeBack.equalize(paths, false);
+                }
+                TimeUnit.MILLISECONDS.sleep(COLLECT_MILLIS);
+            } catch (NotConnectedException | WriteBack.ChangedMeanwhileException e) {
+                reportRetry(e);
+                changed.markIncomplete();
+                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package synod.cli.status;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import synod.feature.doctor.CheckArea;
+import synod.feature.doctor.DoctorFinding;
+import synod.feature.doctor.DoctorReport;
+import synod.feature.doctor.Fix;
+
+/** Text of a report for people, in 80 columns. Lines to copy are never broken. */
+final class DoctorText {
+    private static final int WIDTH = 80;
+
+    private final StringBuilder out = new StringBuilder();
+
+    private DoctorText() {}
+
+    /** @param subject the things that were checked */
+    static String of(String subject, DoctorReport report) {
+        DoctorText text = new DoctorText();
+        // Print a finding once if several servers have it.
+        Map<DoctorFinding, List<String>> servers = new LinkedHashMap<>();
+        for (DoctorFinding finding : report.findings()) {
+            List<String> places = servers.computeIfAbsent(finding.at(null), same -> new ArrayList<>());
+            if (finding.server() != null) {
+                places.add(finding.server());
+            }
+        }
+        servers.forEach(text::add);
+        if (!report.checked().isEmpty()) {
+            String areas = report.checked().stream().map(CheckArea::id).collect(Collectors.joining(", "));
+            text.wrap("", "Checked " + subject + ": " + areas + ".");
+        }
+        long errors = servers.keySet().stream()
+                .filter(finding -> finding.kind().isError())
+                .count();
+        String summary = count(errors, "error") + ", " + count(servers.size() - errors, "warning") + ".";
+        if (errors > 0 && report.checked().size() == 1 && report.checked().get(0) != CheckArea.KUBERNETES) {
+            summary += " Run the command again afterwards for the other checks.";
+        }
+        return text.out.append(servers.isEmpty() ? "No findings." : summary).toString();
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    private void add(DoctorFinding finding, List<String> servers) {
+        wrap(
+                "",
+                (finding.kind().isError() ? "ERROR " : "WARNING ")
+                        + finding.kind().id()
+                        + (servers.isEmpty() ? "" : " at " + String.join(", ", servers)));
+        wrap("  ", finding.problem());
+        wrap("  ", finding.kind().reason());
+        if (!finding.advice().isEmpty()) {
+            wrap("  ", finding.advice());
+        }
+        for (Fix step : finding.fix()) {
+            String label = switch (step.action()) {
+                case SET -> "set in zoo.cfg:       ";
+                case REMOVE -> "remove from zoo.cfg:  ";
+                case RUN -> "run:  ";
+            };
+            out.append("    ").append(label).append(printable(step.text())).append('\n');
+        }
+        out.append('\n');
+    }
+
+    private void wrap(String indent, String text) {
+        StringBuilder line = new StringBuilder();
+        for (String word : printable(text).split(" ", -1)) {
+            if (!line.isEmpty() && indent.length() + line.length() + 1 + word.length() > WIDTH) {
+                out.append(indent).append(line).append('\n');
+                line.setLength(0);
+            }
+            line.append(line.isEmpty() ? "" : " ").append(word);
+        }
+        out.append(indent).append(line).append('\n');
+    }
+
+    /** Texts come from files and from other machines. They must not control the terminal. */
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
+    }
+}

@@ -1,0 +1,165 @@
+package synod.cli.status;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import synod.cli.admin.AdminClient;
+import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminLogin;
+import synod.cli.output.JsonText;
+import synod.client.text.TypedText;
+import synod.feature.doctor.DoctorFinding;
+import synod.feature.doctor.DoctorReport;
+import synod.feature.doctor.EnsembleChecks;
+import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
+import synod.feature.doctor.FindingKind;
+import synod.feature.doctor.KubernetesChecks;
+import synod.feature.doctor.LocalMachine;
+import synod.kernel.Json;
+import synod.server.DoctorCommand;
+import synod.server.config.AdminSettings;
+
+/** Implements {@code synod doctor}, which finds mistakes in the set-up of servers. */
+@Command(
+        name = "doctor",
+        description = "Finds mistakes in a set-up, and prints how to correct them.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "Run it on the machine of a server, as the user of the server: before the first",
+            "start, or at any time later. It changes nothing.",
+            "",
+            "Exit codes: 0 no findings, 1 warnings, 2 a server will not work, or invalid",
+            "command line.",
+            "",
+            "Examples:",
+            "  synod doctor /etc/synod/zoo.cfg",
+            "  synod doctor --ensemble db1,db2,db3:8081",
+            "  kubectl get sts,svc -l app=zk -o json | synod doctor --kubernetes -"
+        })
+public final class DoctorVerb implements Callable<Integer> {
+    private static final List<String> USUAL_FILES = List.of("zoo.cfg", "conf/zoo.cfg", "/etc/synod/zoo.cfg");
+
+    // Picocli sets it before call().
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ZOO.CFG",
+            description = "Configuration of the server on this machine. Without options, the default is zoo.cfg,"
+                    + " conf/zoo.cfg or /etc/synod/zoo.cfg.")
+    private @Nullable Path file;
+
+    @Option(
+            names = "--ensemble",
+            split = ",",
+            paramLabel = "HOST[:PORT]",
+            description = "Asks running servers at their HTTP ports (8080), and compares them.")
+    private List<String> servers = new ArrayList<>();
+
+    @Mixin
+    private AdminLogin login = new AdminLogin();
+
+    @Option(
+            names = "--kubernetes",
+            paramLabel = "FILE",
+            description = "Checks StatefulSets and Services in JSON. The name - reads the standard input.")
+    private @Nullable String objects;
+
+    @Option(names = "--json", description = "Prints the findings as JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        List<String> subjects = new ArrayList<>();
+        DoctorReport report = DoctorReport.EMPTY;
+        try {
+            if (file != null || (servers.isEmpty() && objects == null)) {
+                Path found = file == null ? usualFile() : file;
+                subjects.add(found == null ? "the built-in configuration (no zoo.cfg found)" : found.toString());
+                String options = System.getenv().getOrDefault("SYNOD_OPTS", "");
+                report = DoctorCommand.check(found, List.of(options.split("\\s+", -1)), new LocalMachine());
+            }
+            if (!servers.isEmpty()) {
+                subjects.add(String.join(", ", servers));
+                report = report.plus(ensemble());
+            }
+            if (objects != null) {
+                subjects.add("the objects of Kubernetes");
+                report = report.plus(kubernetes(objects));
+            }
+        } catch (AdminException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return AdminException.USAGE;
+        }
+        String text = isJson ? Json.compact(report.fields()) : DoctorText.of(String.join(" and ", subjects), report);
+        spec.commandLine().getOut().println(text);
+        return report.exitCode();
+    }
+
+    private static @Nullable Path usualFile() {
+        return USUAL_FILES.stream()
+                .map(Path::of)
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private DoctorReport ensemble() throws InterruptedException {
+        List<DoctorAnswer> answers = new ArrayList<>();
+        List<DoctorFinding> failures = new ArrayList<>();
+        for (String server : servers) {
+            String address = server.matches(".*:[0-9]+") ? server : server + ":" + AdminSettings.DEFAULT_PORT;
+            AdminClient client = login.client(address);
+            try {
+                // The second answer comes at once, so it shows the clock of the server exactly.
+                client.page("/doctor");
+                long sent = System.currentTimeMillis();
+                Map<String, @Nullable Object> fields = client.page("/doctor");
+                answers.add(new DoctorAnswer(address, fields, sent, System.currentTimeMillis()));
+            } catch (AdminException e) {
+                failures.add(
+                        e.getCause() instanceof ConnectException || e.getCause() instanceof HttpTimeoutException
+                                ? FindingKind.NO_ANSWER.of(
+                                        "There is no HTTP answer from " + address + ".",
+                                        "Start the server, or name its admin.serverPort. That is not the port for clients.")
+                                : FindingKind.NO_ANSWER.of(address + ": " + e.getMessage() + ".", ""));
+            }
+        }
+        return EnsembleChecks.of(answers).plus(new DoctorReport(List.of(), failures));
+    }
+
+    private DoctorReport kubernetes(String name) {
+        try {
+            byte[] json = name.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(name));
+            return KubernetesChecks.of(
+                    JsonText.parse(TypedText.decode(name.equals("-") ? "the standard input" : name, json)),
+                    DoctorCommand.stopPatienceMillis(file));
+        } catch (NoSuchFileException e) {
+            throw new AdminException(AdminException.USAGE, "there is no file " + name);
+        } catch (IOException e) {
+            throw new AdminException(AdminException.USAGE, "cannot read " + name + ": " + e);
+        } catch (IllegalArgumentException e) {
+            throw new AdminException(
+                    AdminException.USAGE,
+                    "--kubernetes needs the output of \"kubectl get statefulsets,services -o json\": "
+                            + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package synod.cli.status;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import synod.cli.output.JsonText;
+import synod.client.FourLetterCommand;
+import synod.client.Servers;
+import synod.client.Transport;
+
+/**
+ * Replies of one server to the four-letter commands {@code srvr} and {@code mntr}.
+ *
+ * @param server address of the server
+ * @param error reason why the server does not serve clients, or null if it does
+ * @param figures lines of both replies by name, in their order; without {@code mntr} if the server does not allow it
+ */
+public record ServerStatus(Servers.Address server, @Nullable String error, Map<String, String> figures) {
+    private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
+
+    /** Asks a server. */
+    public static ServerStatus ask(Servers.Address server, Transport transport, int timeoutMillis) {
+        Map<String, String> figures = new LinkedHashMap<>();
+        String error = null;
+        try {
+            String reply = FourLetterCommand.send(server, transport, "srvr", timeoutMillis);
+            if (reply.startsWith("Zookeeper version")) {
+                addLines(figures, reply, ": ");
+            } else {
+                error = reply.startsWith(NOT_SERVING)
+                        ? "not serving clients: it has no connection to a leader"
+                        : reply.strip();
+            }
+            String more = FourLetterCommand.send(server, transport, "mntr", timeoutMillis);
+            if (more.startsWith("zk_")) {
+                addLines(figures, more, "\t");
+            }
+        } catch (IOException e) {
+            error = error == null ? String.valueOf(e.getMessage()) : error;
+        }
+        return new ServerStatus(server, error, figures);
+    }
+
+    private static void addLines(Map<String, String> figures, String reply, String separator) {
+        for (String line : reply.split("\n", -1)) {
+            int at = line.indexOf(separator);
+            if (at > 0) {
+                figures.put(line.substring(0, at), line.substring(at + separator.length()));
+            }
+        }
+    }
+
+    /** Returns the role, for example {@code leader}, or null if it is unknown. */
+    public @Nullable String role() {
+        String mode = figures.get("Mode");
+        return mode == null ? figures.get("zk_server_state") : mode;
+    }
+
+    /** Returns true if the server votes, and null if that is unknown. */
+    @Nullable
+    Boolean votes() {
+        String votes = figures.get("zk_synod_votes");
+        if (votes != null) {
+            return "1".equals(votes);
+        }
+        return switch (figures.getOrDefault("Mode", "")) {
+            // srvr has the line "Votes" only while a voter recovers.
+            case "leader", "follower", "standalone" -> !figures.containsKey("Votes");
+            case "observer" -> false;
+            default -> null;
+        };
+    }
+
+    /** Returns true if a voter does not vote yet, because it recovers after the loss of its disk. */
+    boolean isRecovering() {
+        return Boolean.FALSE.equals(votes()) && !"observer".equals(role());
+    }
+
+    /** Returns the zxid of the last change that the server has applied, or null if it is unknown. */
+    @Nullable
+    Long zxid() {
+        String zxid = figures.get("Zxid");
+        return zxid == null ? null : Long.parseUnsignedLong(zxid.substring(2), 16);
+    }
+
+    /**
+     * Returns the number of changes that the server has not applied yet. Returns null if it is unknown, for example because
+     * the last change of the server is older than the last election.
+     *
+     * @param newest highest zxid of all servers
+     */
+    @Nullable
+    Long lag(long newest) {
+        Long own = zxid();
+        return own == null || own >>> 32 != newest >>> 32 ? null : newest - own;
+    }
+
+    /** Returns the number of connected clients, or null if it is unknown. */
+    @Nullable
+    Long clients() {
+        String connections = figures.get("Connections");
+        // The server also counts the connection of this command.
+        return connections == null ? null : Math.max(0, Long.parseLong(connections) - 1);
+    }
+
+    /** Returns the JSON object for the server. */
+    Map<String, @Nullable Object> json(long newest, boolean hasFigures) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        Long zxid = zxid();
+        object.put("server", server.toString());
+        object.put("role", role());
+        object.put("votes", votes());
+        object.put("zxid", zxid == null ? null : JsonText.hex(zxid));
+        object.put("lag", lag(newest));
+        object.put("clients", clients());
+        object.put("error", error);
+        if (hasFigures) {
+            Map<String, Object> typed = new LinkedHashMap<>();
+            figures.forEach((name, value) -> typed.put(name, typed(value)));
+            object.put("figures", typed);
+        }
+        return object;
+    }
+
+    private static Object typed(String value) {
+        if (value.matches("-?\\d{1,18}")) {
+            return Long.valueOf(value);
+        }
+        return value.matches("-?\\d+\\.\\d+") ? Double.valueOf(value) : value;
+    }
+
+    /** Returns the cells of the table after the address. */
+    List<String> cells(long newest) {
+        Boolean votes = votes();
+        Long zxid = zxid();
+        Long lag = lag(newest);
+        return List.of(
+                orDash(role()),
+                orDash(votes == null ? null : votes ? "yes" : "no"),
+                orDash(zxid == null ? null : JsonText.hex(zxid)),
+                zxid != null && lag == null ? "old epoch" : orDash(lag),
+                orDash(clients()));
+    }
+
+    private static String orDash(@Nullable Object value) {
+        return value == null ? "-" : value.toString();
+    }
+}

@@ -1,0 +1,146 @@
+package synod.cli.status;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.ZoneId;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import org.jline.utils.InfoCmp.Capability;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import synod.cli.admin.AdminClient;
+import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminOptions;
+import synod.cli.output.HumanText;
+
+/** Implements {@code synod top}, which shows the load of all servers and its sources. */
+@Command(
+        name = "top",
+        description = "Shows the busiest clients, paths, watches and sessions.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "The named server asks the other members. They need the same file of tokens,",
+            "and the same HTTP port or synod.admin.serverPorts. You need the role viewer,",
+            "see synod token --help. Paths that you may not read are left out.",
+            "Under load the figures come from samples; +- gives the error of a share.",
+            "",
+            "Keys: c clients, p paths, w watches, s sessions, o order, t time,",
+            "+ opens paths, - folds them, / filter, Space holds, q quits.",
+            "",
+            "Exit codes: 0 success, 1 the server refused, 2 invalid command line,",
+            "3 no answer from the server.",
+            "",
+            "Examples:",
+            "  synod top --auth-file my.auth",
+            "  synod top --by paths --depth 3 --order writes --auth-file my.auth",
+            "  synod top --once --json --auth-file my.auth"
+        })
+public final class TopVerb implements Callable<Integer> {
+    private static final double MIN_INTERVAL = 0.1;
+    private static final int MAX_LIMIT = 1_000;
+
+    // Picocli sets it before call() is called.
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Mixin
+    private AdminOptions server = new AdminOptions();
+
+    @Option(names = "--by", paramLabel = "TABLE", description = "clients (default), paths, watches or sessions.")
+    private String by = "clients";
+
+    @Option(names = "--order", paramLabel = "COLUMN", description = "ops (default), bytes or writes.")
+    private String order = "ops";
+
+    @Option(names = "--filter", paramLabel = "TEXT", description = "Shows only rows with this text.")
+    private String filter = "";
+
+    @Option(names = "--window", paramLabel = "SECONDS", description = "The period: 10 (default), 60 or 600.")
+    private int window = 10;
+
+    @Option(names = "--depth", paramLabel = "N", description = "Cuts paths after N segments (2).")
+    private int depth = 2;
+
+    @Option(names = "--limit", paramLabel = "N", description = "Rows without the live view (20).")
+    private int limit = 20;
+
+    @Option(names = "--interval", paramLabel = "SECONDS", description = "Time between two reports (2).")
+    private double interval = 2;
+
+    @Option(names = "--once", description = "Prints one report and ends.")
+    private boolean isOnce;
+
+    @Option(names = "--json", description = "Prints each report as one line of JSON.")
+    private boolean isJson;
+
+    @Override
+    public Integer call() throws InterruptedException, IOException {
+        require(TopQuery.TABLES.contains(by), "--by must be one of " + TopQuery.TABLES);
+        require(TopQuery.ORDERS.contains(order), "--order must be one of " + TopQuery.ORDERS);
+        require(TopQuery.WINDOWS.contains(window), "--window must be one of " + TopQuery.WINDOWS);
+        require(depth >= 1 && depth <= TopQuery.MAX_DEPTH, "--depth must be from 1 to " + TopQuery.MAX_DEPTH);
+        require(limit >= 1 && limit <= MAX_LIMIT, "--limit must be from 1 to " + MAX_LIMIT);
+        require(
+                interval >= MIN_INTERVAL && interval <= TimeUnit.DAYS.toSeconds(1),
+                "--interval must be from 0.1 to 86400 seconds");
+        try {
+            AdminClient client = server.client();
+            TopReport first = TopReport.fetch(client, new TopQuery(by, order, filter, window, depth), limit);
+            // bin/synod names the streams that are terminals.
+            boolean isTerminal = System.getProperty("synod.terminals", "").startsWith("io");
+            if (isOnce || isJson || !isTerminal || !showLive(client, first)) {
+                print(client, first);
+            }
+            return 0;
+        } catch (AdminException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return e.exitCode();
+        }
+    }
+
+    private void require(boolean holds, String message) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
+    }
+
+    /** Returns false if the terminal cannot move its cursor. */
+    private boolean showLive(AdminClient client, TopReport first) throws IOException, InterruptedException {
+        try (Terminal terminal =
+                TerminalBuilder.builder().system(true).dumb(true).build()) {
+            boolean isCapable = terminal.getStringCapability(Capability.cursor_address) != null;
+            if (isCapable) {
+                new TopScreen(terminal, client, first, (long) (interval * 1e9)).run();
+            }
+            return isCapable;
+        }
+    }
+
+    private void print(AdminClient client, TopReport first) throws InterruptedException {
+        PrintWriter out = spec.commandLine().getOut();
+        TopReport report = first;
+        while (true) {
+            if (isJson) {
+                out.println(report.json());
+            } else {
+                out.println(HumanText.time(report.timeMillis(), ZoneId.systemDefault()));
+                TopText.lines(report).forEach(out::println);
+            }
+            // The standard output does not pass on that the reader has closed the pipe.
+            if (out.checkError() || System.out.checkError() || isOnce) {
+                return;
+            }
+            Thread.sleep((long) (interval * 1e3));
+            report = TopReport.fetch(client, first.query(), limit);
+            out.print(isJson ? "" : System.lineSeparator());
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package synod.cli.znodes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.client.ShellPaths;
+import synod.cli.client.UsageException;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
+import synod.cli.output.JsonText;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.kernel.Json;
+import synod.tree.Stat;
+
+/** Implements {@code acl}, which shows or replaces the access list of a znode. */
+@Command(
+        name = "acl",
+        description = "Prints or replaces the access list (ACL) of a znode.",
+        footer = {
+            "",
+            "Permissions are letters: c(reate) and d(elete) children, r(ead), w(rite),",
+            "a(dmin); or the word all.",
+            "An access list applies only to its own znode, not to the znodes below.",
+            "",
+            "Examples:",
+            "  acl /app",
+            "  acl /app auth::all world:anyone:r          all for me, read for others",
+            "  acl /app ip:10.0.0.0/8:rw digest:bob:qu9X...=:all",
+            "  acl --version 0 /app world:anyone:r"
+        })
+public final class AclVerb implements Callable<Integer> {
+    private final VerbContext context;
+
+    @Parameters(index = "0", paramLabel = "PATH", description = "The znode.")
+    private String path = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "SCHEME:ID:PERMISSIONS",
+            description = "New access list. Without it, the command prints the current one.")
+    private List<String> entries = new ArrayList<>();
+
+    @Option(
+            names = "--version",
+            paramLabel = "N",
+            description = "Fails if the access list has another version (aversion).")
+    private int version = -1;
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean isJson;
+
+    public AclVerb(VerbContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String znode = ShellPaths.checked(path);
+        return entries.isEmpty() ? show(znode) : replace(znode, ZnodeOptions.parse(entries));
+    }
+
+    private int show(String znode) throws InterruptedException {
+        if (version >= 0) {
+            throw new UsageException("--version needs a new access list");
+        }
+        Call.AccessList list = context.client().call(Call.acl(znode));
+        if (isJson) {
+            Map<String, @Nullable Object> object = JsonText.of(znode);
+            object.put("acl", JsonText.acl(list.acl()));
+            object.put("stat", JsonText.stat(list.stat()));
+            context.out().line(Json.compact(object));
+        } else {
+            for (AccessRule rule : list.acl()) {
+                context.out().line(HumanText.inline(rule.toString()));
+            }
+        }
+        return 0;
+    }
+
+    private int replace(String znode, List<AccessRule> acl) throws InterruptedException {
+        Stat stat = context.client().call(Call.setAcl(znode, acl, version));
+        if (isJson) {
+            Map<String, @Nullable Object> object = JsonText.of(znode);
+            object.put("stat", JsonText.stat(stat));
+            context.out().line(Json.compact(object));
+        } else {
+            context.out().line("access list of " + HumanText.inline(znode) + ": version " + stat.aversion());
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,47 @@
+package synod.cli.znodes;
+
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.client.ShellPaths;
+import synod.cli.client.VerbContext;
+import synod.cli.output.JsonText;
+import synod.client.Call;
+import synod.kernel.Json;
+
+/** Implements {@code count}, which counts the znodes below a znode. */
+@Command(
+        name = "count",
+        description = "Prints the number of znodes below a znode.",
+        footer = {"", "Examples:", "  count /", "  count /app"})
+public final class CountVerb implements Callable<Integer> {
+    private final VerbContext context;
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "The znode; default: /.")
+    private String path = "/";
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean isJson;
+
+    public CountVerb(VerbContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String znode = ShellPaths.checked(path);
+        int count = context.client().call(Call.count(znode));
+        if (isJson) {
+            Map<String, @Nullable Object> object = JsonText.of(znode);
+            object.put("descendants", count);
+            context.out().line(Json.compact(object));
+        } else {
+            // No thousands separators, because scripts read the number.
+            context.out().line(Integer.toString(count));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,109 @@
+package synod.cli.znodes;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import synod.cli.client.ShellPaths;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
+import synod.cli.output.JsonText;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.client.Client;
+import synod.client.CreateOptions;
+import synod.client.ServerError;
+import synod.kernel.Json;
+
+/** Implements {@code create}, which creates a znode. */
+@Command(
+        name = "create",
+        description = "Creates a znode and prints its path.",
+        footer = {
+            "",
+            "Examples:",
+            "  create /app",
+            "  create --parents /app/eu/config 'threads=4'",
+            "  create -s /app/queue/job- 'first'          appends a number to the name",
+            "  create -e --hold /app/alive                exists until Ctrl-C",
+            "  create --ttl 60000 /app/note               expires after 60 s without a write",
+            "  create --acl auth::all --acl world:anyone:r /app/mine"
+        })
+public final class CreateVerb implements Callable<Integer> {
+    private final VerbContext context;
+
+    @Mixin
+    private WriteArguments payload = new WriteArguments();
+
+    @Mixin
+    private ZnodeOptions kind = new ZnodeOptions();
+
+    @Option(names = "--parents", description = "Creates missing parents, persistent and without data.")
+    private boolean isWithParents;
+
+    @Option(names = "--hold", description = "Keeps the session, and so an ephemeral znode, until Ctrl-C.")
+    private boolean isHeld;
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean isJson;
+
+    public CreateVerb(VerbContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        CreateOptions options = kind.options();
+        List<AccessRule> acl = kind.acl();
+        String znode =
+                options.isSequential() ? ShellPaths.checkedPrefix(payload.path()) : ShellPaths.checked(payload.path());
+        byte[] data = payload.read(context);
+        Client client = context.client();
+        if (isWithParents) {
+            createParents(client, znode, acl);
+        }
+        Call.Created created = WriteArguments.send(client, Call.create(znode, data, acl, options), data);
+        if (isJson) {
+            Map<String, @Nullable Object> object = JsonText.of(created.path());
+            object.put("stat", JsonText.stat(created.stat()));
+            context.out().line(Json.compact(object));
+        } else {
+            context.out().line(HumanText.inline(created.path()));
+        }
+        context.out().flush();
+        if (options.isEphemeral() && !context.isShell()) {
+            afterEphemeral();
+        }
+        return 0;
+    }
+
+    private void afterEphemeral() throws InterruptedException {
+        if (!isHeld) {
+            context.err()
+                    .line("synod: the znode is ephemeral and ends with this command; --hold keeps it until Ctrl-C");
+            return;
+        }
+        while (true) {
+            // There is no watch, so this throws when the session ends.
+            context.awaitEvent();
+        }
+    }
+
+    private static void createParents(Client client, String znode, List<AccessRule> acl) throws InterruptedException {
+        Pipeline<String, Call.Created> pipeline = new Pipeline<>(client, (ancestor, created, refused) -> {
+            if (refused != null && refused.code() != ServerError.NODE_EXISTS) {
+                throw refused;
+            }
+        });
+        List<String> missing = new ArrayList<>(ShellPaths.ancestors(znode));
+        for (String ancestor : missing) {
+            pipeline.send(ancestor, Call.create(ancestor, null, acl, CreateOptions.PERSISTENT));
+        }
+        pipeline.finish();
+    }
+}

@@ -1,0 +1,66 @@
+package synod.cli.znodes;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.client.InputLimit;
+import synod.cli.client.UsageException;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
+import synod.client.text.TypedText;
+import synod.client.text.UnreadableTextException;
+
+/** Implements {@code import}, which writes the text of {@code export} to an ensemble. */
+@Command(
+        name = "import",
+        description = "Creates and changes znodes as a file of export describes them.",
+        footer = {
+            "",
+            "Without --apply, the command only prints what would change. New znodes are",
+            "persistent. The parent of the first znode must exist. Other clients see each",
+            "step.",
+            "",
+            "Examples:",
+            "  import app.json",
+            "  import app.json --delete --apply"
+        })
+public final class ImportVerb implements Callable<Integer> {
+    private final VerbContext context;
+
+    @Parameters(paramLabel = "FILE", description = "Output of export.")
+    private Path file = Path.of("");
+
+    @Option(names = "--delete", description = "Also deletes the persistent znodes that the file lacks.")
+    private boolean deletes;
+
+    @Option(names = "--apply", description = "Changes the znodes.")
+    private boolean isApplied;
+
+    public ImportVerb(VerbContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Map<String, SavedTree.Znode> saved;
+        InputLimit limit = InputLimit.ofSubtree();
+        try (TypedText reader = new TypedText(file.toString(), Files.newInputStream(file), limit.maxBytes())) {
+            limit.check(file.toString(), Files.size(file));
+            saved = SubtreeText.parse(file.toString(), reader);
+        } catch (UnreadableTextException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw new UsageException("cannot read " + file + " (" + e + "): name a file of synod export");
+        }
+        String root = saved.keySet().iterator().next();
+        if (!new SubtreeUpdate(context).run(root, saved, deletes, isApplied)) {
+            context.out().line("nothing to change in " + HumanText.inline(root));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,119 @@
+package synod.cli.znodes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.client.ShellPaths;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
+import synod.cli.output.JsonText;
+import synod.client.Call;
+import synod.client.Client;
+import synod.kernel.Json;
+import synod.tree.Stat;
+
+/** Implements {@code ls}, which lists the children of a znode. */
+@Command(
+        name = "ls",
+        description = "Lists the children of a znode in alphabetical order.",
+        footer = {
+            "",
+            "Examples:",
+            "  ls /",
+            "  ls -l /app                    with sizes, versions and types",
+            "  ls --watch /app/members       waits until a child is created or deleted"
+        })
+public final class LsVerb implements Callable<Integer> {
+    private final VerbContext context;
+
+    @Parameters(paramLabel = "PATH", arity = "0..1", description = "The znode; default: /.")
+    private String path = "/";
+
+    @Option(
+            names = {"-l", "--long"},
+            description = "Also prints size, version, number of children and type of each child.")
+    private boolean isLong;
+
+    @Option(
+            names = {"-w", "--watch"},
+            description = "Sets a watch, which reports the next change of the list.")
+    private boolean isWatching;
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean isJson;
+
+    public LsVerb(VerbContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String znode = ShellPaths.checked(path);
+        Client client = context.client();
+        Call.Children children = client.call(Call.children(znode, isWatching));
+        List<String> names = new ArrayList<>(children.names());
+        names.sort(null);
+        Map<String, Stat> stats = isLong ? stats(client, znode, names) : Map.of();
+        if (isJson) {
+            context.out().line(json(znode, names, children.stat(), stats));
+        } else {
+            for (String name : names) {
+                Stat stat = stats.get(name);
+                if (!isLong) {
+                    context.out().line(HumanText.inline(name));
+                } else if (stat != null) {
+                    context.out().line(longLine(name, stat));
+                }
+            }
+        }
+        WatchEvents.finish(context, isWatching, isJson);
+        return 0;
+    }
+
+    private String json(String znode, List<String> names, Stat stat, Map<String, Stat> stats) {
+        Map<String, @Nullable Object> object = JsonText.of(znode);
+        object.put("children", names);
+        object.put("stat", JsonText.stat(stat));
+        if (isLong) {
+            Map<String, Object> all = new TreeMap<>();
+            stats.forEach((name, each) -> all.put(name, JsonText.stat(each)));
+            object.put("stats", all);
+        }
+        return Json.compact(object);
+    }
+
+    private static String longLine(String name, Stat stat) {
+        return String.format(
+                java.util.Locale.ROOT,
+                "%11s  v%-5d %6s  %s  (%s)",
+                HumanText.size(stat.dataLength()),
+                stat.version(),
+                stat.numChildren() == 0 ? "-" : HumanText.count(stat.numChildren()) + "/",
+                HumanText.inline(name),
+                HumanText.type(stat));
+    }
+
+    /** Reads the Stat of each child. Skips children that were deleted meanwhile, and those without read permission. */
+    private Map<String, Stat> stats(Client client, String znode, List<String> names) throws InterruptedException {
+        Map<String, Stat> stats = new TreeMap<>();
+        Progress progress = new Progress(context, "znodes");
+        Pipeline<String, Stat> pipeline = new Pipeline<>(client, (name, stat, refused) -> {
+            if (stat != null) {
+                stats.put(name, stat);
+                progress.at(stats.size());
+            }
+        });
+        for (String name : names) {
+            pipeline.send(name, Call.exists(ShellPaths.child(znode, name), false));
+        }
+        pipeline.finish();
+        progress.end();
+        return stats;
+    }
+}

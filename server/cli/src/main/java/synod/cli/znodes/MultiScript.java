@@ -1,0 +1,130 @@
+package synod.cli.znodes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import synod.cli.client.ShellPaths;
+import synod.cli.client.Tokenizer;
+import synod.cli.client.UsageException;
+import synod.client.Call;
+
+/** Parses the operations of a multi: one command per line, with empty lines and comments. */
+final class MultiScript {
+    private MultiScript() {}
+
+    /**
+     * One operation.
+     *
+     * @param line number of its line, starting with 1
+     * @param words words of the line
+     */
+    record Operation(int line, List<String> words, Call<?> call) {}
+
+    /** @throws UsageException if a line is invalid; the message contains the number of the first one */
+    static List<Operation> parse(List<String> lines) {
+        List<Operation> operations = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            try {
+                List<String> words = Tokenizer.of(lines.get(i));
+                if (!words.isEmpty()) {
+                    operations.add(new Operation(i + 1, words, call(words)));
+                }
+            } catch (UsageException | CommandLine.ParameterException e) {
+                throw new UsageException("line " + (i + 1) + ": " + e.getMessage());
+            }
+        }
+        return operations;
+    }
+
+    private static Call<?> call(List<String> words) {
+        Part part = switch (words.get(0)) {
+            case "create" -> new Create();
+            case "set" -> new Set();
+            case "delete" -> new Delete();
+            case "check" -> new Check();
+            default ->
+                throw new UsageException(
+                        "\"" + words.get(0) + "\" cannot be part of a multi: create, set, delete and check can");
+        };
+        new CommandLine(part).parseArgs(words.subList(1, words.size()).toArray(new String[0]));
+        return part.call();
+    }
+
+    private interface Part {
+        Call<?> call();
+    }
+
+    private static byte @Nullable [] bytes(@Nullable String text) {
+        return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Command
+    private static final class Create implements Part {
+        @Parameters(index = "0", paramLabel = "PATH")
+        private String path = "";
+
+        @Parameters(index = "1", arity = "0..1", paramLabel = "DATA")
+        private @Nullable String data;
+
+        @Mixin
+        private ZnodeOptions kind = new ZnodeOptions();
+
+        @Override
+        public Call<?> call() {
+            boolean isSequential = kind.options().isSequential();
+            String znode = isSequential ? ShellPaths.checkedPrefix(path) : ShellPaths.checked(path);
+            return Call.create(znode, bytes(data), kind.acl(), kind.options());
+        }
+    }
+
+    @Command
+    private static final class Set implements Part {
+        @Parameters(index = "0", paramLabel = "PATH")
+        private String path = "";
+
+        @Parameters(index = "1", paramLabel = "DATA")
+        private String data = "";
+
+        @Option(names = "--version")
+        private int version = -1;
+
+        @Override
+        public Call<?> call() {
+            return Call.set(ShellPaths.checked(path), bytes(data), version);
+        }
+    }
+
+    @Command
+    private static final class Delete implements Part {
+        @Parameters(index = "0", paramLabel = "PATH")
+        private String path = "";
+
+        @Option(names = "--version")
+        private int version = -1;
+
+        @Override
+        public Call<?> call() {
+            return Call.delete(ShellPaths.checked(path), version);
+        }
+    }
+
+    @Command
+    private static final class Check implements Part {
+        @Parameters(index = "0", paramLabel = "PATH")
+        private String path = "";
+
+        @Option(names = "--version", paramLabel = "N", required = true)
+        private int version = -1;
+
+        @Override
+        public Call<?> call() {
+            return Call.check(ShellPaths.checked(path), version);
+        }
+    }
+}

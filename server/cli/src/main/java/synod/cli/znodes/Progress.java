@@ -1,0 +1,41 @@
+package synod.cli.znodes;
+
+import java.util.concurrent.TimeUnit;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
+import synod.cli.output.Printer;
+
+/** Prints a counter on standard error during long commands. It appears after half a second. */
+final class Progress {
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Printer err;
+    private final boolean isShown;
+    private final String noun;
+    private long next = System.nanoTime() + QUIET_NANOS;
+    private boolean isPrinted;
+
+    Progress(VerbContext context, String noun) {
+        this.err = context.err();
+        this.isShown = context.isTerminal();
+        this.noun = noun;
+    }
+
+    void at(long count) {
+        if (isShown && System.nanoTime() - next > 0) {
+            err.text("\r" + HumanText.count(count) + " " + noun + " ...");
+            err.flush();
+            next = System.nanoTime() + STEP_NANOS;
+            isPrinted = true;
+        }
+    }
+
+    /** Removes the counter from the terminal. */
+    void end() {
+        if (isPrinted) {
+            err.text("\r\033[K");
+            err.flush();
+        }
+    }
+}

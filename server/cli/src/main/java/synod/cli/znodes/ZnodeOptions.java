@@ -1,0 +1,58 @@
+package synod.cli.znodes;
+
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+import synod.cli.client.UsageException;
+import synod.client.AccessRule;
+import synod.client.CreateOptions;
+
+/** Options for a new znode, for the command {@code create} and for the operation of a multi. */
+final class ZnodeOptions {
+    @Option(
+            names = {"-e", "--ephemeral"},
+            description = "The server deletes the znode when the session ends.")
+    private boolean isEphemeral;
+
+    @Option(
+            names = {"-s", "--sequential"},
+            description = "The server appends a number of ten digits to the name.")
+    private boolean isSequential;
+
+    @Option(
+            names = {"-c", "--container"},
+            description = "The server deletes the znode some time after its last child.")
+    private boolean isContainer;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "MILLIS",
+            description = "The server deletes the znode if it has no children and no new data for this time.")
+    private long ttlMillis;
+
+    @Option(
+            names = "--acl",
+            paramLabel = "SCHEME:ID:PERMISSIONS",
+            description = "Entry of the access list; default: world:anyone:all. Can be repeated.")
+    private List<String> acl = new ArrayList<>();
+
+    CreateOptions options() {
+        try {
+            return new CreateOptions(isEphemeral, isSequential, isContainer, ttlMillis);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    List<AccessRule> acl() {
+        return acl.isEmpty() ? AccessRule.OPEN : parse(acl);
+    }
+
+    static List<AccessRule> parse(List<String> texts) {
+        try {
+            return texts.stream().map(AccessRule::parse).toList();
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package synod.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import synod.feature.migration.SavedState;
+import synod.replica.transfer.ZooKeeperImport;
+
+/** Tests the refusals of {@code synod snapshot}. */
+class SnapshotVerbTest {
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void writeBackup() throws Exception {
+        new SavedState(ZooKeeperImport.empty().log().finish(0), "test").writeBackup(folder.resolve("backup"));
+    }
+
+    /** Runs a command line, in which @ stands for the folder. */
+    private int run(String line) {
+        return new CommandLine(new SnapshotVerb())
+                .setOut(new PrintWriter(new StringWriter()))
+                .setErr(new PrintWriter(err, true))
+                .execute(Arrays.stream(line.split(" ", -1))
+                        .map(word -> word.replace("@", folder + "/"))
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void importNeedsTheLog() {
+        assertThat(run("export --from @backup -o @apache")).isZero();
+
+        assertThat(run("import --from @apache -o @new")).isOne();
+        assertThat(err.toString()).contains("has no transaction log", "--log-dir");
+        assertThat(folder.resolve("new")).doesNotExist();
+        assertThat(run("import --from @apache --log-dir @apache -o @new")).isZero();
+    }
+
+    @Test
+    void exportLeavesTheFolderOfAServerAlone() throws Exception {
+        Files.createDirectories(folder.resolve("server/synod"));
+        Path myid = Files.writeString(folder.resolve("server/myid"), "1");
+
+        assertThat(run("export --from @backup -o @server --myid 2")).isOne();
+        assertThat(err.toString()).contains("choose another folder");
+        assertThat(myid).hasContent("1");
+    }
+
+    @Test
+    void invalidValuesGiveExitCodeTwo() {
+        assertThat(run("diff @backup @backup --path app")).isEqualTo(2);
+        assertThat(run("dump @backup --path /app/")).isEqualTo(2);
+        assertThat(run("export --from @backup -o @apache --myid -5")).isEqualTo(2);
+        assertThat(err.toString()).contains("for example /app", "must not be negative");
+    }
+
+    @Test
+    void truncatedBackupIsRefusedByEveryCommand() throws Exception {
+        byte[] whole = Files.readAllBytes(folder.resolve("backup"));
+        Files.write(folder.resolve("cut"), Arrays.copyOf(whole, whole.length - 1));
+
+        for (String line : new String[] {"verify @cut", "dump @cut", "stat @cut", "export --from @cut -o @apache"}) {
+            err.getBuffer().setLength(0);
+            assertThat(run(line)).as(line).isOne();
+            assertThat(err.toString()).contains("cut is damaged at byte", "Use another copy");
+        }
+        assertThat(folder.resolve("apache")).doesNotExist();
+    }
+}

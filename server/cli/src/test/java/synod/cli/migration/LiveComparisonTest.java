@@ -1,0 +1,60 @@
+package synod.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the comparison of running servers tells a difference from a write in progress. */
+class LiveComparisonTest {
+    /** Server with the znode {@code /a}, whose content depends on the number of syncs so far. */
+    private static final class Scripted implements LiveComparison.Source {
+        private final IntUnaryOperator content;
+        private int syncs;
+
+        Scripted(IntUnaryOperator content) {
+            this.content = content;
+        }
+
+        @Override
+        public LiveComparison.Pending ask(String path) {
+            return () -> path.equals("/")
+                    ? new LiveComparison.View(List.of(), List.of("a"))
+                    : new LiveComparison.View(List.of(content.applyAsInt(syncs)), List.of());
+        }
+
+        @Override
+        public void sync() {
+            syncs++;
+        }
+    }
+
+    private static LiveComparison compare(IntUnaryOperator one, IntUnaryOperator two) throws InterruptedException {
+        LiveComparison comparison =
+                new LiveComparison(new TreeMap<>(Map.of("one", new Scripted(one), "two", new Scripted(two))));
+        comparison.run(count -> {});
+        return comparison;
+    }
+
+    @Test
+    void lastingDifferenceIsReported() throws InterruptedException {
+        assertThat(compare(syncs -> 1, syncs -> 2).differences()).containsExactly("/a differs between one and two");
+    }
+
+    @Test
+    void serverThatLagsIsEqualAfterASync() throws InterruptedException {
+        assertThat(compare(syncs -> 1, syncs -> Math.min(1, syncs)).summary())
+                .isEqualTo("2 znodes are equal on 2 servers.");
+    }
+
+    @Test
+    void znodeThatAlwaysChangesIsCountedSeparately() throws InterruptedException {
+        LiveComparison comparison = compare(syncs -> syncs, syncs -> -1);
+
+        assertThat(comparison.differences()).isEmpty();
+        assertThat(comparison.summary()).contains("1 changed too often");
+    }
+}

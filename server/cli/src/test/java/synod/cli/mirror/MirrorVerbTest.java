@@ -1,0 +1,165 @@
+package synod.cli.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** The server of these tests has one whole mirror that has caught up, unless a test changes its fields. */
+class MirrorVerbTest {
+    private final StringWriter out = new StringWriter();
+    private final List<String> commands = new ArrayList<>();
+    private final Map<String, Object> mirror = new TreeMap<>(Map.of(
+            "name",
+            "main",
+            "phase",
+            "following",
+            "io",
+            "streaming",
+            "apply",
+            "caught-up",
+            "whole",
+            true,
+            "applied",
+            "00000001:0x5",
+            "received",
+            "00000001:0x9",
+            "receives",
+            true));
+    private String fences = "";
+
+    @SuppressWarnings("NullAway.Init")
+    private HttpServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/commands/", exchange -> {
+            commands.add(exchange.getRequestURI().getPath().substring("/commands/".length()));
+            String fields = mirror.entrySet().stream()
+                    .map(field -> "\"" + field.getKey() + "\" : "
+                            + (field.getValue() instanceof String text ? "\"" + text + "\"" : field.getValue()))
+                    .collect(Collectors.joining(", "));
+            byte[] bytes = ("{ \"mirrors\" : [ { " + fields + " } ], \"fences\" : [ " + fences + " ],"
+                            + " \"oldest\" : \"00000002:0x1\", \"position\" : \"00000002:0x2\","
+                            + " \"differences\" : [ ], \"exact\" : false, \"error\" : null }")
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, bytes.length);
+            exchange.getResponseBody().write(bytes);
+            exchange.close();
+        });
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private int run(String words) {
+        PrintWriter writer = new PrintWriter(out, true);
+        return new CommandLine(new MirrorVerb())
+                .setOut(writer)
+                .setErr(writer)
+                .execute((words + " --admin 127.0.0.1:" + server.getAddress().getPort()).split(" ", -1));
+    }
+
+    @Test
+    void planDuringCopyNamesEverythingAfterTheAppliedPositionAsLost() {
+        mirror.putAll(Map.of("apply", "copying", "copying", true));
+        assertThat(run("promote main --as-it-is")).isZero();
+        assertThat(out.toString())
+                .contains("LOST        all changes after 00000001:0x5")
+                .doesNotContain("0 entries");
+    }
+
+    @Test
+    void planDoesNotOfferCommandThatIsRefused() {
+        mirror.put("apply", "failed");
+        assertThat(run("promote main")).isEqualTo(1);
+        assertThat(out.toString()).contains("--as-it-is").doesNotContain("--accept-loss");
+    }
+
+    @Test
+    void planOfPartSaysThatFenceStopsAllWrites() {
+        mirror.put("whole", false);
+        assertThat(run("promote main")).isZero();
+        assertThat(out.toString()).contains("stops the writes to all its paths");
+    }
+
+    @Test
+    void diffOfMirrorThatIsBehindDoesNotClaimEquality() {
+        assertThat(run("diff main")).isZero();
+        assertThat(out.toString()).contains("were not compared");
+    }
+
+    /** The change log of a part has its own zxids, so the branch is not in it. */
+    @Test
+    void startOverDoesNotPretendToSaveTheBranchOfPart() {
+        mirror.putAll(Map.of("whole", false, "branchedAt", "00000001:0x3"));
+        assertThat(run("repair main --start-over")).isEqualTo(1);
+        assertThat(out.toString()).contains("--discard-branch");
+        assertThat(commands).doesNotContain("mirror_repair");
+    }
+
+    @Test
+    void startOverWithoutLinkDoesNotDropUnknownBranch() {
+        mirror.putAll(Map.of("io", "stopped", "receives", false));
+        assertThat(run("repair main --start-over")).isEqualTo(1);
+        assertThat(commands).doesNotContain("mirror_repair");
+
+        assertThat(run("repair main --start-over --discard-branch")).isZero();
+        assertThat(commands).containsSubsequence("mirror_repair", "mirror_control");
+    }
+
+    @Test
+    void onlyTheOwnerCanReadTheBranch() throws IOException {
+        String zxid = "0x" + Long.toHexString(ProcessHandle.current().pid() + 2);
+        mirror.put("branchedAt", "00000001:" + zxid);
+        Path file = Path.of("branch-main-" + zxid + ".jsonl");
+        try {
+            assertThat(run("repair main --start-over")).isZero();
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    @Test
+    void repairOfStoppedMirrorIsNoSuccess() {
+        mirror.putAll(Map.of("apply", "stopped", "copying", true));
+        assertThat(run("repair main /app")).isEqualTo(1);
+        assertThat(out.toString()).contains("synod mirror start main");
+    }
+
+    @Test
+    void cancelSaysThatTheSourceMayBeFenced() {
+        assertThat(run("promote main --cancel")).isZero();
+        assertThat(out.toString()).contains("synod mirror fence --end");
+    }
+
+    @Test
+    void removeSaysThatTheEnsembleIsStillFenced() {
+        fences = "{ \"state\" : \"fenced\" }";
+        assertThat(run("remove main")).isZero();
+        assertThat(out.toString()).contains("still fenced");
+    }
+}

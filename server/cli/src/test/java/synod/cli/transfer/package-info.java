@@ -1,4 +1,0 @@
-@NullMarked
-package synod.cli.transfer;
-
-import org.jspecify.annotations.NullMarked;

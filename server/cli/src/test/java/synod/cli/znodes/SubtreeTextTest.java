@@ -1,0 +1,42 @@
+package synod.cli.znodes;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import synod.cli.client.UsageException;
+import synod.client.AccessRule;
+import synod.client.text.TypedText;
+
+final class SubtreeTextTest {
+    private static String line(String path) {
+        return SubtreeText.line(path, new byte[] {-1}, AccessRule.OPEN);
+    }
+
+    private static void parse(String name, String... lines) throws IOException {
+        byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
+        SubtreeText.parse(name, new TypedText(name, new ByteArrayInputStream(text), text.length));
+    }
+
+    private static void assertRefused(String second, String reason) {
+        assertThatThrownBy(() -> parse("app.json", line("/a"), second))
+                .isInstanceOf(UsageException.class)
+                .hasMessageStartingWith("app.json, line 2: ")
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void refusalNamesTheLineAndTheReason() {
+        assertRefused(line("/a/b").substring(0, 20), "not JSON");
+        assertRefused("{\"path\":\"/a/b\"}", "needs path, data and acl");
+        assertRefused(line("/other/b"), "the parent of /other/b must be in an earlier line");
+        assertRefused(line("/zookeeper/quota"), "name a znode below the root");
+        assertRefused(line("/a/b").replace("base64", "hex"), "utf-8 or base64");
+        assertRefused(line("/a/b").replace("cdrwa", "xyz"), "are not permissions");
+        assertThatThrownBy(() -> parse("f", line("/a"), line("/a/b"), line("/a/b")))
+                .hasMessageContaining("line 3: /a/b occurs twice");
+        assertThatThrownBy(() -> parse("f", "")).hasMessageContaining("is empty");
+    }
+}
