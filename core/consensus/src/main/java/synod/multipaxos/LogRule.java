@@ -1,12 +1,12 @@
 package synod.multipaxos;
 
-import synod.kernel.InvariantViolationException;
+import synod.kernel.Rule;
 
 /**
  * Rules of the log. Production code asserts each rule as far as one replica can check it, and {@code
  * MultiPaxosRulesTest} has a test for each. The rules of {@link synod.paxos.PaxosRule} also apply to every slot.
  */
-public enum LogRule {
+public enum LogRule implements Rule {
     /** P1a for the log. One promise covers all slots. */
     PROMISE_KEPT(
             "ML1",
@@ -120,11 +120,13 @@ public enum LogRule {
     }
 
     /** Returns the short name that checkers and the documentation use. */
+    @Override
     public String id() {
         return id;
     }
 
     /** Returns the rule as one sentence. */
+    @Override
     public String sentence() {
         return sentence;
     }
@@ -132,11 +134,5 @@ public enum LogRule {
     /** Returns the paper and the section. */
     public String source() {
         return source;
-    }
-
-    /** Returns the exception to throw when this rule is violated. */
-    InvariantViolationException broken(String details) {
-        return new InvariantViolationException(
-                "rule " + id + " " + name() + " is violated (" + sentence + ") " + details);
     }
 }

@@ -1,13 +1,14 @@
 package synod.multipaxos;
 
 import synod.kernel.InvariantViolationException;
+import synod.kernel.Rule;
 
 /**
  * Rules for changes of the membership, after Lamport, Malkhi and Zhou, <i>Reconfiguring a State Machine</i> (2010). Production
  * code asserts them as far as one replica can check them. The simulator's {@code MembershipChecker} compares all replicas, and
  * {@code MembershipChangeTest} has a test for each rule.
  */
-public enum MembershipRule {
+public enum MembershipRule implements Rule {
     /** Otherwise two quorums without a common voter could decide about one slot. */
     ONE_MEMBERSHIP_PER_SLOT(
             "MC1", "The membership chosen in a slot decides about all later slots, up to the next chosen membership."),
@@ -55,11 +56,13 @@ public enum MembershipRule {
     }
 
     /** Returns the short name that checkers and the documentation use. */
+    @Override
     public String id() {
         return id;
     }
 
     /** Returns the rule as one sentence. */
+    @Override
     public String sentence() {
         return sentence;
     }
@@ -72,8 +75,7 @@ public enum MembershipRule {
      */
     void require(boolean condition, long slot) {
         if (!condition) {
-            throw new InvariantViolationException(
-                    "rule " + id + " " + name() + " is violated at slot " + slot + ": " + sentence);
+            throw broken("at slot " + slot);
         }
     }
 }

@@ -1,12 +1,12 @@
 package synod.paxos;
 
-import synod.kernel.InvariantViolationException;
+import synod.kernel.Rule;
 
 /**
  * Rules of single-decree Paxos, with the names of <i>Paxos Made Simple</i>. The code of this package asserts each rule as
  * far as one process can check it. The simulator checks all rules with a view of all processes.
  */
-public enum PaxosRule {
+public enum PaxosRule implements Rule {
     /** Safety: no value appears from nowhere. */
     S1("S1", "Only a value that was proposed may be chosen.", "Paxos Made Simple, 2.1"),
     /** Safety: the processes agree. The rules P1 to P2c exist to guarantee this one. */
@@ -53,11 +53,13 @@ public enum PaxosRule {
     }
 
     /** Returns the short name that the paper, the checkers and the documentation use. */
+    @Override
     public String id() {
         return id;
     }
 
     /** Returns the rule as one sentence. */
+    @Override
     public String sentence() {
         return sentence;
     }
@@ -65,10 +67,5 @@ public enum PaxosRule {
     /** Returns the paper and the section. */
     public String source() {
         return source;
-    }
-
-    /** Returns the exception to throw when this rule is violated. */
-    public InvariantViolationException broken(String details) {
-        return new InvariantViolationException("rule " + id + " is violated (" + sentence + ") " + details);
     }
 }

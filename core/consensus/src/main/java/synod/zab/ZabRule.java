@@ -1,12 +1,12 @@
 package synod.zab;
 
-import synod.kernel.InvariantViolationException;
+import synod.kernel.Rule;
 
 /**
  * Rules of ZAB. A core asserts each rule that one server can check alone. The checker of the simulation checks all rules
  * that concern several servers. The numbers are those of {@code testing/integration/conformance/zookeeper-quorum.md}.
  */
-public enum ZabRule {
+public enum ZabRule implements Rule {
     /** Two servers could otherwise use the same zxids. */
     ONE_LEADER_PER_EPOCH("I1", "At most one leader is established in an epoch.", "Zab (DSN 2011), section IV, phase 1"),
     /** A promise would otherwise be worth nothing after a restart. */
@@ -99,11 +99,13 @@ public enum ZabRule {
     }
 
     /** Returns the short name that checkers and the documentation use. */
+    @Override
     public String id() {
         return id;
     }
 
     /** Returns the rule as one sentence. */
+    @Override
     public String sentence() {
         return sentence;
     }
@@ -111,11 +113,5 @@ public enum ZabRule {
     /** Returns the paper or the known defect of Apache ZooKeeper. */
     public String source() {
         return source;
-    }
-
-    /** Returns the exception to throw when this rule is violated. */
-    public InvariantViolationException broken(String details) {
-        return new InvariantViolationException(
-                "rule " + id + " " + name() + " is violated (" + sentence + ") " + details);
     }
 }

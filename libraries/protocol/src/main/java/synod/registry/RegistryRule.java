@@ -1,9 +1,10 @@
 package synod.registry;
 
 import synod.kernel.InvariantViolationException;
+import synod.kernel.Rule;
 
 /** The rules of the outcome registry and of the transaction managers that use it. */
-public enum RegistryRule {
+public enum RegistryRule implements Rule {
     WRITE_ONCE("R1", "An outcome is written once, and a closed epoch gets no new commit decision."),
     COMMIT_AFTER_DECISION("R2", "A manager commits a prepared branch only after the registry has answered committed."),
     ROLLBACK_AFTER_DECISION(
@@ -27,6 +28,7 @@ public enum RegistryRule {
     }
 
     /** Returns the id of the rule in {@code testing/integration/conformance/atomic-commit.md}. */
+    @Override
     public String id() {
         return id;
     }
@@ -34,8 +36,12 @@ public enum RegistryRule {
     /** Throws {@link InvariantViolationException} unless the rule applies to the subject. */
     public void check(boolean isKept, Object subject) {
         if (!isKept) {
-            throw new InvariantViolationException(
-                    "rule " + id + " " + name() + " is violated (" + sentence + ") " + subject);
+            throw broken(String.valueOf(subject));
         }
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
     }
 }

@@ -1,9 +1,9 @@
 package synod.replica.migration;
 
-import synod.kernel.InvariantViolationException;
+import synod.kernel.Rule;
 
 /** Rules of a migration between Apache ZooKeeper and Synod. {@code testing/integration/conformance/zookeeper-quorum.md} lists their tests. */
-public enum SwitchRule {
+public enum SwitchRule implements Rule {
     REPLACEMENT_KEEPS_HISTORY(
             "SW1", "A server that replaces a voter starts with its snapshot, its whole log and both epochs."),
     OLD_FOLDER_IS_BLOCKED("SW2", "Apache ZooKeeper cannot start on a folder that Synod has taken over."),
@@ -34,9 +34,13 @@ public enum SwitchRule {
         this.sentence = sentence;
     }
 
-    /** Returns the exception to throw when this rule is violated. */
-    public InvariantViolationException broken(String details) {
-        return new InvariantViolationException(
-                "rule " + id + " " + name() + " is violated (" + sentence + ") " + details);
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
     }
 }

@@ -1,10 +1,10 @@
 package synod.service.locks.state;
 
-import synod.kernel.InvariantViolationException;
+import synod.kernel.Rule;
 
 /** Rules of the lock service. Production code asserts each of them. {@code LockRulesTest} has tests for LK1 to LK7,
  * which concern the state, and {@code LockMasterTest} for LK8. */
-public enum LockRule {
+public enum LockRule implements Rule {
     /** Mutual exclusion. */
     ONE_WRITER(
             "LK1",
@@ -54,11 +54,13 @@ public enum LockRule {
     }
 
     /** Returns the short name that the documentation uses. */
+    @Override
     public String id() {
         return id;
     }
 
     /** Returns the rule as one sentence. */
+    @Override
     public String sentence() {
         return sentence;
     }
@@ -66,11 +68,5 @@ public enum LockRule {
     /** Returns the paper and the section, and the items of the specification. */
     public String source() {
         return source;
-    }
-
-    /** Returns the exception to throw when this rule is violated. */
-    public InvariantViolationException broken(String details) {
-        return new InvariantViolationException(
-                "rule " + id + " " + name() + " is violated (" + sentence + ") " + details);
     }
 }
