@@ -158,6 +158,7 @@ final class LearnerConnections {
 
     private void take(Learner learner, QuorumPacket packet) throws MalformedBytesException {
         NodeId from = learner.node;
+        boolean isFirst = from == null;
         if (from == null) {
             from = QuorumMessageCodec.senderOf(packet);
             learner.tag = QuorumMessageCodec.tagOf(packet);
@@ -168,6 +169,10 @@ final class LearnerConnections {
             receiver.onRequest(learner.connection, packet);
         }
         Message message = QuorumMessageCodec.decode(packet, learner.connection);
+        if (message instanceof Message.LearnerInfo && !isFirst) {
+            // The core would keep the state of the first one, also after it has closed the connection for the second one.
+            throw new MalformedBytesException("server " + from.value() + " introduces itself twice");
+        }
         if (message != null) {
             receiver.onMessage(from, message);
         }

@@ -427,11 +427,12 @@ public final class ZabReplica implements Node {
                     }
                     ports.disconnect(message.connection());
                 }
-                case PING ->
-                    toLeader(new QuorumPacket(
-                            SessionPackets.PING,
-                            ((Message.Ping) message).zxid(),
-                            service.writes().takeTouched()));
+                case PING -> {
+                    if (isToLeader(message)) {
+                        toLeader(new QuorumPacket(
+                                SessionPackets.PING, ((Message.Ping) message).zxid(), service.writes().takeTouched()));
+                    }
+                }
                 default -> {
                     // The connection of a message that has waited for the disk can have ended.
                     if (isToLeader(message)) {

@@ -1,6 +1,7 @@
 package synod.replica.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +113,17 @@ final class LearnerStreamsFuzzTest {
         LearnerConnections learners = new LearnerConnections(MAX_BYTES, ZabMemory.TINY, new RecordingPort(), receiver);
         learners.add(1);
         return learners;
+    }
+
+    @Test
+    void aLearnerIntroducesItselfOnlyOnce() throws Exception {
+        FromLearner receiver = new FromLearner();
+        LearnerConnections learners = learners(receiver);
+        learners.accept(1, Bytes.wrap(learnerBytes()));
+        assertThatThrownBy(() -> learners.accept(1, Bytes.wrap(learnerBytes())))
+                .isInstanceOf(MalformedBytesException.class)
+                .hasMessage("server 2 introduces itself twice");
+        assertThat(receiver.packets).isEqualTo(3);
     }
 
     @Test
