@@ -170,7 +170,8 @@ final class LearnerConnections {
         }
         Message message = QuorumMessageCodec.decode(packet, learner.connection);
         if (message instanceof Message.LearnerInfo && !isFirst) {
-            // The core would keep the state of the first one, also after it has closed the connection for the second one.
+            // The core would keep the state of the first one, also after it has closed the connection for the second
+            // one.
             throw new MalformedBytesException("server " + from.value() + " introduces itself twice");
         }
         if (message != null) {

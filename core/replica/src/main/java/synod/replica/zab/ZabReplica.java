@@ -430,7 +430,9 @@ public final class ZabReplica implements Node {
                 case PING -> {
                     if (isToLeader(message)) {
                         toLeader(new QuorumPacket(
-                                SessionPackets.PING, ((Message.Ping) message).zxid(), service.writes().takeTouched()));
+                                SessionPackets.PING,
+                                ((Message.Ping) message).zxid(),
+                                service.writes().takeTouched()));
                     }
                 }
                 default -> {

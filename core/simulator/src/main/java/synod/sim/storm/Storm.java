@@ -12,7 +12,10 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.service.flow.load.FlowSettings;
-import synod.sim.time.EventQueue;
+import synod.sim.host.NetworkFaults;
+import synod.sim.host.RunLog;
+import synod.sim.host.SimNetwork;
+import synod.sim.host.Timeline;
 import synod.tree.Identity;
 
 /** Servers and clients of one run, with their common clock. */
@@ -28,7 +31,10 @@ final class Storm {
     private static final FlowSettings FLOW =
             new FlowSettings(true, 5 * MILLISECOND, 16, 5_000, 64 << 10, 32, 50, 4 << 20, 100, 250 * MILLISECOND);
 
-    private final EventQueue queue = new EventQueue();
+    private static final NetworkFaults NETWORK = NetworkFaults.none(NETWORK_NANOS, 0);
+
+    final Timeline timeline = new Timeline();
+    final SimNetwork network;
     private final List<StormServer> servers = new ArrayList<>();
     private final TreeMap<String, Long> counts = new TreeMap<>();
     private final boolean isOn;
@@ -38,7 +44,6 @@ final class Storm {
     /** True if servers stall so often that one may suspect its link to the leader. */
     boolean hasRandomStalls;
 
-    private long connections;
     private int highestStep;
 
     /**
@@ -59,15 +64,15 @@ final class Storm {
         this.random = new SplittableRandom(seed);
         this.isOn = isOn;
         this.fsyncNanos = fsyncNanos;
+        this.network = new SimNetwork(timeline, new RunLog() {}, new SplittableRandom(seed), count, () -> NETWORK);
         Membership members = Membership.ofVoters(IntStream.rangeClosed(1, count).toArray());
         for (int i = 1; i <= count; i++) {
             NodeId id = NodeId.of(i);
             ReplicaSettings settings =
                     ReplicaSettings.defaults(id, members, TICK_MILLIS).withFlow(FLOW.with(isOn));
-            servers.add(new StormServer(this, id, settings, random.split()));
+            servers.add(new StormServer(this, settings, random.split()));
         }
-        servers.forEach(StormServer::linkAll);
-        servers.forEach(server -> server.input(node -> node.onTick(random.nextLong())));
+        servers.forEach(StormServer::start);
         runUntil("all servers serve", () -> servers.stream().allMatch(StormServer::isServing));
     }
 
@@ -80,15 +85,11 @@ final class Storm {
     }
 
     long now() {
-        return queue.now();
-    }
-
-    void at(long nanos, Runnable action) {
-        queue.at(nanos, action);
+        return timeline.now();
     }
 
     void after(long nanos, Runnable action) {
-        queue.at(queue.now() + nanos, action);
+        timeline.after(nanos, action);
     }
 
     /** Runs an action again and again until the end of the run. */
@@ -101,17 +102,13 @@ final class Storm {
 
     /** Runs for this time. */
     void run(long nanos) {
-        long end = queue.now() + nanos;
-        while (queue.next() <= end) {
-            queue.step();
-        }
-        queue.advanceTo(end);
+        timeline.runUntil(now() + nanos);
     }
 
     void runUntil(String what, BooleanSupplier condition) {
-        long end = queue.now() + 120 * SECOND;
+        long end = timeline.now() + 120 * SECOND;
         while (!condition.getAsBoolean()) {
-            if (queue.now() > end) {
+            if (timeline.now() > end) {
                 throw new IllegalStateException("not within two minutes: " + what);
             }
             run(10 * MILLISECOND);
@@ -122,10 +119,6 @@ final class Storm {
         return servers;
     }
 
-    StormServer server(NodeId id) {
-        return servers.get(id.value() - 1);
-    }
-
     StormServer leader() {
         return servers.stream()
                 .filter(server -> server.isUp() && server.isLeading())
@@ -134,7 +127,7 @@ final class Storm {
     }
 
     long nextConnection() {
-        return ++connections;
+        return timeline.nextConnection();
     }
 
     void count(String what) {

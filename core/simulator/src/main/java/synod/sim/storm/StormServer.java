@@ -3,37 +3,36 @@ package synod.sim.storm;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
-import synod.kernel.FeatureLevel;
 import synod.kernel.LongMap;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
-import synod.replica.NodeStorage;
-import synod.replica.Ports;
+import synod.replica.Node;
 import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
-import synod.replica.ReplicaStart;
 import synod.replica.log.CloseReason;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.AdmissionNote;
 import synod.service.zookeeper.ClientNote;
-import synod.sim.disk.Chance;
-import synod.sim.disk.SimDisk;
-import synod.snapshot.SnapshotInfo;
+import synod.sim.host.Peers;
+import synod.sim.host.SeededMachine;
+import synod.sim.host.ServerOwner;
+import synod.sim.host.ServerSetup;
+import synod.sim.host.SimConnection;
+import synod.sim.host.SimServer;
 import synod.tree.ErrorCode;
 import synod.tree.Identity;
 import synod.wire.zookeeper.Xid;
 
 /**
- * One server with the production replica and a processor that needs time. Inputs that arrive during a turn wait for the next one, as
- * in the event loop of a real server. The server never restarts, so its journal is only a counter.
+ * A {@link SimServer} with a processor that needs time, and with sockets that fill up. Messages and replies leave when the work of
+ * their turn is done. Inputs that arrive meanwhile wait for the next turn, as in the event loop of a real server.
  */
-final class StormServer implements Ports {
+final class StormServer implements ServerOwner {
     private static final long MICROSECOND = 1_000L;
     private static final long TURN = 20 * MICROSECOND;
     private static final long FRAME = 5 * MICROSECOND;
@@ -51,77 +50,49 @@ final class StormServer implements Ports {
     /** The number of frames that one turn reads from a connection. */
     private static final int READ_FRAMES = 64;
 
-    /** The server's end of a connection. */
-    private static final class Link {
-        final StormClient client;
-        final ArrayDeque<Bytes> unread = new ArrayDeque<>(2);
+    private static final JournalSettings JOURNAL = new JournalSettings(1 << 20, 1 << 16, 1 << 22, 1);
 
-        /** The lengths of the requests that the replica has received and not answered. */
-        final ArrayDeque<Integer> open = new ArrayDeque<>(2);
-
-        int unreadBytes;
-        boolean isReading = true;
-
-        Link(StormClient client) {
-            this.client = client;
-        }
-    }
-
-    final NodeId id;
     private final Storm storm;
-    private final SplittableRandom random;
+    private final ReplicaSettings settings;
+    private final SimServer server;
     private final LongMap<Link> links = new LongMap<>();
-    private @Nullable Replica replica;
-    private List<Runnable> inbox = new ArrayList<>();
-    private List<Runnable> effects = new ArrayList<>();
-    private long cost;
+    private List<Runnable> leaving = new ArrayList<>();
+
+    /** The processor time of the present turn. */
+    private long cost = TURN;
+
+    private long zxid;
     private long busyUntil;
-    private long turnAt = Long.MAX_VALUE;
-    private long persisted;
-    private boolean isSyncing;
     private long diskStalledUntil;
     private long busyNanos;
     private long openBytes;
     private long maxOpenBytes;
 
-    StormServer(Storm storm, NodeId id, ReplicaSettings settings, SplittableRandom random) {
+    StormServer(Storm storm, ReplicaSettings settings, SplittableRandom random) {
         this.storm = storm;
-        this.id = id;
-        this.random = random;
-        SimDisk disk = new SimDisk(Chance.of(random.split()));
-        ReplicaStart loader = new ReplicaStart(settings);
-        NodeStorage storage = NodeStorage.open(disk, disk, JournalSettings.tiny(), loader);
-        persisted = storage.journal().syncedPosition();
-        replica = loader.start(storage.opened(), this, now(), wallMillis(), random.nextLong());
+        this.settings = settings;
+        this.server = new SimServer(settings.self(), storm.timeline, new Processor(random), new Outlet(), this);
+        storm.network.add(server);
     }
 
-    private long now() {
-        return storm.now() + 1;
-    }
-
-    private long wallMillis() {
-        return 1_700_000_000_000L + storm.now() / 1_000_000L;
+    void start() {
+        server.start();
     }
 
     boolean isUp() {
-        return replica != null;
+        return server.isUp();
     }
 
     Replica replica() {
-        if (replica == null) {
-            throw new IllegalStateException(id + " is down");
-        }
-        return replica;
+        return Objects.requireNonNull(server.replica(), "the server is down");
     }
 
     boolean isServing() {
-        return replica != null && replica.status().serving();
+        return isUp() && replica().status().serving();
     }
 
     boolean isLeading() {
-        return replica != null
-                && replica.status().leader() != null
-                && id.equals(replica.status().leader());
+        return isUp() && server.id.equals(replica().status().leader());
     }
 
     /** Returns the processor time since the start. */
@@ -136,13 +107,12 @@ final class StormServer implements Ports {
         return max;
     }
 
-    private @Nullable Link unlink(long connection) {
+    private void unlink(long connection) {
         Link link = links.remove(connection);
         if (link != null) {
             link.open.forEach(length -> openBytes -= length);
             link.isReading = false;
         }
-        return link;
     }
 
     /** Lets every fsync wait until a time. */
@@ -153,35 +123,28 @@ final class StormServer implements Ports {
     /** Lets the whole process stand still. */
     void pause(long nanos) {
         busyUntil = Math.max(busyUntil, storm.now()) + nanos;
+        server.pause(busyUntil - storm.now());
     }
 
     /** Ends the process. */
     void kill() {
-        replica = null;
-        inbox.clear();
-        List<Link> all = new ArrayList<>();
-        links.forEach(all::add);
         links.clear();
-        all.forEach(link -> link.client.onClosed());
-        storm.servers().forEach(other -> other.input(node -> node.onLinkDown(id)));
+        server.crashHere();
     }
 
     // ---- inputs
 
     void input(Consumer<Replica> input) {
-        if (replica != null) {
-            inbox.add(() -> input.accept(replica()));
-            planTurn(storm.now());
-        }
+        server.input(input);
     }
 
     boolean connect(StormClient client, Bytes address, List<Identity> proved) {
-        if (replica == null) {
+        Link link = new Link(client);
+        if (!server.attach(link)) {
             return false;
         }
-        links.put(client.connection(), new Link(client));
-        long connection = client.connection();
-        input(node -> node.onClientConnected(connection, address, proved));
+        links.put(link.connection, link);
+        server.toNode(node -> node.onClientConnected(link.connection, address, proved));
         return true;
     }
 
@@ -196,139 +159,15 @@ final class StormServer implements Ports {
         }
         link.unread.addLast(frame);
         link.unreadBytes += frame.length();
-        if (link.isReading && link.unread.size() == 1) {
-            inbox.add(() -> read(connection, link));
-            planTurn(storm.now());
+        if (link.unread.size() == 1) {
+            link.planRead();
         }
         return true;
     }
 
-    private void read(long connection, Link link) {
-        for (int i = 0; i < READ_FRAMES && link.isReading && !link.unread.isEmpty(); i++) {
-            Bytes frame = link.unread.removeFirst();
-            link.unreadBytes -= frame.length();
-            cost += FRAME + frame.length() / BYTES_PER_MICROSECOND * MICROSECOND;
-            if (intAt(frame.array(), frame.offset()) > 0) {
-                link.open.addLast(frame.length());
-                openBytes += frame.length();
-                maxOpenBytes = Math.max(maxOpenBytes, openBytes);
-            }
-            replica().onClientFrame(connection, frame);
-        }
-        if (link.isReading && !link.unread.isEmpty()) {
-            inbox.add(() -> read(connection, link));
-        }
-    }
-
     void disconnect(long connection) {
-        if (unlink(connection) != null) {
-            input(node -> node.onClientGone(connection));
-        }
-    }
-
-    // ---- the loop
-
-    private void planTurn(long wanted) {
-        long at = Math.max(wanted, busyUntil);
-        if (at < turnAt) {
-            turnAt = at;
-            storm.at(at, () -> {
-                if (turnAt == at) {
-                    turnAt = Long.MAX_VALUE;
-                    turn();
-                }
-            });
-        }
-    }
-
-    private void turn() {
-        Replica node = replica;
-        if (node == null) {
-            return;
-        }
-        if (storm.now() < busyUntil) {
-            planTurn(busyUntil);
-            return;
-        }
-        long began = storm.now();
-        long zxid = node.status().zxid();
-        cost = TURN;
-        node.advance(now(), wallMillis());
-        List<Runnable> inputs = inbox;
-        inbox = new ArrayList<>();
-        inputs.forEach(Runnable::run);
-        if (node.deadline() <= now()) {
-            node.onTick(random.nextLong());
-        }
-        node.endOfBatch(now() + cost);
-        cost += writes(zxid, node.status().zxid()) * WRITE;
-        node.endOfTurn(now() + cost);
-        busyUntil = began + cost;
-        busyNanos += cost;
-        List<Runnable> leaving = effects;
-        effects = new ArrayList<>();
-        storm.at(busyUntil, () -> leaving.forEach(Runnable::run));
-        fsync();
-        planTurn(inbox.isEmpty() ? Math.max(began + MICROSECOND, node.deadline()) : busyUntil);
-    }
-
-    /** Returns the number of writes between two zxids. A new epoch begins at 0. */
-    private static long writes(long before, long after) {
-        return before >>> 32 == after >>> 32 ? after - before : after & 0xffffffffL;
-    }
-
-    private void fsync() {
-        if (isSyncing || persisted == 0) {
-            return;
-        }
-        isSyncing = true;
-        long position = persisted;
-        storm.at(Math.max(busyUntil, diskStalledUntil) + storm.fsyncNanos(), () -> {
-            isSyncing = false;
-            input(node -> node.onDurable(position));
-            if (persisted > position) {
-                fsync();
-            }
-        });
-    }
-
-    // ---- effects
-
-    @Override
-    public void persist(JournalRecord entry) {
-        persisted++;
-    }
-
-    @Override
-    public void send(NodeId to, PeerMessage message) {
-        cost += MESSAGE;
-        effects.add(() -> storm.after(
-                Storm.NETWORK_NANOS, () -> storm.server(to).input(node -> node.onPeerMessage(id, message))));
-    }
-
-    @Override
-    public void relink(NodeId peer) {
-        // These links lose nothing, so the old link is as good as a new one.
-        if (!storm.hasRandomStalls) {
-            throw new IllegalStateException(id + " asks for a new link to " + peer);
-        }
-    }
-
-    @Override
-    public void reply(long connection, byte[] buffer, int offset, int length) {
-        Link link = links.find(connection);
-        if (link == null) {
-            return;
-        }
-        cost += length / BYTES_PER_MICROSECOND * MICROSECOND;
-        for (int at = offset; at < offset + length; at += Integer.BYTES + intAt(buffer, at)) {
-            int xid = intAt(buffer, at + Integer.BYTES);
-            boolean isRefused = intAt(buffer, at + HEADER - Integer.BYTES) == ErrorCode.THROTTLED_OP.code();
-            cost += xid == Xid.NOTIFICATION ? EVENT : isRefused || xid == Xid.PING ? REFUSAL : READ;
-            openBytes -= xid > 0 ? link.open.removeFirst() : 0;
-        }
-        Bytes frames = Bytes.copyOf(buffer, offset, length);
-        effects.add(() -> storm.after(Storm.NETWORK_NANOS, () -> link.client.receive(connection, frames)));
+        unlink(connection);
+        server.disconnect(connection);
     }
 
     static int intAt(byte[] array, int at) {
@@ -338,36 +177,34 @@ final class StormServer implements Ports {
                 | (array[at + 3] & 0xff);
     }
 
+    // ---- events of the server
+
     @Override
-    public void close(long connection, CloseReason reason) {
-        Link link = unlink(connection);
-        if (link != null) {
-            storm.count("closed by server: " + reason.text());
-            effects.add(() -> storm.after(Storm.NETWORK_NANOS, () -> link.client.closedByServer(connection)));
-            // The gateway reports the end of each connection.
-            input(node -> node.onClientGone(connection));
+    public ServerSetup setup(SimServer starting) {
+        if (busyNanos > 0) {
+            throw new IllegalStateException(starting + " restarts");
         }
+        return ServerSetup.of(settings, JOURNAL);
     }
 
     @Override
-    public void setReading(long connection, boolean on) {
-        Link link = links.find(connection);
-        if (link != null) {
-            boolean resumes = on && !link.isReading;
-            link.isReading = on;
-            if (resumes && !link.unread.isEmpty()) {
-                inbox.add(() -> read(connection, link));
-            }
-        }
+    public void onTurn(SimServer own, Node node) {
+        long after = node.status().zxid();
+        // A new epoch begins at 0.
+        cost += (zxid >>> 32 == after >>> 32 ? after - zxid : after & 0xffffffffL) * WRITE;
+        zxid = after;
+        busyNanos += cost;
+        pause(cost);
+        List<Runnable> effects = leaving;
+        leaving = new ArrayList<>();
+        storm.after(cost, () -> {
+            cost = TURN;
+            effects.forEach(Runnable::run);
+        });
     }
 
     @Override
-    public void logIn(long connection, Bytes token) {
-        throw new IllegalStateException("no client logs in");
-    }
-
-    @Override
-    public void note(Note note) {
+    public void onNote(SimServer own, Note note) {
         if (note instanceof ClientNote.SessionSilent) {
             storm.count("sessions expired");
         } else if (note instanceof AdmissionNote.StepChanged changed) {
@@ -376,56 +213,141 @@ final class StormServer implements Ports {
     }
 
     @Override
-    public void reopen(boolean discardSnapshots) {
-        throw new IllegalStateException(id + " restarts");
+    public String toString() {
+        return server.toString();
     }
 
-    // ---- snapshots, which need no disk here
+    private final class Processor extends SeededMachine {
+        Processor(SplittableRandom random) {
+            super(storm.timeline, random, 0);
+        }
 
-    private long snapshotSlot;
+        @Override
+        public long wakeUpNanos() {
+            return Math.max(0, busyUntil - storm.now());
+        }
 
-    @Override
-    public void beginSnapshot(SnapshotInfo info) {
-        snapshotSlot = info.slot();
-    }
+        @Override
+        public long workNanos() {
+            return cost;
+        }
 
-    @Override
-    public void writeSnapshot(Bytes block) {
-        input(Replica::onSnapshotBlockWritten);
-    }
+        @Override
+        public long blockNanos() {
+            return 0;
+        }
 
-    @Override
-    public void commitSnapshot() {
-        long slot = snapshotSlot;
-        input(node -> node.onSnapshotSaved(slot));
-    }
-
-    @Override
-    public void abortSnapshot() {
-        input(Replica::onSnapshotAbandoned);
-    }
-
-    @Override
-    public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
-        throw new IllegalStateException("no server fetches a snapshot");
-    }
-
-    @Override
-    public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
-        throw new IllegalStateException("no server fetches a snapshot");
-    }
-
-    /** Links this server to all others that run. */
-    void linkAll() {
-        for (StormServer other : storm.servers()) {
-            if (other != this) {
-                input(node -> node.onLinkUp(other.id, FeatureLevel.SUPPORTED));
-            }
+        @Override
+        public long fsyncNanos() {
+            return Math.max(0, Math.max(busyUntil, diskStalledUntil) - storm.now()) + storm.fsyncNanos();
         }
     }
 
-    @Override
-    public String toString() {
-        return id.toString();
+    /** Holds the messages back until the end of their turn. */
+    private final class Outlet implements Peers {
+        @Override
+        public void send(SimServer from, NodeId to, PeerMessage message) {
+            cost += MESSAGE;
+            leaving.add(() -> storm.network.send(from, to, message));
+        }
+
+        @Override
+        public void relink(SimServer from, NodeId peer) {
+            // These links lose nothing, so the old link is as good as a new one.
+            if (!storm.hasRandomStalls) {
+                throw new IllegalStateException(from + " asks for a new link to " + peer);
+            }
+        }
+
+        @Override
+        public void onStarted(SimServer started) {
+            storm.network.onStarted(started);
+        }
+
+        @Override
+        public void onEnded(SimServer ended, boolean isUnnoticed) {
+            storm.network.onEnded(ended, isUnnoticed);
+        }
+    }
+
+    /** The server's end of a connection. */
+    private final class Link implements SimConnection {
+        final StormClient client;
+        final long connection;
+        final ArrayDeque<Bytes> unread = new ArrayDeque<>(2);
+
+        /** The lengths of the requests that the replica has received and not answered. */
+        final ArrayDeque<Integer> open = new ArrayDeque<>(2);
+
+        int unreadBytes;
+        boolean isReading = true;
+
+        Link(StormClient client) {
+            this.client = client;
+            this.connection = client.connection();
+        }
+
+        void planRead() {
+            if (isReading && !unread.isEmpty()) {
+                server.toNode(this::read);
+            }
+        }
+
+        private void read(Node node) {
+            for (int i = 0; i < READ_FRAMES && isReading && !unread.isEmpty(); i++) {
+                Bytes frame = unread.removeFirst();
+                unreadBytes -= frame.length();
+                cost += FRAME + frame.length() / BYTES_PER_MICROSECOND * MICROSECOND;
+                if (intAt(frame.array(), frame.offset()) > 0) {
+                    open.addLast(frame.length());
+                    openBytes += frame.length();
+                    maxOpenBytes = Math.max(maxOpenBytes, openBytes);
+                }
+                node.onClientFrame(connection, frame);
+            }
+            planRead();
+        }
+
+        @Override
+        public long connection() {
+            return connection;
+        }
+
+        @Override
+        public void receive(Bytes frames, long over) {
+            cost += frames.length() / BYTES_PER_MICROSECOND * MICROSECOND;
+            byte[] buffer = frames.array();
+            int end = frames.offset() + frames.length();
+            for (int at = frames.offset(); at < end; at += Integer.BYTES + intAt(buffer, at)) {
+                int xid = intAt(buffer, at + Integer.BYTES);
+                boolean isRefused = intAt(buffer, at + HEADER - Integer.BYTES) == ErrorCode.THROTTLED_OP.code();
+                cost += xid == Xid.NOTIFICATION ? EVENT : isRefused || xid == Xid.PING ? REFUSAL : READ;
+                openBytes -= xid > 0 ? open.removeFirst() : 0;
+            }
+            leaving.add(() -> storm.after(Storm.NETWORK_NANOS, () -> client.receive(connection, frames)));
+        }
+
+        @Override
+        public void closedByServer(long over, CloseReason reason) {
+            unlink(connection);
+            storm.count("closed by server: " + reason.text());
+            leaving.add(() -> storm.after(Storm.NETWORK_NANOS, () -> client.closedByServer(connection)));
+            // The gateway reports the end of each connection.
+            server.toNode(node -> node.onClientGone(connection));
+        }
+
+        @Override
+        public void onClosed(String why) {
+            client.onClosed();
+        }
+
+        @Override
+        public void setReading(long over, boolean on) {
+            boolean resumes = on && !isReading;
+            isReading = on;
+            if (resumes) {
+                planRead();
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@ package synod.sim.world;
 
 import java.util.SplittableRandom;
 import synod.sim.disk.DiskFaults;
+import synod.sim.host.NetworkFaults;
 
 /**
  * Kinds and probabilities of the faults in one run. Each kind is off in about half of the runs, so that each also occurs
@@ -123,6 +124,21 @@ public record FaultPlan(
                 DiskFaults.NONE,
                 0,
                 false);
+    }
+
+    /** Returns the faults of the network. A reader of a byte stream is as often slow as a disk. */
+    NetworkFaults network() {
+        return new NetworkFaults(
+                delayNanos,
+                delaySpread,
+                lossPerMille,
+                lossPerMille,
+                repeatPerMille,
+                reorders,
+                pathCapacity,
+                clogMeanNanos,
+                slowDiskPerMille,
+                silentCuts);
     }
 
     private static long mean(SplittableRandom random, long min, long max) {

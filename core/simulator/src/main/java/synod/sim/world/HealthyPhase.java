@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import synod.replica.Status;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 
 /**
  * Second phase of a run, without faults. A random majority of the voters is healthy, and the other nodes are down or
@@ -15,7 +17,7 @@ final class HealthyPhase {
 
     private final World world;
     private final SplittableRandom random;
-    private final List<SimNode> healthy;
+    private final List<SimServer> healthy;
 
     /** @param badDisks the number of voters whose disks could lose data in the first phase */
     HealthyPhase(World world, int badDisks, SplittableRandom random) {
@@ -26,7 +28,7 @@ final class HealthyPhase {
 
     void run() {
         world.trace(null, "the healthy nodes are " + healthy);
-        for (SimNode node : world.nodes()) {
+        for (SimServer node : world.nodes()) {
             node.disk().capacity(Long.MAX_VALUE);
             node.applyDiskFaults();
             if (!healthy.contains(node)) {
@@ -36,7 +38,7 @@ final class HealthyPhase {
                 world.network().isolate(node.id);
             }
         }
-        healthy.forEach(SimNode::start);
+        healthy.forEach(SimServer::start);
         world.clients().forEach(SimClient::resetWritesAnswered);
         long end = world.now() + world.settings().livenessNanos();
         while (!hasProgressed()) {
@@ -61,19 +63,19 @@ final class HealthyPhase {
     }
 
     /** Draws a majority of the voters and some observers. It prefers voters whose disks cannot lose data. */
-    private List<SimNode> drawHealthy(int badDisks) {
-        List<SimNode> nodes = world.nodes();
+    private List<SimServer> drawHealthy(int badDisks) {
+        List<SimServer> nodes = world.nodes();
         int voters = world.voters();
         int majority = voters / 2 + 1;
         int size = majority + (voters == majority ? 0 : random.nextInt(voters - majority + 1));
-        List<SimNode> order = new ArrayList<>(nodes.subList(badDisks, voters));
+        List<SimServer> order = new ArrayList<>(nodes.subList(badDisks, voters));
         for (int i = order.size() - 1; i > 0; i--) {
-            SimNode other = order.set(random.nextInt(i + 1), order.get(i));
+            SimServer other = order.set(random.nextInt(i + 1), order.get(i));
             order.set(i, other);
         }
         order.addAll(nodes.subList(0, badDisks));
-        List<SimNode> drawn = new ArrayList<>(order.subList(0, size));
-        for (SimNode observer : nodes.subList(voters, nodes.size())) {
+        List<SimServer> drawn = new ArrayList<>(order.subList(0, size));
+        for (SimServer observer : nodes.subList(voters, nodes.size())) {
             if (random.nextBoolean()) {
                 drawn.add(observer);
             }
@@ -87,21 +89,21 @@ final class HealthyPhase {
     }
 
     /** Returns true if all these nodes serve clients, have applied the same slots, and one of them leads. */
-    static boolean isInStep(World world, List<SimNode> nodes) {
+    static boolean isInStep(World world, List<SimServer> nodes) {
         long slots = nodes.stream()
-                .map(World::status)
+                .map(SimServer::status)
                 .map(status -> status == null ? -1 : status.appliedSlot())
                 .distinct()
                 .count();
         return slots == 1
-                && nodes.stream().allMatch(SimNode::isServing)
-                && nodes.stream().filter(SimNode::isLeading).count() == (world.voters() == 1 ? 0 : 1);
+                && nodes.stream().allMatch(SimServer::isServing)
+                && nodes.stream().filter(SimServer::isLeading).count() == (world.voters() == 1 ? 0 : 1);
     }
 
     private String describe() {
         StringBuilder text = new StringBuilder();
-        for (SimNode node : healthy) {
-            Status status = World.status(node);
+        for (SimServer node : healthy) {
+            Status status = node.status();
             text.append(node)
                     .append('=')
                     .append(status == null ? "down" : status)

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import synod.replica.Replica;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 
 /**
  * Stops the leader of a healthy ensemble several times, and checks that clients soon get replies again.
@@ -31,10 +33,10 @@ final class LeaderLosses {
     }
 
     private final World world;
-    private final List<SimNode> core;
+    private final List<SimServer> core;
     private final SplittableRandom random;
 
-    LeaderLosses(World world, List<SimNode> core, SplittableRandom random) {
+    LeaderLosses(World world, List<SimServer> core, SplittableRandom random) {
         this.world = world;
         this.core = core;
         this.random = random;
@@ -42,7 +44,7 @@ final class LeaderLosses {
 
     void run() {
         for (int round = 0; round < ROUNDS; round++) {
-            Optional<SimNode> leader = leader();
+            Optional<SimServer> leader = leader();
             if (leader.isEmpty()) {
                 return;
             }
@@ -65,7 +67,7 @@ final class LeaderLosses {
     }
 
     /** Stops the leader, either by a crash or after it has transferred its leadership. */
-    private void take(SimNode leader) {
+    private void take(SimServer leader) {
         if (random.nextBoolean()) {
             world.count("leader handed over");
             leader.input(Replica::handOver);
@@ -80,14 +82,14 @@ final class LeaderLosses {
         leader.crashHere();
     }
 
-    private Optional<SimNode> leader() {
-        return core.stream().filter(SimNode::isLeading).findFirst();
+    private Optional<SimServer> leader() {
+        return core.stream().filter(SimServer::isLeading).findFirst();
     }
 
     private List<Waiting> waiting() {
         List<Waiting> waiting = new ArrayList<>();
         for (SimClient client : world.clients()) {
-            SimNode server = client.waitsFor();
+            SimServer server = client.waitsFor();
             if (server != null && core.contains(server) && server.isServing()) {
                 waiting.add(new Waiting(client, client.connection(), client.answers()));
             }

@@ -10,6 +10,7 @@ import synod.multipaxos.Message;
 import synod.multipaxos.Record;
 import synod.paxos.Ballot;
 import synod.replica.wire.peer.RecordCodec;
+import synod.sim.host.ViolationException;
 
 /**
  * Durable promises and accepted values of one voter. The ledger keeps them after restarts, disk damage and the loss of the disk,

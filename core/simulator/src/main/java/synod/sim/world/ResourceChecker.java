@@ -2,6 +2,9 @@ package synod.sim.world;
 
 import synod.replica.Replica;
 import synod.replica.log.OrderedLog;
+import synod.replica.log.ReplyBacklog;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 
 /** Checks after each turn that one incarnation of a node neither spins nor exceeds the memory for its log and for unread replies. */
 final class ResourceChecker {
@@ -23,7 +26,7 @@ final class ResourceChecker {
         this.bytesAtStart = replica.log().memoryBytes();
     }
 
-    void onTurn(SimNode node, Replica replica) {
+    void onTurn(SimServer node, Replica replica, ReplyBacklog backlog) {
         OrderedLog log = replica.log();
 
         if (log.memoryBytes() > Math.max(bytesAtStart, log.maxMemoryBytes()) + spareBytes) {
@@ -31,7 +34,7 @@ final class ResourceChecker {
                     + " bytes, and its limit is " + log.maxMemoryBytes());
         }
         // The sockets count these bytes, not the node.
-        long unread = node.backlog().bytes();
+        long unread = backlog.bytes();
         if (unread > 0 && unread > replica.figures().memory().replies().limitBytes()) {
             throw new ViolationException(
                     unread + " bytes wait for the clients of " + node + ", which is above its limit");

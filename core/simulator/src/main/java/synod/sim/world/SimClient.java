@@ -9,6 +9,9 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
+import synod.sim.host.SimConnection;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ConnectReply;
 import synod.wire.zookeeper.ConnectRequest;
@@ -34,8 +37,8 @@ public final class SimClient implements SimConnection {
     private final ClientScript script;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
 
-    private List<SimNode> servers;
-    private @Nullable SimNode server;
+    private List<SimServer> servers;
+    private @Nullable SimServer server;
     private long connection;
     private boolean isConnected;
 
@@ -71,7 +74,7 @@ public final class SimClient implements SimConnection {
     }
 
     /** Replaces the connect string, from the next connection on. */
-    public void useServers(List<SimNode> others) {
+    public void useServers(List<SimServer> others) {
         servers = others;
     }
 
@@ -99,7 +102,7 @@ public final class SimClient implements SimConnection {
     }
 
     /** Returns true if this client has received something from a server within the last second. */
-    public boolean isServedBy(SimNode node) {
+    public boolean isServedBy(SimServer node) {
         return server == node && isConnected && world.now() - lastReceivedAt < 1_000 * MILLISECOND;
     }
 
@@ -109,7 +112,7 @@ public final class SimClient implements SimConnection {
 
     /** Returns the server that has not answered a request of this client yet, or null. */
     @Nullable
-    SimNode waitsFor() {
+    SimServer waitsFor() {
         return isConnected && calls.isEmpty() ? null : server;
     }
 
@@ -163,7 +166,7 @@ public final class SimClient implements SimConnection {
     }
 
     private void connect() {
-        SimNode node = servers.get(random.nextInt(servers.size()));
+        SimServer node = servers.get(random.nextInt(servers.size()));
         connection = world.nextConnection();
         if (!node.connect(this)) {
             return;
@@ -180,7 +183,7 @@ public final class SimClient implements SimConnection {
     /** Sends a frame. It is lost if the connection ends before it arrives. */
     private void transmit(ByteWriter written) {
         Bytes frame = written.toBytes().slice(Integer.BYTES, written.length() - Integer.BYTES);
-        SimNode to = server;
+        SimServer to = server;
         long over = connection;
         if (to != null) {
             lastSentAt = Math.max(lastSentAt + 1, world.now() + world.drawClientDelay());
@@ -233,7 +236,7 @@ public final class SimClient implements SimConnection {
     }
 
     private void disconnect(String reason) {
-        SimNode from = server;
+        SimServer from = server;
         long over = connection;
         onClosed(reason);
         if (from != null) {
@@ -282,7 +285,7 @@ public final class SimClient implements SimConnection {
 
     private void onSessionEnded() {
         world.count("session ended");
-        world.checker().onSessionRefused(session);
+        world.trace(null, "session " + Long.toHexString(session) + " has ended");
         script.report(listener -> listener.onSessionEnded(session));
         session = 0;
         password = Bytes.EMPTY;

@@ -6,8 +6,11 @@ import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
 import synod.replica.log.ReplyBacklog;
+import synod.replica.migration.ProtocolEnd;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.sim.disk.CrashStyle;
+import synod.sim.host.ServerProtocols;
+import synod.sim.host.SimServer;
 
 /**
  * One thing that happens in a {@link World} besides its faults: the clients of a feature or an operator, with the checks of their
@@ -33,8 +36,18 @@ public interface Workload {
         return false;
     }
 
+    /** Returns true if the ensemble begins with ZAB. It then has local reads, and no local sessions. */
+    default boolean migrates() {
+        return false;
+    }
+
+    /** Returns the protocols of a node that starts with these settings. */
+    default ServerProtocols protocols(ReplicaSettings settings, ServerProtocols usual) {
+        return usual;
+    }
+
     /** Returns the settings with which a node starts now. */
-    default ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
+    default ReplicaSettings settings(SimServer node, ReplicaSettings settings) {
         return settings;
     }
 
@@ -48,17 +61,17 @@ public interface Workload {
      *
      * @return true if this workload has installed an older release there
      */
-    default boolean expectsRefusal(SimNode node) {
+    default boolean expectsRefusal(SimServer node) {
         return false;
     }
 
     /** Returns the port for mirrors of a node that starts now, or null. */
-    default @Nullable MirrorPort mirrors(SimNode node) {
+    default @Nullable MirrorPort mirrors(SimServer node) {
         return null;
     }
 
     /** Returns the unread replies of a node that starts now. */
-    default ReplyBacklog backlog(SimNode node) {
+    default ReplyBacklog backlog(SimServer node) {
         return ReplyBacklog.NONE;
     }
 
@@ -68,16 +81,19 @@ public interface Workload {
     }
 
     /** A node whose disk has no faults cannot load some of its snapshots. */
-    default void onDamagedSnapshots(SimNode node, String findings) {}
+    default void onDamagedSnapshots(SimServer node, String findings) {}
 
-    /** A node has ended a batch of inputs. */
-    default void onTurn(SimNode node, Replica replica) {}
+    /** A node with Multi-Paxos has ended a batch of inputs. */
+    default void onTurn(SimServer node, Replica replica) {}
 
     /** A node has reported an event to its operator. */
-    default void onNote(SimNode node, Note note) {}
+    default void onNote(SimServer node, Note note) {}
+
+    /** A node leaves its protocol. */
+    default void onLeft(SimServer node, ProtocolEnd end) {}
 
     /** The process of a node has ended. */
-    default void onEnded(SimNode node, CrashStyle style) {}
+    default void onEnded(SimServer node, CrashStyle style) {}
 
     /** The ensemble has formed, and faults begin. */
     default void onFormed(World world) {}

@@ -10,6 +10,9 @@ import synod.replica.Services;
 import synod.replica.log.ReplyBacklog;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.sim.disk.CrashStyle;
+import synod.sim.host.ServerProtocols;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 
 /** The workloads of one world. They get each event in the order of their list. */
 public final class Workloads {
@@ -45,7 +48,20 @@ public final class Workloads {
         return longestValueBytes;
     }
 
-    ReplicaSettings settings(SimNode node, ReplicaSettings usual) {
+    /** Returns true if the ensemble begins with ZAB. */
+    boolean migrates() {
+        return all.stream().anyMatch(Workload::migrates);
+    }
+
+    ServerProtocols protocols(ReplicaSettings settings) {
+        ServerProtocols protocols = ServerProtocols.PAXOS;
+        for (Workload workload : all) {
+            protocols = workload.protocols(settings, protocols);
+        }
+        return protocols;
+    }
+
+    ReplicaSettings settings(SimServer node, ReplicaSettings usual) {
         ReplicaSettings settings = usual;
         for (Workload workload : all) {
             settings = workload.settings(node, settings);
@@ -61,14 +77,14 @@ public final class Workloads {
         return services;
     }
 
-    void onRefused(SimNode node, String why) {
+    void onRefused(SimServer node, String why) {
         if (all.stream().noneMatch(workload -> workload.expectsRefusal(node))) {
             throw new ViolationException(node + " refuses the feature level: " + why);
         }
     }
 
     @Nullable
-    MirrorPort mirrors(SimNode node) {
+    MirrorPort mirrors(SimServer node) {
         for (Workload workload : all) {
             MirrorPort port = workload.mirrors(node);
             if (port != null) {
@@ -78,7 +94,7 @@ public final class Workloads {
         return null;
     }
 
-    ReplyBacklog backlog(SimNode node) {
+    ReplyBacklog backlog(SimServer node) {
         for (Workload workload : all) {
             ReplyBacklog backlog = workload.backlog(node);
             if (backlog != ReplyBacklog.NONE) {
@@ -92,7 +108,7 @@ public final class Workloads {
         return all.stream().allMatch(workload -> workload.needsSession(replica, owner));
     }
 
-    void onEnded(SimNode node, CrashStyle style) {
+    void onEnded(SimServer node, CrashStyle style) {
         forEach(workload -> workload.onEnded(node, style));
     }
 }

@@ -1,6 +1,5 @@
 package synod.sim.world;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,26 +10,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import synod.journal.JournalSettings;
-import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.kernel.Note;
-import synod.multipaxos.ConsensusNote;
-import synod.replica.Replica;
-import synod.replica.ReplicaSettings;
+import synod.members.ServerList;
 import synod.replica.Status;
-import synod.replica.snapshot.SnapshotNote;
-import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.SessionRules;
 import synod.sim.disk.CrashStyle;
+import synod.sim.host.RunLog;
+import synod.sim.host.SimNetwork;
+import synod.sim.host.SimServer;
+import synod.sim.host.Timeline;
+import synod.sim.host.ViolationException;
 
 /** Simulated ensemble with its clients, network and faults. The settings and the seed determine the whole run. */
 public final class World {
-    public static final Bytes ADDRESS = Bytes.wrap("127.0.0.1".getBytes(StandardCharsets.US_ASCII));
-
     private static final long MILLISECOND = 1_000_000L;
     private static final long SECOND = 1_000 * MILLISECOND;
 
@@ -54,13 +49,11 @@ public final class World {
     private final SplittableRandom diskRandom;
     private final SplittableRandom clientRandom;
     private final Timeline timeline;
-    private final WorldChecker checker = new WorldChecker(this);
-
+    private final WorldOwner owner;
     private final ReadMode reads;
-    private final List<SimNode> nodes = new ArrayList<>();
+    private final List<SimServer> nodes;
     private final List<SimClient> clients = new ArrayList<>();
     private final Tally tally = new Tally();
-    private final TreeMap<NodeId, Long> fetched = new TreeMap<>();
     private final SimNetwork network;
     private final boolean mayLoseDisks;
 
@@ -92,32 +85,27 @@ public final class World {
         this.clientRandom = root.split();
         SplittableRandom nodesRandom = root.split();
         int voters = settings.nodes() > 0 ? settings.nodes() : new int[] {1, 3, 3, 3, 5, 5}[root.nextInt(6)];
+        boolean migrates = this.workloads.migrates();
+        voters = migrates && settings.nodes() == 0 ? Math.max(3, voters) : voters;
         int observers = settings.nodes() > 0 ? 0 : Math.max(0, root.nextInt(6) - 3);
         int count = voters + observers;
-        this.reads = List.of(ReadMode.LOCAL, ReadMode.LEASE, ReadMode.QUORUM).get(root.nextInt(3));
+        this.reads = List.of(ReadMode.LOCAL, ReadMode.LEASE, ReadMode.QUORUM).get(root.nextInt(migrates ? 1 : 3));
         this.plan = settings.faults() ? FaultPlan.draw(faultsRandom, voters) : FaultPlan.none();
         this.mayLoseDisks = plan.badDisks() > 0;
         SplittableRandom sessionsRandom = new SplittableRandom(seed ^ LOCAL_SESSIONS);
-        boolean localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0;
+        boolean localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0 && !migrates;
         if (localSessions) {
             count("local sessions");
         }
         SessionRules sessions =
                 new SessionRules(localSessions, sessionsRandom.nextInt(4) > 0, SessionRules.NEVER, KEPT_CHANGES);
-        this.network = new SimNetwork(this, networkRandom, count);
-        membership = configuration(voters, observers);
+        this.owner = new WorldOwner(this, usual -> usual.withReads(reads).withSessions(sessions));
+        this.network = new SimNetwork(timeline, owner, networkRandom, count, () -> plan.network());
+        this.nodes = network.servers();
+        this.membership = withAddresses(configuration(voters, observers));
         for (int i = 1; i <= count; i++) {
-            NodeId id = NodeId.of(i);
-            checker.add(id);
-            ReplicaSettings its = settings.tiny()
-                    ? ReplicaSettings.tiny(id, membership).withTinyLog()
-                    : ReplicaSettings.defaults(id, membership, 2_000);
-            nodes.add(new SimNode(
-                    this,
-                    id,
-                    its.withZooKeeper(its.zookeeper().withReads(reads).withSessions(sessions)),
-                    nodesRandom.split(),
-                    i <= plan.badDisks()));
+            WorldMachine machine = new WorldMachine(this, nodesRandom.split(), i <= plan.badDisks());
+            network.add(new SimServer(NodeId.of(i), timeline, machine, network, owner));
         }
         for (int i = 0; i < settings.clients(); i++) {
             clients.add(new SimClient(this, i, clientRandom.split()));
@@ -133,6 +121,19 @@ public final class World {
                 .toList();
         Membership majority = Membership.ofVoters(numbers);
         return new Membership(majority.voters(), watching, majority.quorums());
+    }
+
+    /** Adds server lines to members if this world can use ZAB, which sends its members as such lines. */
+    public Membership withAddresses(Membership members) {
+        if (!workloads.migrates()) {
+            return members;
+        }
+        StringBuilder lines = new StringBuilder();
+        for (NodeId id : members.all()) {
+            String role = members.indexOf(id) >= 0 ? "participant" : "observer";
+            lines.append("server." + id.value() + "=n" + id.value() + ":1:2:" + role + "\n");
+        }
+        return ServerList.parse(lines.toString()).membership();
     }
 
     // ---- for the nodes, clients and checkers
@@ -159,10 +160,6 @@ public final class World {
         return settings;
     }
 
-    JournalSettings journalSettings() {
-        return new JournalSettings(1 << 20, 1 << 16, 1 << 22, 1);
-    }
-
     public FaultPlan plan() {
         return plan;
     }
@@ -179,20 +176,22 @@ public final class World {
         return network;
     }
 
-    public WorldChecker checker() {
-        return checker;
+    /** Returns the checker of the log that a node uses. */
+    public WorldChecker checker(SimServer node) {
+        return owner.checker(node);
+    }
+
+    /** Returns the record of this run. */
+    public RunLog log() {
+        return owner;
     }
 
     public List<SimClient> clients() {
         return clients;
     }
 
-    public List<SimNode> nodes() {
+    public List<SimServer> nodes() {
         return nodes;
-    }
-
-    SimNode node(NodeId id) {
-        return nodes.get(id.value() - 1);
     }
 
     public long nextConnection() {
@@ -221,71 +220,6 @@ public final class World {
             trace.accept(String.format(
                     java.util.Locale.ROOT, "%12.6f %-3s %s", now() / 1e9, node == null ? "" : node.toString(), what));
         }
-    }
-
-    void onNote(SimNode node, Note note) {
-        if (note instanceof ConsensusNote.Ignored ignored) {
-            if (ignored.reason() == ConsensusNote.IgnoreReason.LOG_FULL) {
-                count(LeaderLosses.NO_ROOM);
-            }
-            return;
-        }
-        trace(node.id, note.toString());
-        workloads.forEach(workload -> workload.onNote(node, note));
-        if (note instanceof ConsensusNote ofLog) {
-            onConsensusNote(node, ofLog);
-        } else if (note instanceof ClientNote.SessionExpired) {
-            count("session expired");
-            checker.onExpired(node.id, 2_000);
-        } else if (note instanceof SnapshotNote.SnapshotFetched snapshot) {
-            count("snapshot fetched");
-            fetched.merge(node.id, snapshot.slot(), Math::max);
-        }
-    }
-
-    private void onConsensusNote(SimNode node, ConsensusNote note) {
-        switch (note.kind()) {
-            case ELECTED -> {
-                if (!isVoter(node.id) && !workloads.changesMembers()) {
-                    throw new ViolationException(node + " leads, but is not a voter");
-                }
-                count("election");
-                checker.onElected(node.id);
-            }
-            case STEPPED_DOWN -> checker.onSteppedDown(node.id);
-            case RECOVERED -> count("recovered from a lost disk");
-            case SLOT_REPAIRED -> count("slot repaired");
-            case CAMPAIGNING,
-                    LEADER_CHANGED,
-                    SEED_REJECTED,
-                    QUORUM_LOST,
-                    QUORUM_REGAINED,
-                    IGNORED,
-                    READ_READY,
-                    READ_REFUSED,
-                    NEEDS_SNAPSHOT,
-                    PROPOSAL_DROPPED,
-                    TRANSFER_FAILED,
-                    VALUE_LOST,
-                    ENSEMBLE_FORMED,
-                    RECOVERING,
-                    PROMISES_LOST,
-                    MEMBERSHIP_CHANGED,
-                    MEMBERSHIP_COMPLETE,
-                    MEMBERSHIP_CHANGE_REFUSED -> {
-                // The trace is sufficient.
-            }
-        }
-    }
-
-    /** Returns the slot of the newest snapshot that this node fetched from another one, or 0. */
-    long fetchedSlot(NodeId node) {
-        return fetched.getOrDefault(node, 0L);
-    }
-
-    /** Returns the slot of the newest snapshot that any node fetched from another one, or 0. */
-    long fetchedSlot() {
-        return fetched.values().stream().mapToLong(Long::longValue).max().orElse(0);
     }
 
     // ---- random decisions
@@ -329,26 +263,16 @@ public final class World {
         return 50_000 + clientRandom.nextLong(MILLISECOND);
     }
 
-    void planRestart(SimNode node) {
+    void planRestart(SimServer node) {
         timeline.after(faultsRandom.nextLong(50 * MILLISECOND, 4 * SECOND), () -> {
             if (!node.isUp() && !node.isDead()) {
                 if (hasFaults && node.mayLoseDisk() && faultsRandom.nextInt(1_000) < plan.reformatPerMille()) {
                     count("disk lost");
-                    node.reformat();
+                    owner.reformat(node);
                 }
                 node.start();
             }
         });
-    }
-
-    /** Handles a node that refuses to start with its data. This is correct only if its disk may lose data. */
-    void onCannotStart(SimNode node, RuntimeException reason) {
-        if (!node.mayLoseDisk()) {
-            throw new ViolationException(node + " cannot start, but its disk has no faults: " + reason.getMessage());
-        }
-        count("unusable data at start");
-        node.reformat();
-        planRestart(node);
     }
 
     // ---- the run
@@ -375,7 +299,7 @@ public final class World {
             count("observer");
         }
         count("reads " + reads);
-        nodes.forEach(SimNode::start);
+        nodes.forEach(SimServer::start);
         clients.forEach(SimClient::start);
         form();
         workloads.forEach(workload -> workload.onFormed(this));
@@ -412,9 +336,7 @@ public final class World {
     }
 
     public void runUntil(long end) {
-        while (timeline.step(end)) {
-            // The condition runs the events.
-        }
+        timeline.runUntil(end);
     }
 
     /** Forms the ensemble without faults. A new ensemble needs all its voters once, so it need not tolerate faults here. */
@@ -429,18 +351,12 @@ public final class World {
             runUntil(now() + 10 * MILLISECOND);
         }
         plan = drawn;
-        nodes.forEach(SimNode::applyDiskFaults);
+        nodes.forEach(SimServer::applyDiskFaults);
         trace(null, "the ensemble is formed");
     }
 
-    /** Returns the status of a node, or null if it is down. */
-    public static @Nullable Status status(SimNode node) {
-        Replica replica = node.replica();
-        return replica == null ? null : replica.status();
-    }
-
-    private boolean isReady(SimNode node) {
-        Status status = status(node);
+    private boolean isReady(SimServer node) {
+        Status status = node.status();
         return status != null && (isVoter(node.id) ? status.voting() : status.serving());
     }
 
@@ -474,12 +390,12 @@ public final class World {
         }
     }
 
-    private SimNode any() {
+    private SimServer any() {
         return nodes.get(faultsRandom.nextInt(nodes.size()));
     }
 
     private void crash() {
-        SimNode node = any();
+        SimServer node = any();
         if (node.isUp()) {
             // Crash the node at one of its next effects, so that any two effects can be separated.
             node.crashAfter(1 + faultsRandom.nextInt(40));
@@ -490,7 +406,7 @@ public final class World {
     }
 
     private void pause() {
-        SimNode node = any();
+        SimServer node = any();
         long nanos = faultsRandom.nextLong(plan.longestPauseNanos());
         count("pause");
         trace(node.id, "pauses for " + nanos / MILLISECOND + " ms");
@@ -533,7 +449,7 @@ public final class World {
     }
 
     private void damageDisk() {
-        SimNode node = nodes.get(faultsRandom.nextInt(plan.badDisks()));
+        SimServer node = nodes.get(faultsRandom.nextInt(plan.badDisks()));
         // If the disk also loses writes, the watermark may be the only proof that the last record existed, or that
         // record
         // the only proof that the watermark is old. No journal can notice the loss of both.
@@ -548,7 +464,7 @@ public final class World {
             // A node reads its journal when it starts, so a restart finds the damage.
             if (faultsRandom.nextBoolean()) {
                 node.crashHere();
-                leader().ifPresent(SimNode::crashHere);
+                leader().ifPresent(SimServer::crashHere);
             }
         }
     }
@@ -561,19 +477,21 @@ public final class World {
     /** Sometimes forces an election, because a voter that forgot its promises does harm then. */
     void onDiskReplaced() {
         if (hasFaults && faultsRandom.nextBoolean()) {
-            leader().ifPresent(SimNode::crashHere);
+            leader().ifPresent(SimServer::crashHere);
         }
     }
 
-    private Optional<SimNode> leader() {
+    private Optional<SimServer> leader() {
         return nodes.stream()
-                .filter(node ->
-                        node.replica() != null && node.replica().status().role() == Status.Role.LEADER)
+                .filter(node -> {
+                    Status status = node.status();
+                    return status != null && status.role() == Status.Role.LEADER;
+                })
                 .findFirst();
     }
 
     private void fillDisk() {
-        SimNode node = any();
+        SimServer node = any();
         count("disk full");
         trace(node.id, "has a full disk");
         node.disk().capacity(0);

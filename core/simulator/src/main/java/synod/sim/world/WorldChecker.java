@@ -17,9 +17,11 @@ import synod.replica.NodeStorage;
 import synod.replica.Replica;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.RecordCodec;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 
 /**
- * Checks the records, messages, states and replies of all nodes. It shares no code with the decisions of the nodes. Each rule is
+ * Checks the records, messages, states and replies of all nodes with one log of Multi-Paxos. It shares no code with the decisions of the nodes. Each rule is
  * checked at the event that could break it.
  */
 public final class WorldChecker {
@@ -61,6 +63,9 @@ public final class WorldChecker {
         /** Last applied slot in this incarnation. */
         private long applied;
 
+        /** The slot of the newest snapshot that this node has fetched from another one, or 0. */
+        private long fetched;
+
         private @Nullable ResourceChecker resources;
 
         Watched(NodeId node) {
@@ -85,16 +90,12 @@ public final class WorldChecker {
 
     WorldChecker(World world) {
         this.world = world;
-    }
-
-    /** Adds a node. Call this in the order of the node numbers, from 1. */
-    void add(NodeId node) {
-        nodes.add(new Watched(node));
+        world.nodes().forEach(node -> nodes.add(new Watched(node.id)));
     }
 
     // ---- records
 
-    void onStarted(SimNode node, NodeStorage opened) {
+    void onStarted(SimServer node, NodeStorage opened) {
         if (!node.mayLoseDisk() && !opened.damagedSnapshots().isEmpty()) {
             String findings = opened.damagedSnapshots().toString();
             world.workloads.forEach(workload -> workload.onDamagedSnapshots(node, findings));
@@ -115,16 +116,16 @@ public final class WorldChecker {
         }
     }
 
-    void onEnded(SimNode node) {
+    void onEnded(SimServer node) {
         electedAt.remove(node.id);
     }
 
-    void onDiskLost(SimNode node) {
+    void onDiskLost(SimServer node) {
         watched(node).disk = new Durable();
     }
 
     /** Checks that promised ballots only rise, and that a ballot has only one value per slot. */
-    void onPersist(SimNode node, JournalRecord entry) {
+    void onPersist(SimServer node, JournalRecord entry) {
         Durable disk = disk(node);
         disk.pending.addLast(entry);
         if (entry.kind() == RecordCodec.PROMISED) {
@@ -145,7 +146,7 @@ public final class WorldChecker {
         }
     }
 
-    void onForced(SimNode node, long position) {
+    void onForced(SimServer node, long position) {
         Durable disk = disk(node);
         while (disk.firstPending <= position) {
             disk.firstPending++;
@@ -157,15 +158,23 @@ public final class WorldChecker {
         }
     }
 
-    void onSnapshotSaved(SimNode node, long slot) {
+    void onSnapshotSaved(SimServer node, long slot) {
         disk(node).snapshotSlot = Math.max(disk(node).snapshotSlot, slot);
         ledgerOf(node).onSnapshotSaved(slot);
+    }
+
+    void onFetched(SimServer node, long slot) {
+        watched(node).fetched = Math.max(watched(node).fetched, slot);
+    }
+
+    private boolean isFetched(long slot) {
+        return nodes.stream().anyMatch(watched -> watched.fetched >= slot);
     }
 
     // ---- messages
 
     /** Checks that promises and acknowledgements are durable before they are sent, and that they keep earlier promises. */
-    void onSend(SimNode node, PeerMessage message) {
+    void onSend(SimServer node, PeerMessage message) {
         if (!(message instanceof PeerMessage.Paxos paxos)) {
             return;
         }
@@ -181,7 +190,7 @@ public final class WorldChecker {
                 JournalRecord entry = disk.accepted.find(slot);
                 boolean isThere = entry != null
                         && !isAbove(accepted.ballot().round(), accepted.ballot().node(), entry.round(), entry.node());
-                if (!isThere && slot > disk.snapshotSlot && slot > world.fetchedSlot(node.id)) {
+                if (!isThere && slot > disk.snapshotSlot && slot > watched(node).fetched) {
                     throw new ViolationException(node + " acknowledges slot " + slot + " under " + accepted.ballot()
                             + " before it is durable");
                 }
@@ -192,11 +201,11 @@ public final class WorldChecker {
     // ---- states and replies
 
     /** Checks that all nodes have the same state after the same slot, and that the applied slot never decreases. */
-    void onTurn(SimNode node, Replica replica) {
+    void onTurn(SimServer node, Replica replica) {
         turns++;
         long slot = replica.appliedSlot();
         Watched watched = watched(node);
-        Objects.requireNonNull(watched.resources).onTurn(node, replica);
+        Objects.requireNonNull(watched.resources).onTurn(node, replica, world.workloads.backlog(node));
         long before = watched.applied;
         if (slot < before) {
             throw new ViolationException(node + " goes back from applied slot " + before + " to " + slot);
@@ -220,7 +229,7 @@ public final class WorldChecker {
     }
 
     /** Checks that a majority of the disks has all applied slots when a node replies to a client. */
-    public void onReply(SimNode node, Replica replica) {
+    public void onReply(SimServer node, Replica replica) {
         long slot = replica.appliedSlot();
         if (world.mayLoseDisks() || world.workloads.changesMembers()) {
             // Chosen values may be lost from some disks. The simulation of the log checks the quorums of changing
@@ -235,7 +244,7 @@ public final class WorldChecker {
                     copies++;
                 }
             }
-            if (copies * 2 <= world.voters() && next > world.fetchedSlot()) {
+            if (copies * 2 <= world.voters() && !isFetched(next)) {
                 throw new ViolationException(node + " replies to a client after slot " + next + ", which is only on "
                         + copies + " of " + world.voters() + " disks");
             }
@@ -243,7 +252,7 @@ public final class WorldChecker {
         quorumCheckedTo = Math.max(quorumCheckedTo, slot);
     }
 
-    private void checkEphemerals(SimNode node, Replica replica) {
+    private void checkEphemerals(SimServer node, Replica replica) {
         for (long owner : replica.tree().ephemeralOwners()) {
             if (!replica.sessions().contains(owner) && world.workloads.needsSession(replica, owner)) {
                 throw new ViolationException(node + " has an ephemeral znode of session " + Long.toHexString(owner)
@@ -271,19 +280,15 @@ public final class WorldChecker {
         }
     }
 
-    void onSessionRefused(long session) {
-        world.trace(null, "session " + Long.toHexString(session) + " has ended");
-    }
-
-    private Watched watched(SimNode node) {
+    private Watched watched(SimServer node) {
         return nodes.get(node.id.value() - 1);
     }
 
-    private PromiseLedger ledgerOf(SimNode node) {
+    private PromiseLedger ledgerOf(SimServer node) {
         return watched(node).promises;
     }
 
-    private Durable disk(SimNode node) {
+    private Durable disk(SimServer node) {
         return watched(node).disk;
     }
 

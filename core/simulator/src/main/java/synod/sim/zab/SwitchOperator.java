@@ -6,28 +6,48 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import synod.journal.DiskFullException;
+import synod.journal.Journal;
+import synod.journal.JournalSettings;
+import synod.kernel.Bytes;
+import synod.replica.Node;
+import synod.replica.NodeStorage;
+import synod.replica.log.UnusableStateException;
 import synod.replica.migration.ProtocolEnd;
+import synod.replica.migration.ProtocolFiles;
 import synod.replica.migration.SwitchRule;
 import synod.replica.migration.Switcher;
 import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.zab.ZabData;
 import synod.replica.zab.ZabReplica;
+import synod.replica.zab.ZabReplicaSettings;
+import synod.replica.zab.ZabStart;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.Sessions;
 import synod.sim.disk.SimDisk;
+import synod.sim.host.RunLog;
+import synod.sim.host.SimNetwork;
+import synod.sim.host.SimServer;
+import synod.sim.host.Timeline;
 
 /**
- * Switches the protocol of a {@link ZabWorld} whenever its leader allows it, and replaces servers. Most faults hit the few
+ * Switches the protocol of an ensemble whenever its leader allows it, and replaces servers. Most of its faults hit the few
  * milliseconds of a switch. It also checks that all servers take the same switches with the same state.
  */
-final class SwitchOperator {
+public final class SwitchOperator {
     private static final long MILLISECOND = 1_000_000L;
 
-    private final ZabWorld world;
-    private final List<ZabServer> servers;
+    private final Timeline timeline;
+    private final SimNetwork network;
+    private final RunLog log;
+    private final List<SimServer> servers;
+    private final Function<SimServer, ZabReplicaSettings> settings;
     private final SplittableRandom random;
 
-    /** The server that may lose its disk, or null. */
-    private final @Nullable ZabServer unlucky;
+    /** The server whose disk this operator may exchange, or null. */
+    private final @Nullable SimServer unlucky;
 
     private final TreeMap<Long, ProtocolSwitch> switches = new TreeMap<>();
     private final Map<Long, Long> digests = new TreeMap<>();
@@ -37,97 +57,204 @@ final class SwitchOperator {
 
     private int switchesAtLoss;
 
+    /** True from the return of the lost disk until its server serves again. */
+    private boolean hasOldFolder;
+
     /** No switch begins before this time, because a disk is about to change. */
     private long busyUntil;
 
-    SwitchOperator(ZabWorld world, List<ZabServer> servers, SplittableRandom random) {
-        this.world = world;
-        this.servers = servers;
+    private boolean hasFaults = true;
+
+    /**
+     * Creates an operator for all servers of a network.
+     *
+     * @param losesDisk true if one random server may get an empty or an old disk
+     */
+    public SwitchOperator(
+            Timeline timeline,
+            SimNetwork network,
+            RunLog log,
+            Function<SimServer, ZabReplicaSettings> settings,
+            boolean losesDisk,
+            SplittableRandom random) {
+        this.timeline = timeline;
+        this.network = network;
+        this.log = log;
+        this.servers = network.servers();
+        this.settings = settings;
         this.random = random;
-        this.unlucky = random.nextBoolean() ? anyServer() : null;
+        this.unlucky = losesDisk ? anyServer() : null;
     }
 
-    private ZabServer anyServer() {
+    private SimServer anyServer() {
         return servers.get(random.nextInt(servers.size()));
     }
 
     /** Returns a server that the others must be able to work without. */
-    ZabServer dispensable() {
+    SimServer dispensable() {
         return unlucky == null ? anyServer() : unlucky;
     }
 
-    /** Takes the next steps. To be called every 100 ms. */
-    void act() {
-        if (world.queue().now() < busyUntil) {
+    /** Returns true if a server may refuse its data: a server that has missed the last switch knows a newer folder of it. */
+    boolean hasOldFolder(SimServer server) {
+        return server == unlucky && hasOldFolder;
+    }
+
+    /** A server has ended a batch of inputs. */
+    void onTurn(SimServer server) {
+        if (hasOldFolder(server) && server.isServing()) {
+            hasOldFolder = false;
+        }
+    }
+
+    /** Causes no more faults. */
+    public void endFaults() {
+        hasFaults = false;
+    }
+
+    /** Takes the next steps. To be called every 100 ms or less often. */
+    public void act() {
+        if (timeline.now() < busyUntil) {
             return;
         }
         if (areInSyncWithZab() && random.nextInt(12) == 0) {
-            ZabServer replaced = anyServer();
-            changeLastCopy(replaced, () -> {
-                // The new folder does not know the last switch, so it cannot refuse an older one.
-                lost = null;
-                replaced.replace();
-            });
+            SimServer replaced = anyServer();
+            changeLastCopy(replaced, () -> replace(replaced));
             return;
         }
-        if (unlucky != null && servers.stream().allMatch(ZabServer::isServing) && random.nextInt(12) == 0) {
+        if (unlucky != null && servers.stream().allMatch(SimServer::isServing) && random.nextInt(12) == 0) {
             changeLastCopy(unlucky, this::loseDisk);
             return;
         }
-        for (ZabServer server : servers) {
-            if (server.replica() == null && random.nextInt(3) == 0) {
+        for (SimServer server : servers) {
+            if (!server.isUp() && random.nextInt(3) == 0) {
                 server.start();
-
             } else if (random.nextInt(3) == 0) {
-                server.input(node -> begin(node.switcher()));
+                server.toNode(node -> begin(node.switcher()));
             }
         }
     }
 
-    private boolean areInSyncWithZab() {
-        return servers.stream().allMatch(server -> server.replica() instanceof ZabReplica)
+    /** Takes the next step towards the end of the migration: the switch to Multi-Paxos, and then the loss of the way back. */
+    public void finish() {
+        boolean haveAllSwitched = haveAllSwitched();
+        for (SimServer server : servers) {
+            if (server.usesZab()) {
+                server.toNode(node -> node.switcher().begin(Set.of()));
+            } else if (haveAllSwitched && server.isLeading()) {
+                byte[] key = new byte[Sessions.PASSWORD_SIZE];
+                random.nextBytes(key);
+                server.toNode(node -> node.switcher().finish(Bytes.wrap(key)));
+            }
+        }
+    }
+
+    /** Returns true if all servers use Multi-Paxos, and no switch can follow. */
+    public boolean isFinished() {
+        return haveAllSwitched()
+                && servers.stream().anyMatch(server -> {
+                    Node node = server.node();
+                    return node != null
+                            && server.isServing()
+                            && !node.switcher().isMigrating();
+                });
+    }
+
+    private boolean haveAllSwitched() {
+        return !switches.isEmpty()
                 && servers.stream()
-                        .map(ZabServer::replica)
+                        .allMatch(server -> server.replica() != null && server.lastSwitch() == switches.lastKey());
+    }
+
+    private boolean areInSyncWithZab() {
+        return servers.stream().allMatch(server -> server.node() instanceof ZabReplica)
+                && servers.stream()
+                        .map(SimServer::node)
                         .anyMatch(node -> node != null && node.switcher().obstacle(Set.of()) == null);
     }
 
     /** Lets one server miss some writes, and cuts off a second one. A third one must not forget these writes in a change. */
-    private void changeLastCopy(ZabServer witness, Runnable change) {
-        List<ZabServer> others = new ArrayList<>(servers);
+    private void changeLastCopy(SimServer witness, Runnable change) {
+        List<SimServer> others = new ArrayList<>(servers);
         others.remove(witness);
         long delay = 100 * MILLISECOND;
-        busyUntil = world.queue().now() + 2 * delay;
-        world.isolate(others.remove(random.nextInt(others.size())), delay);
-        world.queue().at(world.queue().now() + delay, () -> {
-            if (!world.isHealthy()) {
+        busyUntil = timeline.now() + 2 * delay;
+        isolate(others.remove(random.nextInt(others.size())), delay);
+        timeline.after(delay, () -> {
+            if (hasFaults) {
                 change.run();
                 witness.start();
-                world.isolate(others.get(0), 15 * delay);
+                if (!others.isEmpty()) {
+                    isolate(others.get(0), 15 * delay);
+                }
             }
         });
     }
 
+    private void isolate(SimServer server, long nanos) {
+        log.count("isolation");
+        log.trace(server.id, "is cut off");
+        network.isolate(server.id, nanos);
+    }
+
+    /** Stops a server with ZAB, and moves its data to a new disk as the change to or from Apache ZooKeeper does. */
+    private void replace(SimServer server) {
+        Node node = server.node();
+        if (!(node instanceof ZabReplica) || server.mayLoseDisk()) {
+            return;
+        }
+        // The new folder does not know the last switch, so it cannot refuse an older one.
+        lost = null;
+        server.crashHere();
+        try {
+            ZabData data = read(server);
+            SimDisk fresh = server.newDisk();
+            data.write(fresh, fresh, newJournal());
+            server.exchange(fresh);
+            log.count("replacement");
+            log.trace(server.id, "is replaced");
+        } catch (UnusableStateException | DiskFullException e) {
+            log.count("refused replacement");
+        }
+    }
+
+    private ZabData read(SimServer server) {
+        SimDisk disk = server.disk();
+        ZabStart reader = new ZabStart(settings.apply(server), new ProtocolFiles(disk, disk).recover());
+        NodeStorage storage = NodeStorage.open(disk, disk, newJournal(), reader);
+        Journal journal = storage.journal();
+        try (journal) {
+            return reader.data(storage.opened());
+        }
+    }
+
+    private JournalSettings newJournal() {
+        return JournalSettings.tiny().withIdentity(random.nextLong());
+    }
+
     private void begin(Switcher switcher) {
+        if (!hasFaults) {
+            return;
+        }
         // Ask in spite of an obstacle too: the leader has to refuse.
         switcher.begin(Set.of());
         if (switcher.obstacle(Set.of()) == null) {
-            world.count("switch begun");
+            log.count("switch begun");
             for (int faults = random.nextInt(4); faults > 0; faults--) {
-                long delay = random.nextLong(MILLISECOND << random.nextInt(10));
-                world.queue().at(world.queue().now() + delay, this::addFault);
+                timeline.after(random.nextLong(MILLISECOND << random.nextInt(10)), this::addFault);
             }
         }
     }
 
     private void addFault() {
-        if (world.isHealthy()) {
+        if (!hasFaults) {
             return;
         }
         switch (random.nextInt(5)) {
-            case 0 -> anyServer().crash();
+            case 0 -> anyServer().crashHere();
             case 1 -> anyServer().pause(random.nextLong(1_000 * MILLISECOND));
             case 2 -> loseDisk();
-            default -> world.isolate(anyServer(), random.nextLong(2_500 * MILLISECOND));
+            default -> isolate(anyServer(), random.nextLong(2_500 * MILLISECOND));
         }
     }
 
@@ -135,17 +262,17 @@ final class SwitchOperator {
         if (unlucky == null) {
             return;
         }
-        unlucky.crash();
+        unlucky.crashHere();
         SimDisk old = switches.size() >= switchesAtLoss + 2 ? lost : null;
-        world.count(old == null ? "wipe" : "old folder");
-        world.trace(unlucky.id, old == null ? "gets an empty disk" : "gets an old disk");
+        log.count(old == null ? "wipe" : "old folder");
+        log.trace(unlucky.id, old == null ? "gets an empty disk" : "gets an old disk");
         lost = unlucky.exchange(old == null ? unlucky.newDisk() : old);
-        unlucky.hasOldFolder = old != null;
+        hasOldFolder = old != null;
         switchesAtLoss = switches.size();
     }
 
     /** A server leaves its protocol. */
-    void onLeft(ZabServer server, ProtocolEnd end) {
+    public void onLeft(SimServer server, ProtocolEnd end) {
         ProtocolSwitch change = end.change();
         if (!change.equals(switches.get(change.zxid()))) {
             Map.Entry<Long, ProtocolSwitch> last = switches.lastEntry();
@@ -154,11 +281,11 @@ final class SwitchOperator {
                 throw SwitchRule.ONLY_COMMITTED.broken(change + " after " + last.getValue());
             }
             switches.put(change.zxid(), change);
-            world.count("switch to " + change.to());
+            log.count("switch to " + change.to());
         }
         ZooKeeperState state = end.state();
         if (state == null) {
-            world.count("late server");
+            log.count("late server");
         } else {
             ZooKeeperState first = state.copyForSwitch(change.zxid());
             long digest = first.tree().digest() ^ first.sessions().digest();
@@ -166,8 +293,8 @@ final class SwitchOperator {
                 throw SwitchRule.SWITCH_IS_LAST.broken(server.id + " leaves with another state");
             }
         }
-        if (!world.isHealthy() && random.nextInt(5) == 0) {
-            server.crashSoon();
+        if (hasFaults && random.nextInt(5) == 0) {
+            server.crashAfter(1 + random.nextInt(100));
         }
     }
 }

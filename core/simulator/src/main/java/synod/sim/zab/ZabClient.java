@@ -2,12 +2,17 @@ package synod.sim.zab;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.replica.log.CloseReason;
 import synod.replica.migration.SwitchRule;
+import synod.sim.host.SimConnection;
+import synod.sim.host.SimServer;
+import synod.sim.host.Timeline;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
@@ -23,7 +28,9 @@ import synod.zab.Zxid;
  * Client that creates one znode after the other, the first one as an ephemeral of its session. It keeps its session when it
  * moves to another server.
  */
-final class ZabClient {
+final class ZabClient implements SimConnection {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long MAX_DELAY_NANOS = 3 * MILLISECOND;
     private static final int TIMEOUT_MILLIS = 8_000;
 
     final int number;
@@ -35,6 +42,11 @@ final class ZabClient {
     @Nullable
     Bytes ephemeral;
 
+    private final ZabWorld world;
+    private final Timeline timeline;
+    private final SplittableRandom random;
+    private @Nullable SimServer server;
+    private long connection;
     private @Nullable Bytes pending;
     private boolean isPendingEphemeral;
     private boolean isConnected;
@@ -44,8 +56,11 @@ final class ZabClient {
     private int names;
     private int sessions;
 
-    ZabClient(int number) {
+    ZabClient(ZabWorld world, Timeline timeline, int number, SplittableRandom random) {
+        this.world = world;
+        this.timeline = timeline;
         this.number = number;
+        this.random = random;
     }
 
     /** Returns the number of sessions that this client has had. */
@@ -53,8 +68,58 @@ final class ZabClient {
         return sessions;
     }
 
+    /** Connects to a random server that serves clients. */
+    void connect() {
+        SimServer next = world.anyServer();
+        if (!next.isServing()) {
+            timeline.after(50 * MILLISECOND, this::connect);
+            return;
+        }
+        server = next;
+        connection = timeline.nextConnection();
+        next.connect(this);
+        send(0, greeting());
+    }
+
+    private void send(long pauseNanos, Bytes frame) {
+        SimServer to = server;
+        long over = connection;
+        timeline.after(pauseNanos + random.nextLong(MAX_DELAY_NANOS), () -> {
+            if (to != null && server == to && connection == over) {
+                to.frame(over, frame);
+            }
+        });
+    }
+
+    @Override
+    public long connection() {
+        return connection;
+    }
+
+    @Override
+    public void receive(Bytes frames, long over) {
+        timeline.after(random.nextLong(MAX_DELAY_NANOS), () -> {
+            Bytes next = over == connection ? onReply(frames) : null;
+            if (next != null && !world.isQuiet()) {
+                send(world.isHealthy() ? 250 * MILLISECOND : random.nextLong(50 * MILLISECOND), next);
+            }
+        });
+    }
+
+    @Override
+    public void closedByServer(long over, CloseReason reason) {
+        onClosed(reason.toString());
+    }
+
+    /** The replies that are on their way arrive before the next connection. */
+    @Override
+    public void onClosed(String why) {
+        server = null;
+        timeline.after(MAX_DELAY_NANOS + MILLISECOND, this::connect);
+    }
+
     /** Returns the first frame of a new connection, without its length. */
-    Bytes greeting() {
+    private Bytes greeting() {
         isConnected = false;
         pending = null;
         ByteWriter out = new ByteWriter(64);
@@ -68,8 +133,7 @@ final class ZabClient {
     }
 
     /** Takes replies. Returns the next request, or null if there is none. */
-    @Nullable
-    Bytes onReply(Bytes frames) {
+    private @Nullable Bytes onReply(Bytes frames) {
         try {
             ByteReader in = new ByteReader(frames);
             while (in.remaining() > 0) {

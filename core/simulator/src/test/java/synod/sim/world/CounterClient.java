@@ -8,6 +8,9 @@ import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
+import synod.sim.host.SimConnection;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 
 /**
  * A client of the {@link CounterService} that sends one request after the other, each to any node. Every acknowledged
@@ -44,11 +47,11 @@ public final class CounterClient implements SimConnection {
     public void send() {
         connection = world.nextConnection();
         long current = connection;
-        SimNode node = world.nodes().get(random.nextInt(world.nodes().size()));
+        SimServer node = world.nodes().get(random.nextInt(world.nodes().size()));
         int operation = random.nextInt(CLEARS) == 0 ? CounterService.CLEAR : CounterService.ADD;
         if (node.attach(this)) {
             node.input(replica -> {
-                replica.clientSide(CounterService.ID).onConnected(current, World.ADDRESS, List.of());
+                replica.clientSide(CounterService.ID).onConnected(current, SimServer.CLIENT_ADDRESS, List.of());
                 replica.clientSide(CounterService.ID).onRequest(current, Bytes.wrap(new byte[] {(byte) operation}));
             });
         }

@@ -82,7 +82,7 @@ final class ChubbyRun extends CoreRun<ChubbyProcess, ChubbyMessage.Input, Chubby
         }
         SimDisk disk = disks.computeIfAbsent(node, key -> new SimDisk(Chance.of(new SplittableRandom(coin()))));
         disk.restart();
-        return new ChubbyServer(ReplicaSettings.defaults(id(node), members, TICK_MILLIS), disk, now(), coin());
+        return new ChubbyServer(ReplicaSettings.defaults(id(node), members, TICK_MILLIS), disk, now(), this::coin);
     }
 
     @Override

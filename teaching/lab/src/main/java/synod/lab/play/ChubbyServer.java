@@ -7,22 +7,17 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import synod.journal.JournalRecord;
-import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.Effects;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
-import synod.replica.NodeStorage;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
-import synod.replica.ReplicaStart;
-import synod.replica.Services;
 import synod.replica.Status;
 import synod.replica.log.ClientSide;
-import synod.replica.log.CloseReason;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.locks.master.LockReply;
 import synod.service.locks.master.LockService;
@@ -31,12 +26,10 @@ import synod.service.locks.state.LockNode;
 import synod.service.locks.state.LockStatus;
 import synod.service.locks.state.LockTable;
 import synod.sim.disk.SimDisk;
+import synod.sim.host.SimServer;
 
-/** A complete production replica in a run of the lock service. Its disk takes no time, and runs are too short for snapshots. */
-final class ChubbyServer extends LabPorts implements ChubbyProcess {
-    private final NodeStorage storage;
-    private final Replica replica;
-    private final ReplicaSettings settings;
+/** A complete production replica in a run of the lock service. */
+final class ChubbyServer extends LabServer implements ChubbyProcess {
 
     /** The effects since the last step. The start has some too. */
     private final List<Consumer<Effects<ChubbyMessage, JournalRecord, String>>> effects = new ArrayList<>();
@@ -44,28 +37,22 @@ final class ChubbyServer extends LabPorts implements ChubbyProcess {
     /** The name of each call. */
     private final TreeMap<Long, String> calls = new TreeMap<>();
 
-    private boolean isDirty;
     private String shownRole = "";
     private String shownLock = "lock free";
 
-    ChubbyServer(ReplicaSettings settings, SimDisk disk, long now, long coin) {
-        this.settings = settings;
-        ReplicaStart start = new ReplicaStart(settings, Services.all(settings.zookeeper()));
-        storage = NodeStorage.open(disk, disk, JournalSettings.tiny(), start);
-        replica = start.start(storage.opened(), this, now, 0, coin);
+    ChubbyServer(ReplicaSettings settings, SimDisk disk, long now, LongSupplier coins) {
+        super(settings, disk, coins);
+        start(now);
+    }
+
+    @Override
+    long wallMillisAt(long nanos) {
+        return 0;
     }
 
     @Override
     public void step(long now, ChubbyMessage.Input input, Effects<ChubbyMessage, JournalRecord, String> out) {
-        replica.advance(now, 0);
-        take(input.from(), input.message());
-        replica.endOfBatch(now);
-        while (isDirty) {
-            isDirty = false;
-            storage.journal().fsync();
-            replica.onDurable(storage.journal().syncedPosition());
-            replica.endOfBatch(now);
-        }
+        run(now, replica -> take(input.from(), input.message()));
         showChanges();
         effects.forEach(effect -> effect.accept(out));
         effects.clear();
@@ -73,16 +60,17 @@ final class ChubbyServer extends LabPorts implements ChubbyProcess {
 
     private void take(NodeId from, ChubbyMessage message) {
         if (message instanceof ChubbyMessage.Peer peer) {
-            replica.onPeerMessage(from, peer.message());
+            replica().onPeerMessage(from, peer.message());
         } else if (message instanceof ChubbyMessage.Tick tick) {
-            replica.onTick(tick.coin());
+            replica().onTick(tick.coin());
         } else if (message instanceof ChubbyMessage.Link link && link.isUp()) {
-            replica.onLinkUp(from, settings.upgrade().levels());
+            replica().onLinkUp(from, settings.upgrade().levels());
         } else if (message instanceof ChubbyMessage.Link) {
-            replica.onLinkDown(from);
+            replica().onLinkDown(from);
         } else if (message instanceof ChubbyMessage.Frame frame) {
             calls.put(ByteBuffer.wrap(frame.bytes().toArray()).getLong(1), frame.name());
-            ClientSide locks = replica.clientSide(LockService.ID);
+            ClientSide locks = replica().clientSide(LockService.ID);
+            attach(from.value());
             locks.onConnected(from.value(), Bytes.EMPTY, List.of());
             locks.onRequest(from.value(), frame.bytes());
         }
@@ -102,11 +90,11 @@ final class ChubbyServer extends LabPorts implements ChubbyProcess {
     }
 
     private LockTable table() {
-        return LockService.table(replica.clientSide(LockService.ID));
+        return LockService.table(replica().clientSide(LockService.ID));
     }
 
     private String role() {
-        Status.Role role = replica.status().role();
+        Status.Role role = replica().status().role();
         return role == Status.Role.LEADER || role == Status.Role.STANDALONE ? "master" : "replica";
     }
 
@@ -130,30 +118,26 @@ final class ChubbyServer extends LabPorts implements ChubbyProcess {
 
     @Override
     public List<String> facts() {
-        return List.of(role(), lock(), "sessions " + table().sessions().size(), "slot " + replica.appliedSlot());
+        return List.of(
+                role(),
+                lock(),
+                "sessions " + table().sessions().size(),
+                "slot " + replica().appliedSlot());
     }
 
     @Override
-    public long deadline() {
-        return replica.deadline();
-    }
-
-    @Override
-    public void persist(JournalRecord record) {
-        storage.journal().append(record);
-        isDirty = true;
+    public void onPersist(SimServer server, JournalRecord record) {
         effects.add(out -> out.persist(record));
     }
 
     @Override
-    public void send(NodeId to, PeerMessage message) {
+    public void send(SimServer from, NodeId to, PeerMessage message) {
         effects.add(out -> out.send(to, new ChubbyMessage.Peer(message)));
     }
 
     @Override
-    public void reply(long connection, byte[] buffer, int offset, int length) {
+    void onFrames(long connection, Bytes bytes) {
         showChanges();
-        Bytes bytes = Bytes.copyOf(buffer, offset, length);
         try {
             ChubbyMessage frame = describe(LockReply.decode(bytes), bytes);
             effects.add(out -> out.send(NodeId.of((int) connection), frame));
@@ -189,12 +173,12 @@ final class ChubbyServer extends LabPorts implements ChubbyProcess {
     }
 
     @Override
-    public void note(Note note) {
+    public void onNote(SimServer server, Note note) {
         effects.add(out -> out.note(note));
     }
 
     @Override
-    public void close(long connection, CloseReason reason) {
+    void onConnectionClosed(long connection) {
         throw new IllegalStateException("the lock service closes no connections");
     }
 }

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
 import synod.journal.JournalRecord;
-import synod.journal.JournalSettings;
 import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -19,15 +18,9 @@ import synod.kernel.Core;
 import synod.kernel.Effects;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
-import synod.kernel.Note;
 import synod.lab.trace.Trace.Kind;
-import synod.replica.NodeStorage;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
-import synod.replica.ReplicaStart;
-import synod.replica.Services;
 import synod.replica.Status;
-import synod.replica.log.CloseReason;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorControl;
@@ -43,6 +36,7 @@ import synod.service.mirror.tasks.MirrorStatus;
 import synod.service.mirror.tasks.MirrorTasks;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.sim.disk.SimDisk;
+import synod.sim.host.SimServer;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.Paths;
@@ -56,7 +50,7 @@ import synod.wire.zookeeper.RequestEncoder;
  * A complete production replica in a run of log shipping. Its disks take no time. Each request of the scenario comes from a new
  * client with a local session, and a write creates a znode with the name of its value.
  */
-final class ShippingServer extends LabPorts
+final class ShippingServer extends LabServer
         implements Core<ShippingMessage.Envelope, ShippingMessage, JournalRecord, ShippingServer.Sight>, MirrorPort {
     /** An event for the picture. */
     record Sight(Kind kind, String text) {}
@@ -67,10 +61,7 @@ final class ShippingServer extends LabPorts
     private static final int XID = 1;
 
     private final ShippingRun run;
-    private final ReplicaSettings settings;
     private final List<SimDisk> disks;
-    private final NodeStorage storage;
-    private final Replica replica;
     private final List<Consumer<Effects<ShippingMessage, JournalRecord, Sight>>> effects = new ArrayList<>();
     private final ArrayDeque<Runnable> diskWork = new ArrayDeque<>();
     private final TreeMap<Long, MirrorLink> links = new TreeMap<>();
@@ -80,39 +71,30 @@ final class ShippingServer extends LabPorts
 
     private List<String> shownValues;
     private String shownRole = "";
-    private boolean isDirty;
 
     /** @param disks one for journal and snapshots, then one for each {@link Folder} */
     ShippingServer(ShippingRun run, ReplicaSettings settings, List<SimDisk> disks) {
+        super(settings, disks.get(0), run::coin);
         this.run = run;
-        this.settings = settings;
         this.disks = disks;
-        ReplicaStart start = new ReplicaStart(settings, Services.all(settings.zookeeper()));
-        storage = NodeStorage.open(disks.get(0), disks.get(0), JournalSettings.tiny(), start);
-        replica = start.start(storage.opened(), this, run.now(), millis(run.now()), run.coin());
+        start(run.now());
         shownValues = values();
     }
 
-    private static long millis(long nanos) {
+    @Override
+    long wallMillisAt(long nanos) {
         return 1 + nanos / ScenarioRunner.MILLISECOND;
     }
 
     @Override
     public void step(long now, ShippingMessage.Envelope input, Effects<ShippingMessage, JournalRecord, Sight> out) {
-        replica.advance(now, millis(now));
-        take(input.from(), input.message());
-        replica.endOfBatch(now);
-        while (isDirty || !diskWork.isEmpty() || replica.mirrors().deadline() <= now) {
-            if (isDirty) {
-                isDirty = false;
-                storage.journal().fsync();
-                replica.onDurable(storage.journal().syncedPosition());
-            } else if (!diskWork.isEmpty()) {
-                diskWork.removeFirst().run();
+        run(now, replica -> take(input.from(), input.message()));
+        while (!diskWork.isEmpty() || replica().mirrors().deadline() <= now) {
+            if (diskWork.isEmpty()) {
+                run(now, node -> node.onTick(run.coin()));
             } else {
-                replica.onTick(run.coin());
+                run(now, node -> diskWork.removeFirst().run());
             }
-            replica.endOfBatch(now);
         }
         showChanges();
         effects.forEach(effect -> effect.accept(out));
@@ -121,13 +103,13 @@ final class ShippingServer extends LabPorts
 
     private void take(NodeId from, ShippingMessage message) {
         if (message instanceof ShippingMessage.Internal internal) {
-            replica.onPeerMessage(from, internal.message());
+            replica().onPeerMessage(from, internal.message());
         } else if (message instanceof ShippingMessage.Timeout timeout) {
-            replica.onTick(timeout.coin());
+            replica().onTick(timeout.coin());
         } else if (message instanceof ShippingMessage.Presence presence && presence.isUp()) {
-            replica.onLinkUp(from, settings.upgrade().levels());
+            replica().onLinkUp(from, settings.upgrade().levels());
         } else if (message instanceof ShippingMessage.Presence) {
-            replica.onLinkDown(from);
+            replica().onLinkDown(from);
         } else if (message instanceof ShippingMessage.Shipped shipped) {
             receive(from, shipped.connection(), shipped.message());
         } else if (message instanceof ShippingMessage.Order order) {
@@ -137,7 +119,7 @@ final class ShippingServer extends LabPorts
 
     private void receive(NodeId from, long connection, @Nullable MirrorMessage message) {
         if (message instanceof MirrorMessage.Follow || message instanceof MirrorMessage.Fence) {
-            links.computeIfAbsent(connection, key -> replica.mirrors().accept(new LineEnd(from, connection)));
+            links.computeIfAbsent(connection, key -> replica().mirrors().accept(new LineEnd(from, connection)));
         }
         MirrorLink receiver = links.get(connection);
         if (receiver == null) {
@@ -165,7 +147,7 @@ final class ShippingServer extends LabPorts
     }
 
     private void obey(String verb, String argument) {
-        MirrorTasks tasks = replica.mirrors();
+        MirrorTasks tasks = replica().mirrors();
         Consumer<@Nullable String> then = refusal -> {
             if (refusal != null) {
                 show(Kind.NOTE, "refuses to " + verb);
@@ -211,13 +193,14 @@ final class ShippingServer extends LabPorts
     private void ask(ClientRequest request, Runnable onSuccess) {
         long connection = run.nextConnection();
         requests.put(connection, onSuccess);
-        replica.onClientConnected(connection, Paths.of("127.0.0.1"), List.of());
+        attach(connection);
+        replica().onClientConnected(connection, SimServer.CLIENT_ADDRESS, List.of());
         ByteWriter out = new ByteWriter(64);
         RequestEncoder.connect(out, new ConnectRequest(0, 0, 40_000, 0, Bytes.EMPTY, false, true));
-        replica.onClientFrame(connection, body(out));
+        replica().onClientFrame(connection, body(out));
         out.reset();
         RequestEncoder.encode(out, XID, request);
-        replica.onClientFrame(connection, body(out));
+        replica().onClientFrame(connection, body(out));
     }
 
     private static Bytes body(ByteWriter frame) {
@@ -225,10 +208,10 @@ final class ShippingServer extends LabPorts
     }
 
     @Override
-    public void reply(long connection, byte[] buffer, int offset, int length) {
+    void onFrames(long connection, Bytes frames) {
         showChanges();
         try {
-            for (ByteReader in = new ByteReader(Bytes.copyOf(buffer, offset, length)); in.remaining() > 0; ) {
+            for (ByteReader in = new ByteReader(frames); in.remaining() > 0; ) {
                 // The reply to the connect request begins with the protocol version 0.
                 ReplyDecoder reply = new ReplyDecoder();
                 reply.wrap(in.readSized());
@@ -245,7 +228,7 @@ final class ShippingServer extends LabPorts
     }
 
     @Override
-    public void close(long connection, CloseReason reason) {
+    void onConnectionClosed(long connection) {
         if (requests.remove(connection) != null) {
             show(Kind.ANSWERED, "connection closed");
         }
@@ -259,7 +242,7 @@ final class ShippingServer extends LabPorts
         List<String> values = values();
         String added =
                 values.stream().filter(value -> !shownValues.contains(value)).collect(Collectors.joining(" "));
-        ShippingState state = replica.mirrors().state();
+        ShippingState state = replica().mirrors().state();
         if (!added.isEmpty()) {
             show(
                     Kind.NOTE,
@@ -273,7 +256,7 @@ final class ShippingServer extends LabPorts
     }
 
     private List<String> values() {
-        return replica.tree().rows().paths(Paths.ROOT).stream()
+        return replica().tree().rows().paths(Paths.ROOT).stream()
                 .filter(path -> !Paths.isReserved(path))
                 .map(path -> Paths.text(path).substring(1))
                 .sorted()
@@ -285,7 +268,7 @@ final class ShippingServer extends LabPorts
     }
 
     private String role() {
-        ShippingState state = replica.mirrors().state();
+        ShippingState state = replica().mirrors().state();
         MirrorState whole = state.whole();
         if (whole != null) {
             return whole.copy() != null
@@ -297,40 +280,28 @@ final class ShippingServer extends LabPorts
         if (state.isReadOnly()) {
             return state.isFrozen() ? "fenced" : "paused";
         }
-        Status.Role role = replica.status().role();
+        Status.Role role = replica().status().role();
         return role == Status.Role.LEADER || role == Status.Role.STANDALONE ? "leads" : "votes";
     }
 
     /** Returns the facts that are true now, as a scenario expects them. */
     List<String> facts() {
         return List.of(
-                role(), has(), "zxid 0x" + Long.toHexString(replica.status().zxid()));
+                role(), has(), "zxid 0x" + Long.toHexString(replica().status().zxid()));
     }
 
     @Override
-    public long deadline() {
-        return replica.deadline();
-    }
-
-    @Override
-    public void persist(JournalRecord record) {
-        storage.journal().append(record);
-        isDirty = true;
+    public void onPersist(SimServer server, JournalRecord record) {
         effects.add(out -> out.persist(record));
     }
 
     @Override
-    public void send(NodeId to, PeerMessage message) {
+    public void send(SimServer from, NodeId to, PeerMessage message) {
         effects.add(out -> out.send(to, new ShippingMessage.Internal(message)));
     }
 
     @Override
-    public void note(Note note) {
-        // The picture shows states instead.
-    }
-
-    @Override
-    public MirrorPort mirrors() {
+    public MirrorPort mirrors(SimServer server) {
         return this;
     }
 

@@ -11,7 +11,7 @@ import synod.service.locks.master.LockRequest;
 import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockNode;
 import synod.service.locks.state.LockStatus;
-import synod.sim.world.ViolationException;
+import synod.sim.host.ViolationException;
 import synod.sim.world.World;
 import synod.tree.Paths;
 

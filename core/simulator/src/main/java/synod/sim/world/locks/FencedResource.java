@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.service.locks.state.Sequencer;
-import synod.sim.world.ViolationException;
+import synod.sim.host.ViolationException;
 
 /**
  * A resource outside the ensemble that a lock protects. It knows no clock and no server: it accepts a write unless it has

@@ -13,11 +13,11 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
 import synod.service.zookeeper.tree.FencePaths;
+import synod.sim.host.SimConnection;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.ReplyHandler;
-import synod.sim.world.SimConnection;
-import synod.sim.world.SimNode;
 import synod.sim.world.SimRequests;
-import synod.sim.world.ViolationException;
 import synod.sim.world.World;
 import synod.tree.CreateMode;
 import synod.tree.Identity;
@@ -46,7 +46,7 @@ final class GuardedZnode implements SimConnection {
     /** The holder of each accepted write, by its zxid. */
     private final TreeMap<Long, Long> writers = new TreeMap<>();
 
-    private @Nullable SimNode node;
+    private @Nullable SimServer node;
     private long connection;
     private boolean isConnected;
     private long heardAt;
@@ -80,11 +80,12 @@ final class GuardedZnode implements SimConnection {
         onClosed("no replies");
         long current = world.nextConnection();
         connection = current;
-        SimNode next = world.nodes().get(random.nextInt(world.nodes().size()));
+        SimServer next = world.nodes().get(random.nextInt(world.nodes().size()));
         if (next.attach(this)) {
             node = next;
             heardAt = world.now();
-            next.input(replica -> replica.onClientConnected(current, World.ADDRESS, List.of(Identity.of("super", ""))));
+            next.input(replica ->
+                    replica.onClientConnected(current, SimServer.CLIENT_ADDRESS, List.of(Identity.of("super", ""))));
             transmit(out ->
                     RequestEncoder.connect(out, new ConnectRequest(0, 0, SESSION_MILLIS, 0, Bytes.EMPTY, false, true)));
         }

@@ -15,9 +15,9 @@ import synod.service.locks.master.LockReply;
 import synod.service.locks.master.LockRequest;
 import synod.service.locks.master.LockService;
 import synod.service.locks.state.LockStatus;
-import synod.sim.world.SimConnection;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimConnection;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.World;
 
 /**
@@ -52,7 +52,7 @@ public final class LockConnection implements SimConnection {
     private final SplittableRandom random;
     private final Owner owner;
     private final double speed;
-    private @Nullable SimNode node;
+    private @Nullable SimServer node;
     private long connection;
     private long session;
     private long key;
@@ -125,14 +125,15 @@ public final class LockConnection implements SimConnection {
         connection = world.nextConnection();
         keepAlive = 0;
         request = 0;
-        SimNode next = world.nodes().get(random.nextInt(world.nodes().size()));
+        SimServer next = world.nodes().get(random.nextInt(world.nodes().size()));
         node = next;
         long current = connection;
         if (!next.attach(this)) {
             later(RETRY_NANOS, this::connect);
             return;
         }
-        next.input(replica -> replica.clientSide(LockService.ID).onConnected(current, World.ADDRESS, List.of()));
+        next.input(replica ->
+                replica.clientSide(LockService.ID).onConnected(current, SimServer.CLIENT_ADDRESS, List.of()));
         proceed();
     }
 
@@ -223,7 +224,7 @@ public final class LockConnection implements SimConnection {
                                 .mapToLong(LockConnection::epochOf)
                                 .max()
                                 .orElse(0)));
-        SimNode to = node;
+        SimServer to = node;
         long from = connection;
         if (to != null) {
             // The request can arrive although the client has a newer connection by then.
@@ -275,11 +276,11 @@ public final class LockConnection implements SimConnection {
     }
 
     /** Returns the number of leaderships that a node has applied, from its zxid. That is independent of the lock service. */
-    private static long epochOf(SimNode server) {
-        Status status = World.status(server);
+    private static long epochOf(SimServer server) {
+        Status status = server.status();
         long epoch = status == null ? 0 : status.zxid() >>> Integer.SIZE;
-        // The zxid of a mirror does not tell this number, also after its promotion.
-        return server.mirrors() == null ? epoch : 0;
+        // The zxid of a mirror does not tell this number, also after its promotion. Nor does one that ZAB has begun.
+        return !server.hasMirrorPort() && server.lastSwitch() == 0 ? epoch : 0;
     }
 
     /** Checks a reply at the moment at which the server sends it. */

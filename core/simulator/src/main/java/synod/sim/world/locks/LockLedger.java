@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import synod.service.locks.state.Sequencer;
-import synod.sim.world.ViolationException;
+import synod.sim.host.ViolationException;
 import synod.sim.world.World;
 
 /**

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import synod.replica.ReplicaSettings;
 import synod.service.locks.state.Sequencer;
 import synod.service.zookeeper.ClientRules;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -58,7 +58,7 @@ public final class LockWorkload implements Workload {
 
     /** The early check lets a planted bug test a fence on arrival. */
     @Override
-    public ReplicaSettings settings(SimNode node, ReplicaSettings usual) {
+    public ReplicaSettings settings(SimServer node, ReplicaSettings usual) {
         ClientRules rules = usual.zookeeper().rules();
         return usual.withZooKeeper(usual.zookeeper().withRules(rules.with(rules.sasl(), null, true)));
     }

@@ -11,7 +11,7 @@ import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockHold.Mode;
 import synod.service.locks.state.LockStatus;
 import synod.service.locks.state.Sequencer;
-import synod.sim.world.ViolationException;
+import synod.sim.host.ViolationException;
 import synod.sim.world.World;
 import synod.tree.Paths;
 

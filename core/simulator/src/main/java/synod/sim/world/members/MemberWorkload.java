@@ -11,8 +11,8 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.members.ServerList;
 import synod.replica.Replica;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -73,7 +73,7 @@ public final class MemberWorkload implements Workload {
             voters.clear();
             observers.clear();
             bad = 0;
-            for (SimNode node : world.nodes()) {
+            for (SimServer node : world.nodes()) {
                 if (random.nextInt(3) > 0) {
                     voters.add(new Member(node.id, 0));
                     bad += node.mayLoseDisk() ? 1 : 0;
@@ -86,7 +86,7 @@ public final class MemberWorkload implements Workload {
     }
 
     private static void propose(World world, Membership membership) {
-        for (SimNode node : world.nodes()) {
+        for (SimServer node : world.nodes()) {
             // Only the leader can do it.
             node.input(replica -> {
                 if (!replica.membership().equals(membership)) {
@@ -100,7 +100,7 @@ public final class MemberWorkload implements Workload {
     /** Asks one server for a change, as an operator does. Some observers are not listed, so they have left the ensemble. */
     private void request(World world, Membership wanted) {
         StringBuilder lines = new StringBuilder();
-        for (SimNode node : world.nodes()) {
+        for (SimServer node : world.nodes()) {
             boolean isVoter = wanted.indexOf(node.id) >= 0;
             if (isVoter || random.nextBoolean()) {
                 int id = node.id.value();
@@ -108,7 +108,7 @@ public final class MemberWorkload implements Workload {
             }
         }
 
-        SimNode asked = world.nodes().get(random.nextInt(world.nodes().size()));
+        SimServer asked = world.nodes().get(random.nextInt(world.nodes().size()));
         asked.input(replica -> {
             if (!replica.members().isBusy()) {
                 world.count("server asked for members");
@@ -124,7 +124,7 @@ public final class MemberWorkload implements Workload {
 
     /** Returns the first members, or the present ones with the nodes that have to learn before they can return. */
     private static Membership next(World world, Membership first) {
-        for (SimNode node : world.nodes()) {
+        for (SimServer node : world.nodes()) {
             Replica replica = node.replica();
             if (replica != null && node.id.equals(replica.status().leader())) {
                 Membership present = replica.membership();
@@ -148,7 +148,7 @@ public final class MemberWorkload implements Workload {
     @Override
     public void onHealed(World world) {
         Membership first = world.membership();
-        for (SimNode node : world.nodes()) {
+        for (SimServer node : world.nodes()) {
             node.disk().capacity(Long.MAX_VALUE);
             node.applyDiskFaults();
             node.start();
@@ -174,7 +174,7 @@ public final class MemberWorkload implements Workload {
         }
     }
 
-    private static boolean hasMembers(SimNode node, Membership members) {
+    private static boolean hasMembers(SimServer node, Membership members) {
         Replica replica = node.replica();
         return replica != null
                 && replica.membership().equals(members)

@@ -14,7 +14,7 @@ import synod.service.mirror.state.Position;
 import synod.service.mirror.state.ShippingState;
 import synod.service.mirror.tasks.MirrorMessage;
 import synod.service.zookeeper.tree.ZnodeRow;
-import synod.sim.world.ViolationException;
+import synod.sim.host.ViolationException;
 import synod.tree.Paths;
 
 /**
@@ -55,7 +55,7 @@ final class MirrorChecker {
     /** Checks that only chosen entries are shipped, and that all servers ship the same rows for a position. */
     void onSend(SiteServer server, MirrorMessage message) {
         if (comparesStates && message instanceof MirrorMessage.Batch sent) {
-            server.site.world.checker().onReply(server.node, server.replica());
+            server.site.world.checker(server.node).onReply(server.node, server.replica());
             if (server.tasks().position().isBefore(sent.batch().to())) {
                 throw new ViolationException(server + " ships " + sent.batch().to() + " before it has applied it");
             }

@@ -19,8 +19,8 @@ import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.MirrorTasks;
 import synod.service.mirror.tasks.ShippingStatus;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -159,7 +159,7 @@ public final class MirrorWorkload implements Workload {
     }
 
     private void useServers(List<SiteServer> servers) {
-        List<SimNode> nodes = servers.stream().map(server -> server.node).toList();
+        List<SimServer> nodes = servers.stream().map(server -> server.node).toList();
         sites.all.get(0).world.clients().forEach(client -> client.useServers(nodes));
         writers.forEach(writer -> writer.client.moveTo(servers));
     }

@@ -21,8 +21,8 @@ import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.MirrorStatus;
 import synod.service.mirror.tasks.MirrorTasks;
 import synod.sim.disk.DiskFaults;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 import synod.tree.Paths;
@@ -111,7 +111,7 @@ public final class MirrorWorld {
         }
         mirror.world.count(config.filter().isWhole() ? "whole mirror" : "part mirror");
         mirror.world.trace(null, "has " + config + (promotes ? ", with promotions" : ""));
-        sites.all.forEach(site -> site.world.nodes().forEach(SimNode::applyDiskFaults));
+        sites.all.forEach(site -> site.world.nodes().forEach(SimServer::applyDiskFaults));
         sites.all.forEach(site -> site.world.planFaults());
         LineFaults faults = new LineFaults(sites);
         faults.begin(config.filter().isWhole());

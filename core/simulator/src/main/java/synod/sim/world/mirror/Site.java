@@ -23,8 +23,8 @@ import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.MirrorTasks;
 import synod.service.zookeeper.ClientLimits;
 import synod.sim.disk.CrashStyle;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldSettings;
@@ -62,7 +62,7 @@ final class Site implements Workload {
     }
 
     @Override
-    public ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
+    public ReplicaSettings settings(SimServer node, ReplicaSettings settings) {
         return settings.withZooKeeper(settings.zookeeper().withLimits(memory));
     }
 
@@ -70,7 +70,7 @@ final class Site implements Workload {
         return servers;
     }
 
-    private SiteServer server(SimNode node) {
+    private SiteServer server(SimServer node) {
         return servers.get(node.id.value() - 1);
     }
 
@@ -164,7 +164,7 @@ final class Site implements Workload {
     }
 
     @Override
-    public MirrorPort mirrors(SimNode node) {
+    public MirrorPort mirrors(SimServer node) {
         return server(node);
     }
 
@@ -180,25 +180,25 @@ final class Site implements Workload {
     }
 
     @Override
-    public void onDamagedSnapshots(SimNode node, String findings) {
+    public void onDamagedSnapshots(SimServer node, String findings) {
         throw new ViolationException(server(node) + " cannot load its own snapshot: " + findings);
     }
 
     @Override
-    public void onTurn(SimNode node, Replica replica) {
+    public void onTurn(SimServer node, Replica replica) {
         server(node).onTurn();
         sites.checker.onTurn(server(node));
     }
 
     @Override
-    public void onNote(SimNode node, Note note) {
+    public void onNote(SimServer node, Note note) {
         if (note instanceof MirrorNote ofMirror) {
             notes.add(server(node) + ": " + ofMirror.text());
         }
     }
 
     @Override
-    public void onEnded(SimNode node, CrashStyle style) {
+    public void onEnded(SimServer node, CrashStyle style) {
         server(node).onEnded(style);
         sites.checker.onEnded(server(node));
     }

@@ -15,9 +15,9 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
 import synod.service.mirror.tasks.ShippingStatus;
-import synod.sim.world.SimConnection;
-import synod.sim.world.ViolationException;
-import synod.sim.world.World;
+import synod.sim.host.SimConnection;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.tree.Request;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ConnectReply;
@@ -133,7 +133,7 @@ final class SiteClient implements SimConnection {
         if (to.node.attach(this)) {
             server = to;
             heardAt = sites.now();
-            to.node.input(replica -> replica.onClientConnected(number, World.ADDRESS, List.of()));
+            to.node.input(replica -> replica.onClientConnected(number, SimServer.CLIENT_ADDRESS, List.of()));
             ByteWriter out = new ByteWriter(64);
             RequestEncoder.connect(
                     out, new ConnectRequest(0, lastZxid, timeoutMillis, session, password, acceptsReadOnly, true));

@@ -11,7 +11,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.service.mirror.tasks.MirrorLink;
 import synod.service.mirror.tasks.MirrorMessage;
-import synod.sim.world.ViolationException;
+import synod.sim.host.ViolationException;
 
 /** The network between ensembles. A connection delivers encoded messages in order, or it breaks. */
 final class SiteLine {

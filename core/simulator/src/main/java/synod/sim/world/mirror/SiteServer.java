@@ -23,12 +23,12 @@ import synod.sim.disk.Chance;
 import synod.sim.disk.CrashStyle;
 import synod.sim.disk.DiskFaults;
 import synod.sim.disk.SimDisk;
-import synod.sim.world.SimNode;
+import synod.sim.host.SimServer;
 
 /** The host of the tasks of log shipping on one simulated server. It has the two folders, and dials over the line. */
 final class SiteServer implements MirrorPort {
     final Site site;
-    final SimNode node;
+    final SimServer node;
 
     /** Grows with each end of the process. Work of an earlier incarnation has no effect. */
     int incarnation;
@@ -40,7 +40,7 @@ final class SiteServer implements MirrorPort {
     private final SimDisk[] folders = new SimDisk[2];
     private final long[] busyUntil = new long[2];
 
-    SiteServer(Site site, SimNode node, SplittableRandom random) {
+    SiteServer(Site site, SimServer node, SplittableRandom random) {
         this.site = site;
         this.node = node;
         this.random = random;

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.service.mirror.tasks.MirrorSettings;
-import synod.sim.world.SimNode;
-import synod.sim.world.Timeline;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.Timeline;
+import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
@@ -45,7 +45,7 @@ final class Sites {
     /** Starts an ensemble with further workloads. The caller tells them when to begin. */
     Site add(WorldSettings settings, MirrorSettings limits, List<Workload> workloads) {
         Site site = create(settings, limits, workloads);
-        site.world.nodes().forEach(SimNode::start);
+        site.world.nodes().forEach(SimServer::start);
         site.world.form();
         return site;
     }

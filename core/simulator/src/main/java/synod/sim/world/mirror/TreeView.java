@@ -13,7 +13,7 @@ import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.PathFilter;
 import synod.service.zookeeper.tree.TreeRows;
 import synod.service.zookeeper.tree.ZnodeRow;
-import synod.sim.world.ViolationException;
+import synod.sim.host.ViolationException;
 import synod.tree.Paths;
 
 /**

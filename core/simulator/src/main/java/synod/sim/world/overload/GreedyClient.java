@@ -11,10 +11,10 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
-import synod.sim.world.SimConnection;
-import synod.sim.world.SimNode;
+import synod.sim.host.SimConnection;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.SimRequests;
-import synod.sim.world.ViolationException;
 import synod.sim.world.World;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
@@ -46,7 +46,7 @@ final class GreedyClient implements SimConnection {
     private final int number;
     private final SplittableRandom random;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
-    private @Nullable SimNode server;
+    private @Nullable SimServer server;
     private @Nullable SlowSockets sockets;
     private long connection;
     private boolean hasSession;
@@ -73,7 +73,7 @@ final class GreedyClient implements SimConnection {
 
     void act() {
         world.timeline().after(1 + random.nextLong(40 * MILLISECOND), this::act);
-        SimNode node = server;
+        SimServer node = server;
         if (node == null) {
             if (!memory.isHealed() && random.nextInt(10) == 0) {
                 connect();
@@ -94,7 +94,7 @@ final class GreedyClient implements SimConnection {
         }
     }
 
-    private void giveUp(SimNode node) {
+    private void giveUp(SimServer node) {
         // The usual clients of a server show if it works.
         boolean servesOthers = world.clients().stream().anyMatch(client -> client.isServedBy(node));
         if (memory.isHealed() && hasSession && servesOthers) {
@@ -105,14 +105,14 @@ final class GreedyClient implements SimConnection {
     }
 
     private void connect() {
-        SimNode node = world.nodes().get(random.nextInt(world.nodes().size()));
+        SimServer node = world.nodes().get(random.nextInt(world.nodes().size()));
         connection = world.nextConnection();
         if (node.attach(this)) {
             long id = connection;
             server = node;
             sockets = memory.socketsOf(node);
             lastReceivedAt = world.now();
-            node.input(replica -> replica.onClientConnected(id, World.ADDRESS, List.of()));
+            node.input(replica -> replica.onClientConnected(id, SimServer.CLIENT_ADDRESS, List.of()));
             ByteWriter out = new ByteWriter(64);
             RequestEncoder.connect(out, new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, Bytes.EMPTY, false, true));
             transmit(out);

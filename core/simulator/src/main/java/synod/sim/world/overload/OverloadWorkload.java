@@ -17,8 +17,8 @@ import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.commands.StateMemory;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -73,7 +73,7 @@ public final class OverloadWorkload implements Workload {
     }
 
     @Override
-    public ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
+    public ReplicaSettings settings(SimServer node, ReplicaSettings settings) {
         sockets.put(node.id, new SlowSockets(node));
         ClientLimits own = limits.computeIfAbsent(
                 node.id,
@@ -92,12 +92,12 @@ public final class OverloadWorkload implements Workload {
         return GreedyClient.MAX_VALUE_BYTES;
     }
 
-    SlowSockets socketsOf(SimNode node) {
+    SlowSockets socketsOf(SimServer node) {
         return sockets.computeIfAbsent(node.id, id -> new SlowSockets(node));
     }
 
     @Override
-    public ReplyBacklog backlog(SimNode node) {
+    public ReplyBacklog backlog(SimServer node) {
         return socketsOf(node);
     }
 
@@ -119,7 +119,7 @@ public final class OverloadWorkload implements Workload {
     }
 
     @Override
-    public void onNote(SimNode node, Note note) {
+    public void onNote(SimServer node, Note note) {
         if (note instanceof ClientNote.LimitReached reached) {
             world().count("limit " + reached.limit());
         } else if (note instanceof ClientNote.DataLevel level) {
@@ -128,7 +128,7 @@ public final class OverloadWorkload implements Workload {
     }
 
     @Override
-    public void onTurn(SimNode node, Replica replica) {
+    public void onTurn(SimServer node, Replica replica) {
         ClientMemory memory = replica.figures().memory();
         require(
                 node,
@@ -154,7 +154,7 @@ public final class OverloadWorkload implements Workload {
         }
     }
 
-    private static void require(SimNode node, String what, long bytes, long limitBytes) {
+    private static void require(SimServer node, String what, long bytes, long limitBytes) {
         if (bytes > limitBytes) {
             throw new ViolationException(
                     node + " has " + bytes + " bytes of " + what + ", and the limit is " + limitBytes);

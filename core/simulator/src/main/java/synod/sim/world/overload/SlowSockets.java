@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.replica.log.ReplyBacklog;
-import synod.sim.world.SimNode;
+import synod.sim.host.SimServer;
 
 /** The sockets of one run of a node whose bytes leave only when their clients read. Other connections take all bytes at once. */
 final class SlowSockets implements ReplyBacklog {
@@ -19,11 +19,11 @@ final class SlowSockets implements ReplyBacklog {
         boolean isWritable = true;
     }
 
-    private final SimNode node;
+    private final SimServer node;
     private final Map<Long, Socket> sockets = new TreeMap<>();
     private long bytes;
 
-    SlowSockets(SimNode node) {
+    SlowSockets(SimServer node) {
         this.node = node;
     }
 

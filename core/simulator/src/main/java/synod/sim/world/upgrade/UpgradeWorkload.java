@@ -11,8 +11,8 @@ import synod.kernel.NodeId;
 import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.UpgradeSettings;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 
@@ -56,7 +56,7 @@ public final class UpgradeWorkload implements Workload {
     }
 
     @Override
-    public ReplicaSettings settings(SimNode node, ReplicaSettings settings) {
+    public ReplicaSettings settings(SimServer node, ReplicaSettings settings) {
         // A node with data refuses an older release by itself. Only without data does it get as far as the other nodes.
         boolean isReplaced = startedAt.put(node.id, world().now()) != null
                 && node.disk().list().isEmpty();
@@ -67,14 +67,14 @@ public final class UpgradeWorkload implements Workload {
 
     /** The leader need not know the release of a node that has left the ensemble. */
     @Override
-    public void onTurn(SimNode node, Replica replica) {
+    public void onTurn(SimServer node, Replica replica) {
         if (world().workloads.changesMembers()) {
             startedAt.replaceAll((id, at) -> replica.membership().contains(id) ? at : world().now());
         }
     }
 
     @Override
-    public boolean expectsRefusal(SimNode node) {
+    public boolean expectsRefusal(SimServer node) {
         if (node.levels().supports(FeatureLevel.SECOND)) {
             return false;
         }
@@ -103,7 +103,7 @@ public final class UpgradeWorkload implements Workload {
     @Override
     public void onFaultsEnded(World world) {
         isLastPhase = true;
-        for (SimNode node : world.nodes()) {
+        for (SimServer node : world.nodes()) {
             node.applyDiskFaults();
             node.disk().capacity(Long.MAX_VALUE);
             node.crashHere();
@@ -119,7 +119,7 @@ public final class UpgradeWorkload implements Workload {
         world.count("upgraded");
     }
 
-    private static boolean isUpgraded(SimNode node) {
+    private static boolean isUpgraded(SimServer node) {
         Replica replica = node.replica();
         return replica != null && replica.featureLevel() == FeatureLevel.SECOND;
     }

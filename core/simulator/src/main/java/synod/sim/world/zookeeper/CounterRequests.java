@@ -1,9 +1,9 @@
 package synod.sim.world.zookeeper;
 
+import synod.sim.host.ViolationException;
 import synod.sim.world.ReplyHandler;
 import synod.sim.world.SimClient;
 import synod.sim.world.SimRequests;
-import synod.sim.world.ViolationException;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
 import synod.tree.Request;

@@ -6,9 +6,9 @@ import synod.check.Operation;
 import synod.check.SessionGuarantees;
 import synod.check.Verdict;
 import synod.service.zookeeper.session.LocalSessions;
+import synod.sim.host.ViolationException;
 import synod.sim.world.ClientScript;
 import synod.sim.world.SimClient;
-import synod.sim.world.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 

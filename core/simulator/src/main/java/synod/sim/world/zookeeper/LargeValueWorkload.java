@@ -6,11 +6,11 @@ import java.util.SplittableRandom;
 import synod.multipaxos.PaxosSettings;
 import synod.replica.ReplicaSettings;
 import synod.service.zookeeper.ClientLimits;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.ReplyHandler;
 import synod.sim.world.SimClient;
-import synod.sim.world.SimNode;
 import synod.sim.world.SimRequests;
-import synod.sim.world.ViolationException;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.tree.CreateMode;
@@ -49,7 +49,7 @@ public final class LargeValueWorkload implements Workload {
     }
 
     @Override
-    public ReplicaSettings settings(SimNode node, ReplicaSettings usual) {
+    public ReplicaSettings settings(SimServer node, ReplicaSettings usual) {
         ClientLimits old = usual.zookeeper().limits();
         ClientLimits limits = new ClientLimits(
                 old.stateBytes(),

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.replica.ReplicaSettings;
-import synod.sim.world.SimNode;
+import synod.sim.host.SimServer;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldResult;
@@ -33,7 +33,7 @@ public final class WorldRun {
     public static WorldResult runWithoutFlowControl(WorldSettings settings, long seed) {
         Workload variant = new Workload() {
             @Override
-            public ReplicaSettings settings(SimNode node, ReplicaSettings usual) {
+            public ReplicaSettings settings(SimServer node, ReplicaSettings usual) {
                 return usual.withFlow(usual.flow().with(false));
             }
         };

@@ -20,7 +20,7 @@ import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockHold.Mode;
 import synod.sim.disk.Chance;
 import synod.sim.disk.SimDisk;
-import synod.sim.world.SimNode;
+import synod.sim.host.SimServer;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldSettings;
@@ -79,12 +79,15 @@ final class LockScenariosTest {
             world.runUntil(world.now() + seconds * SECOND);
         }
 
-        SimNode master() {
-            await(world, () -> world.nodes().stream().anyMatch(SimNode::isLeading));
-            return world.nodes().stream().filter(SimNode::isLeading).findFirst().orElseThrow();
+        SimServer master() {
+            await(world, () -> world.nodes().stream().anyMatch(SimServer::isLeading));
+            return world.nodes().stream()
+                    .filter(SimServer::isLeading)
+                    .findFirst()
+                    .orElseThrow();
         }
 
-        SimNode follower() {
+        SimServer follower() {
             return world.nodes().get(master().id.value() % 3);
         }
 
@@ -156,7 +159,7 @@ final class LockScenariosTest {
         while (!hasServed.get()) {
             play(cell -> {
                 cell.master().crashHere();
-                SimNode next = cell.master();
+                SimServer next = cell.master();
                 int before = cell.holder.answers;
                 next.crashAfter(effects.incrementAndGet());
                 await(cell.world, () -> !next.isUp());
@@ -183,8 +186,8 @@ final class LockScenariosTest {
             int file = i;
             play(cell -> {
                 cell.pass(10);
-                SimNode master = cell.master();
-                SimNode victim = cell.follower();
+                SimServer master = cell.master();
+                SimServer victim = cell.follower();
                 SimDisk old = victim.disk().copy(Chance.of(new SplittableRandom(file)));
                 cell.world.network().isolate(NodeId.of(6 - master.id.value() - victim.id.value()));
                 Contender late = new Contender(cell.world);

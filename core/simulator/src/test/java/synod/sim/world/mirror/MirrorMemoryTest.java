@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.zookeeper.ClientLimits;
-import synod.sim.world.SimNode;
+import synod.sim.host.SimServer;
 import synod.sim.world.SimRequests;
 import synod.tree.CreateMode;
 
@@ -17,7 +17,7 @@ final class MirrorMemoryTest {
 
     private void restartMirror(long stateBytes) {
         pair.mirror.memory = ClientLimits.NONE.with(stateBytes, ClientLimits.UNLIMITED);
-        SimNode node = pair.mirror.servers().get(0).node;
+        SimServer node = pair.mirror.servers().get(0).node;
         node.crashHere();
         node.start();
     }

@@ -15,8 +15,8 @@ import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.MirrorTasks;
 import synod.sim.disk.DiskFaults;
-import synod.sim.world.SimNode;
-import synod.sim.world.ViolationException;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
 import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.locks.LockLedger;
@@ -127,7 +127,7 @@ public final class SiteLockWorld {
         sites.awaitEqual(active, standby);
         sites.line.cut(server -> true);
         sites.run(random.nextLong(SECOND, 10 * SECOND));
-        active.world.nodes().forEach(SimNode::die);
+        active.world.nodes().forEach(SimServer::die);
         sites.checker.onLossAccepted(standby);
         long applied =
                 Objects.requireNonNull(standby.mirrorOf(active)).applied().zxid();

@@ -1,9 +1,9 @@
-package synod.sim.world;
+package synod.sim.host;
 
 import synod.kernel.Bytes;
 import synod.replica.log.CloseReason;
 
-/** The client's end of a connection to a simulated node. */
+/** The client's end of a connection to a simulated server. */
 public interface SimConnection {
     /** Returns the number of the present connection. */
     long connection();
@@ -16,4 +16,7 @@ public interface SimConnection {
 
     /** The connection was lost. */
     void onClosed(String why);
+
+    /** The node stops or resumes reading. A client with only a few pending requests can ignore it. */
+    default void setReading(long connection, boolean on) {}
 }

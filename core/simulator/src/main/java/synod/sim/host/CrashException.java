@@ -1,4 +1,4 @@
-package synod.sim.world;
+package synod.sim.host;
 
 /** Ends a node's process between two effects. */
 final class CrashException extends RuntimeException {

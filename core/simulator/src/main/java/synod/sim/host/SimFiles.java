@@ -1,10 +1,12 @@
-package synod.sim.world;
+package synod.sim.host;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import synod.journal.DiskFullException;
 import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
+import synod.replica.Node;
 import synod.replica.NodeStorage;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.snapshot.SnapshotInfo;
@@ -17,36 +19,39 @@ final class SimFiles {
     private static final long ROOM_POLL_NANOS = 100_000_000L;
     private static final int LARGEST_CHUNK = 700;
 
-    private final World world;
-    private final SimNode node;
+    /** The event loop writes at most this many records itself, and only if an fsync usually takes less than this time. */
+    private static final int SMALL_GROUP = 4;
+
+    private static final long SLOW_NANOS = 1_000_000L;
+
+    /** The latest fsync has one part of this many in the usual duration. */
+    private static final int USUAL_WEIGHT = 16;
+
+    private final SimProcess process;
+    private final SimServer server;
     private final NodeStorage storage;
     private final List<JournalRecord> waiting = new ArrayList<>();
+    private long usualFsyncNanos;
     private boolean isSyncing;
     private boolean hasNoRoom;
     private boolean isWriting;
-    private boolean isOver;
 
-    SimFiles(World world, SimNode node, NodeStorage storage) {
-        this.world = world;
-        this.node = node;
+    SimFiles(SimProcess process, NodeStorage storage) {
+        this.process = process;
+        this.server = process.server;
         this.storage = storage;
-    }
-
-    /** Cancels all pending work because the process has ended. */
-    void end() {
-        isOver = true;
     }
 
     void closeJournal() {
         storage.journal().close();
     }
 
-    private void after(long nanos, Runnable work) {
-        world.timeline().after(nanos, () -> {
-            if (!isOver) {
-                node.guarded(work);
-            }
-        });
+    /** Makes all records durable, and closes the files. */
+    void flushAndClose() {
+        waiting.forEach(storage.journal()::append);
+        storage.journal().fsync();
+        closeJournal();
+        abortSnapshot();
     }
 
     // ---- the journal
@@ -57,24 +62,43 @@ final class SimFiles {
 
     /** Appends all waiting records and starts an fsync, unless one is running. */
     void fsync() {
-        if (isSyncing || hasNoRoom || waiting.isEmpty()) {
-            return;
+        if (begin()) {
+            process.after(drawFsyncNanos(), () -> {
+                force(position -> process.input(node -> node.onDurable(position)));
+                fsync();
+            });
         }
-        if (append() == 0) {
-            return;
+    }
+
+    /** Appends the waiting records if they are few and the disk is idle and fast. The caller must then call {@link #force}. */
+    boolean appendOnLoop() {
+        return waiting.size() <= SMALL_GROUP && usualFsyncNanos < SLOW_NANOS && begin();
+    }
+
+    private boolean begin() {
+        if (isSyncing || hasNoRoom || waiting.isEmpty() || append() == 0) {
+            return false;
         }
         isSyncing = true;
-        after(world.drawFsyncNanos(), () -> {
-            if (world.drawFailedFsync()) {
-                node.disk().failNextFsync();
-            }
-            storage.journal().force(position -> {
-                world.checker().onForced(node, position);
-                node.input(replica -> replica.onDurable(position));
-            });
-            isSyncing = false;
-            fsync();
+        return true;
+    }
+
+    long drawFsyncNanos() {
+        long nanos = server.machine.fsyncNanos();
+        usualFsyncNanos += (nanos - usualFsyncNanos) / USUAL_WEIGHT;
+        return nanos;
+    }
+
+    /** Ends the running fsync, and reports the durable position. */
+    void force(LongConsumer listener) {
+        if (server.machine.failsFsync()) {
+            server.disk().failNextFsync();
+        }
+        storage.journal().force(position -> {
+            server.owner.onForced(server, position);
+            listener.accept(position);
         });
+        isSyncing = false;
     }
 
     /** Appends records until the disk is full. The other records wait. Returns the number of appended ones. */
@@ -86,9 +110,9 @@ final class SimFiles {
                 appended++;
             }
         } catch (DiskFullException e) {
-            world.count("disk full during a journal write");
+            server.owner.count("disk full during a journal write");
             hasNoRoom = true;
-            after(ROOM_POLL_NANOS, () -> {
+            process.after(ROOM_POLL_NANOS, () -> {
                 hasNoRoom = false;
                 fsync();
             });
@@ -100,7 +124,7 @@ final class SimFiles {
     // ---- snapshots
 
     void beginSnapshot(SnapshotInfo info) {
-        world.count("snapshot");
+        server.owner.count("snapshot");
         unlessFull(() -> {
             storage.snapshots().readRest();
             storage.snapshots().begin(info);
@@ -119,19 +143,19 @@ final class SimFiles {
         try {
             work.run();
         } catch (DiskFullException e) {
-            world.count("disk full during a snapshot");
+            server.owner.count("disk full during a snapshot");
             abortSnapshot();
         }
     }
 
     void commitSnapshot() {
-        after(world.drawFsyncNanos(), () -> {
+        process.after(server.machine.fsyncNanos(), () -> {
             long[] slot = {0};
             if (isWriting) {
                 unlessFull(() -> slot[0] = storage.snapshots().commit());
             }
             if (!isWriting) {
-                node.input(replica -> replica.onSnapshotAbandoned());
+                process.input(Node::onSnapshotAbandoned);
                 return;
             }
             isWriting = false;
@@ -139,8 +163,8 @@ final class SimFiles {
             // Records that were persisted after the start of the snapshot may not be in the journal yet.
             long durable = storage.journal().syncedPosition() + 1;
             storage.journal().trimBelow(Math.min(storage.snapshots().trimmableBelow(), durable));
-            world.checker().onSnapshotSaved(node, slot[0]);
-            node.input(replica -> replica.onSnapshotSaved(slot[0]));
+            server.owner.onSnapshotSaved(server, slot[0]);
+            process.input(node -> node.onSnapshotSaved(slot[0]));
         });
     }
 

@@ -1,4 +1,4 @@
-package synod.sim.world;
+package synod.sim.host;
 
 import synod.sim.time.EventQueue;
 
@@ -8,7 +8,7 @@ public final class Timeline {
     private long connections;
 
     /** Returns a number for a connection. A client can move between the ensembles that share this time. */
-    long nextConnection() {
+    public long nextConnection() {
         return ++connections;
     }
 
@@ -22,6 +22,7 @@ public final class Timeline {
         return queue.completed() + queue.size();
     }
 
+    /** Plans an action. */
     public void after(long nanos, Runnable action) {
         queue.at(queue.now() + Math.max(0, nanos), action);
     }
@@ -34,5 +35,12 @@ public final class Timeline {
         }
         queue.step();
         return true;
+    }
+
+    /** Runs all events that are due by {@code end}, and advances the time to it. */
+    public void runUntil(long end) {
+        while (step(end)) {
+            // The condition runs the events.
+        }
     }
 }

@@ -1,4 +1,4 @@
-package synod.sim.world;
+package synod.sim.host;
 
 /** Thrown by a checker that finds a broken rule. */
 public final class ViolationException extends RuntimeException {

@@ -1,0 +1,96 @@
+package synod.sim.host;
+
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import synod.journal.DiskFullException;
+import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+import synod.replica.NodeStorage;
+import synod.replica.Ports;
+import synod.replica.Replica;
+import synod.replica.ReplicaSettings;
+import synod.replica.ReplicaStart;
+import synod.replica.migration.SwitchPort;
+import synod.replica.migration.WayBack;
+import synod.replica.snapshot.SnapshotTransfers;
+import synod.replica.wire.peer.PeerMessage;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.service.mirror.tasks.MirrorPort;
+
+/** Process whose node uses Multi-Paxos. */
+final class PaxosProcess extends SimProcess implements Ports {
+    private final @Nullable Function<SwitchPort, WayBack> wayBack;
+
+    /** @param wayBack null if this server cannot return to ZAB */
+    PaxosProcess(
+            SimServer server,
+            ServerSetup setup,
+            @Nullable ProtocolSwitch since,
+            @Nullable Function<SwitchPort, WayBack> wayBack) {
+        super(server, setup, since);
+        this.wayBack = wayBack;
+    }
+
+    @Override
+    NodeStorage load(boolean hasNewFiles) {
+        ReplicaSettings settings =
+                since == null ? setup.replica() : setup.replica().after(since);
+        ReplicaStart loader = new ReplicaStart(settings, setup.services());
+        if (wayBack != null) {
+            loader.allow(wayBack.apply(this));
+        }
+        if (hasNewFiles) {
+            loader.skipFirstWait();
+        }
+        NodeStorage storage = open(loader);
+        install(loader.start(storage.opened(), this, drawStart()));
+        return storage;
+    }
+
+    private Replica replica() {
+        return (Replica) running();
+    }
+
+    @Override
+    void accept(SimSocket socket) {
+        socket.close("the server does not use ZAB");
+    }
+
+    @Override
+    public void send(NodeId to, PeerMessage message) {
+        server.effect();
+        server.owner.onSend(server, message);
+        server.peers.send(server, to, message);
+    }
+
+    @Override
+    public void relink(NodeId peer) {
+        server.effect();
+        server.owner.count("link renewed");
+        server.peers.relink(server, peer);
+    }
+
+    @Override
+    public void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max) {
+        server.effect();
+        SnapshotTransfers.Chunk chunk = files().read(slot, offset, max);
+        answerLater(node -> replica().onSnapshotChunkRead(forPeer, chunk.slot(), offset, chunk.total(), chunk.bytes()));
+    }
+
+    @Override
+    public void storeSnapshotChunk(long slot, long offset, long total, Bytes bytes) {
+        server.effect();
+        try {
+            SnapshotTransfers.Stored stored = files().store(slot, offset, bytes);
+            answerLater(node -> replica().onSnapshotChunkStored(slot, stored.nextOffset(), stored.complete()));
+        } catch (DiskFullException e) {
+            // There is no reply. The replica repeats the fetch later.
+            server.owner.count("disk full during a snapshot");
+        }
+    }
+
+    @Override
+    public @Nullable MirrorPort mirrors() {
+        return server.owner.mirrors(server);
+    }
+}

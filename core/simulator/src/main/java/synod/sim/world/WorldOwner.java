@@ -1,0 +1,234 @@
+package synod.sim.world;
+
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalRecord;
+import synod.journal.JournalSettings;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.multipaxos.ConsensusNote;
+import synod.replica.Node;
+import synod.replica.NodeStorage;
+import synod.replica.Replica;
+import synod.replica.ReplicaSettings;
+import synod.replica.log.ReplyBacklog;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.snapshot.SnapshotNote;
+import synod.replica.wire.peer.PeerMessage;
+import synod.service.mirror.tasks.MirrorPort;
+import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.ZooKeeperSettings;
+import synod.sim.disk.CrashStyle;
+import synod.sim.host.ServerOwner;
+import synod.sim.host.ServerSetup;
+import synod.sim.host.SimServer;
+import synod.sim.host.ViolationException;
+
+/** Connects the servers of a world to its workloads, its checkers and its restarts. */
+final class WorldOwner implements ServerOwner {
+    private static final JournalSettings LARGE_JOURNAL = new JournalSettings(1 << 20, 1 << 16, 1 << 22, 1);
+
+    private final World world;
+    private final UnaryOperator<ZooKeeperSettings> service;
+
+    /** Each switch to Multi-Paxos begins a new log. The key is the zxid of the switch, or 0. */
+    private final TreeMap<Long, WorldChecker> checkers = new TreeMap<>();
+
+    /** @param service changes the settings of the ZooKeeper service of all servers */
+    WorldOwner(World world, UnaryOperator<ZooKeeperSettings> service) {
+        this.world = world;
+        this.service = service;
+    }
+
+    WorldChecker checker(SimServer node) {
+        return checkers.computeIfAbsent(node.lastSwitch(), zxid -> new WorldChecker(world));
+    }
+
+    @Override
+    public ServerSetup setup(SimServer node) {
+        boolean isTiny = world.settings().tiny();
+        ReplicaSettings usual = isTiny
+                ? ReplicaSettings.tiny(node.id, world.membership()).withTinyLog()
+                : ReplicaSettings.defaults(node.id, world.membership(), 2_000);
+        ReplicaSettings own = world.workloads.settings(node, usual.withZooKeeper(service.apply(usual.zookeeper())));
+        return new ServerSetup(
+                own,
+                world.workloads.services(own),
+                isTiny ? JournalSettings.tiny() : LARGE_JOURNAL,
+                world.workloads.protocols(own));
+    }
+
+    @Override
+    public ReplyBacklog backlog(SimServer node) {
+        return world.workloads.backlog(node);
+    }
+
+    @Override
+    public @Nullable MirrorPort mirrors(SimServer node) {
+        return world.workloads.mirrors(node);
+    }
+
+    @Override
+    public void count(String effect) {
+        world.count(effect);
+    }
+
+    @Override
+    public void trace(@Nullable NodeId node, String what) {
+        world.trace(node, what);
+    }
+
+    @Override
+    public void mix(long one, long other) {
+        world.mix(one, other);
+    }
+
+    // ---- start and end
+
+    @Override
+    public void onStarted(SimServer node, NodeStorage storage) {
+        if (node.replica() != null) {
+            checker(node).onStarted(node, storage);
+        }
+    }
+
+    @Override
+    public void onEnded(SimServer node, CrashStyle style) {
+        checker(node).onEnded(node);
+        world.workloads.onEnded(node, style);
+    }
+
+    @Override
+    public void onCrashed(SimServer node) {
+        world.planRestart(node);
+    }
+
+    @Override
+    public void onRefused(SimServer node, String why) {
+        world.workloads.onRefused(node, why);
+        world.planRestart(node);
+    }
+
+    /** A node may refuse to start with its data only if its disk may lose data. */
+    @Override
+    public void onCannotStart(SimServer node, RuntimeException reason) {
+        if (!node.mayLoseDisk()) {
+            throw new ViolationException(node + " cannot start, but its disk has no faults: " + reason.getMessage());
+        }
+        count("unusable data at start");
+        reformat(node);
+        world.planRestart(node);
+    }
+
+    /** Replaces the disk by an empty one. Call this only while the process is down. */
+    void reformat(SimServer node) {
+        node.exchange(node.newDisk());
+        checkers.values().forEach(checker -> checker.onDiskLost(node));
+        trace(node.id, "gets an empty disk");
+        world.onDiskReplaced();
+    }
+
+    @Override
+    public void onLeft(SimServer node, ProtocolEnd end) {
+        world.workloads.forEach(workload -> workload.onLeft(node, end));
+    }
+
+    // ---- events of the log. A node with ZAB checks its own rules.
+
+    @Override
+    public void onPersist(SimServer node, JournalRecord entry) {
+        if (!node.usesZab()) {
+            checker(node).onPersist(node, entry);
+        }
+    }
+
+    @Override
+    public void onForced(SimServer node, long position) {
+        if (!node.usesZab()) {
+            checker(node).onForced(node, position);
+        }
+    }
+
+    @Override
+    public void onSnapshotSaved(SimServer node, long slot) {
+        if (!node.usesZab()) {
+            checker(node).onSnapshotSaved(node, slot);
+        }
+    }
+
+    @Override
+    public void onSend(SimServer node, PeerMessage message) {
+        checker(node).onSend(node, message);
+    }
+
+    @Override
+    public void onReply(SimServer node, Node running) {
+        if (running instanceof Replica replica) {
+            checker(node).onReply(node, replica);
+        }
+    }
+
+    @Override
+    public void onTurn(SimServer node, Node running) {
+        if (running instanceof Replica replica) {
+            checker(node).onTurn(node, replica);
+        }
+    }
+
+    @Override
+    public void onNote(SimServer node, Note note) {
+        if (note instanceof ConsensusNote.Ignored ignored) {
+            if (ignored.reason() == ConsensusNote.IgnoreReason.LOG_FULL) {
+                count(LeaderLosses.NO_ROOM);
+            }
+            return;
+        }
+        trace(node.id, note.toString());
+        world.workloads.forEach(workload -> workload.onNote(node, note));
+        if (note instanceof ConsensusNote ofLog) {
+            onConsensusNote(node, ofLog);
+        } else if (note instanceof ClientNote.SessionExpired) {
+            count("session expired");
+            checker(node).onExpired(node.id, 2_000);
+        } else if (note instanceof SnapshotNote.SnapshotFetched snapshot) {
+            count("snapshot fetched");
+            checker(node).onFetched(node, snapshot.slot());
+        }
+    }
+
+    private void onConsensusNote(SimServer node, ConsensusNote note) {
+        switch (note.kind()) {
+            case ELECTED -> {
+                if (!world.isVoter(node.id) && !world.workloads.changesMembers()) {
+                    throw new ViolationException(node + " leads, but is not a voter");
+                }
+                count("election");
+                checker(node).onElected(node.id);
+            }
+            case STEPPED_DOWN -> checker(node).onSteppedDown(node.id);
+            case RECOVERED -> count("recovered from a lost disk");
+            case SLOT_REPAIRED -> count("slot repaired");
+            case CAMPAIGNING,
+                    LEADER_CHANGED,
+                    SEED_REJECTED,
+                    QUORUM_LOST,
+                    QUORUM_REGAINED,
+                    IGNORED,
+                    READ_READY,
+                    READ_REFUSED,
+                    NEEDS_SNAPSHOT,
+                    PROPOSAL_DROPPED,
+                    TRANSFER_FAILED,
+                    VALUE_LOST,
+                    ENSEMBLE_FORMED,
+                    RECOVERING,
+                    PROMISES_LOST,
+                    MEMBERSHIP_CHANGED,
+                    MEMBERSHIP_COMPLETE,
+                    MEMBERSHIP_CHANGE_REFUSED -> {
+                // The trace is sufficient.
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package synod.sim.world.migration;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.NodeId;
+import synod.replica.ReplicaSettings;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.zab.ZabMemory;
+import synod.replica.zab.ZabReplicaSettings;
+import synod.service.zookeeper.session.Sessions;
+import synod.sim.host.ServerProtocols;
+import synod.sim.host.SimServer;
+import synod.sim.world.Workload;
+import synod.sim.world.World;
+import synod.sim.zab.SwitchOperator;
+import synod.zab.ZabSettings;
+
+/**
+ * A migration under faults. The ensemble begins with ZAB, and a {@link SwitchOperator} switches it to Multi-Paxos and back. In half
+ * of the runs, the operator finishes the migration before the faults end, so that mirrors can begin. The other services work only
+ * with Multi-Paxos, and their data must keep the ensemble there. A single server cannot switch, and begins with Multi-Paxos.
+ */
+public final class SwitchWorkload implements Workload {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final long SECOND = 1_000 * MILLISECOND;
+    private static final long FINISH_NANOS = 120 * SECOND;
+
+    private final SplittableRandom random;
+    private final ZabSettings zab;
+    private final Map<NodeId, ZabReplicaSettings> settings = new TreeMap<>();
+    private @Nullable SwitchOperator operator;
+    private long finishAt = Long.MAX_VALUE;
+
+    /** Creates the operator of a seed. */
+    public SwitchWorkload(long seed) {
+        random = new SplittableRandom(seed ^ 0x2ab5L);
+        zab = ZabSettings.tiny().withReconfiguration(random.nextBoolean());
+    }
+
+    @Override
+    public boolean migrates() {
+        return true;
+    }
+
+    @Override
+    public void onCreated(World world) {
+        if (world.membership().voters().size() > 1) {
+            // The world has its own faults of disks.
+            operator = new SwitchOperator(
+                    world.timeline(), world.network(), world.log(), this::settingsOf, false, random.split());
+        }
+    }
+
+    private ZabReplicaSettings settingsOf(SimServer node) {
+        return Objects.requireNonNull(settings.get(node.id));
+    }
+
+    /** Both protocols have the same ZooKeeper service, with the limits that the other workloads have set. */
+    @Override
+    public ServerProtocols protocols(ReplicaSettings common, ServerProtocols usual) {
+        if (operator == null) {
+            return usual;
+        }
+        ZabReplicaSettings own = new ZabReplicaSettings(
+                common.self(),
+                common.membership(),
+                0,
+                zab,
+                common.snapshots(),
+                common.zookeeper().withSecret(Sessions.ZOOKEEPER_SECRET),
+                1 << 20,
+                ZabMemory.TINY);
+        settings.put(common.self(), own);
+        return ServerProtocols.fromZab(own);
+    }
+
+    @Override
+    public void onFormed(World world) {
+        if (operator != null) {
+            finishAt = random.nextBoolean() ? world.now() + random.nextLong(8 * SECOND) : Long.MAX_VALUE;
+            operate(world, operator);
+        }
+    }
+
+    private void operate(World world, SwitchOperator switcher) {
+        world.timeline().after(random.nextLong(100 * MILLISECOND, 400 * MILLISECOND), () -> {
+            if (world.now() < finishAt) {
+                switcher.act();
+            } else if (switcher.isFinished()) {
+                return;
+            } else {
+                switcher.finish();
+            }
+            operate(world, switcher);
+        });
+    }
+
+    @Override
+    public void onLeft(SimServer node, ProtocolEnd end) {
+        Objects.requireNonNull(operator).onLeft(node, end);
+    }
+
+    @Override
+    public void onFaultsEnded(World world) {
+        if (operator != null) {
+            operator.endFaults();
+            finishAt = world.now();
+            for (SimServer node : world.nodes()) {
+                node.crashAfter(Long.MAX_VALUE);
+                node.disk().capacity(Long.MAX_VALUE);
+                node.applyDiskFaults();
+            }
+        }
+    }
+
+    @Override
+    public void onHealed(World world) {
+        if (operator != null) {
+            world.await(
+                    "all servers use Multi-Paxos, and the migration is finished", FINISH_NANOS, operator::isFinished);
+            world.count("migration finished");
+        }
+    }
+}
