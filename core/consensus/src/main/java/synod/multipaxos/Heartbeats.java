@@ -70,8 +70,7 @@ final class Heartbeats {
     private boolean isReleased;
     private long dueAt;
 
-    private long tickedAt;
-    private long resumedAt;
+    private final PauseDetector pauses;
 
     Heartbeats(MembershipIndex members, PaxosSettings settings, Acceptor acceptor, Ballot ballot, long now) {
         this.members = members;
@@ -87,8 +86,7 @@ final class Heartbeats {
         this.membershipSlots = new long[members.voters().size()];
         this.confirmedSentAt = now;
         this.dueAt = now;
-        this.tickedAt = now;
-        this.resumedAt = now;
+        this.pauses = new PauseDetector(settings.electionTimeoutNanos(), now);
     }
 
     long dueAt() {
@@ -345,16 +343,12 @@ final class Heartbeats {
 
     /** Notes that this node runs. */
     void onTick(long now) {
-        if (now - tickedAt >= settings.electionTimeoutNanos()) {
-            // This node was paused. The answers of that time are about to arrive.
-            resumedAt = now;
-        }
-        tickedAt = now;
+        pauses.onTick(now);
     }
 
     /** Returns true if no quorum has followed for too long, while this node was running. */
     boolean isQuorumLost(long now) {
         long silentSince = now - settings.quorumTimeoutNanos();
-        return resumedAt <= silentSince && !isFollowedSince(silentSince);
+        return pauses.hasRunSince(silentSince) && !isFollowedSince(silentSince);
     }
 }
