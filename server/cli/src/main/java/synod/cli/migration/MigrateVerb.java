@@ -19,6 +19,7 @@ import synod.cli.client.UsageException;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
+import synod.feature.migration.RollingReplacement;
 import synod.server.ServerReplacement;
 import synod.server.files.TransferException;
 
@@ -65,6 +66,10 @@ public final class MigrateVerb {
         return spec.commandLine().getOut();
     }
 
+    private RollingReplacement replacement(ConnectionOptions servers) {
+        return new RollingReplacement(new OptionsAccess(servers), ServerReplacement::check, out());
+    }
+
     private int run(Action action) throws InterruptedException {
         try {
             action.run();
@@ -97,7 +102,7 @@ public final class MigrateVerb {
             @Mixin ConnectionOptions servers,
             @Option(names = "--config", required = true, paramLabel = "FILE", description = CONFIG) List<Path> files)
             throws InterruptedException {
-        return run(() -> new RollingReplacement(new OptionsAccess(servers), out()).check(files, false));
+        return run(() -> replacement(servers).check(files, false));
     }
 
     @Command(
@@ -135,7 +140,7 @@ public final class MigrateVerb {
                         AdminException.USAGE,
                         "name the zoo.cfg of a server with --config: running servers do not show all their settings");
             }
-            RollingReplacement replacement = new RollingReplacement(new OptionsAccess(servers), out());
+            RollingReplacement replacement = replacement(servers);
             replacement.check(files == null ? List.of() : files, isBack);
             replacement.run(isBack, command, seconds);
         });
@@ -147,7 +152,7 @@ public final class MigrateVerb {
             mixinStandardHelpOptions = true,
             abbreviateSynopsis = true)
     int compare(@Mixin ConnectionOptions servers) throws InterruptedException {
-        return run(() -> new RollingReplacement(new OptionsAccess(servers), out()).compare());
+        return run(() -> replacement(servers).compare());
     }
 
     @Command(

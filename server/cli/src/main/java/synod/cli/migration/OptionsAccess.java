@@ -6,6 +6,8 @@ import synod.cli.status.ServerStatus;
 import synod.client.Client;
 import synod.client.NotConnectedException;
 import synod.client.Servers;
+import synod.feature.migration.LiveEnsemble;
+import synod.feature.migration.LiveServer;
 
 /** Reaches the servers that the options of a command name. */
 record OptionsAccess(ConnectionOptions options) implements LiveEnsemble.Access {

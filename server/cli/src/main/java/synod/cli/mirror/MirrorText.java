@@ -57,24 +57,23 @@ final class MirrorText {
                         + ", until the leases of former holders have ended.");
     }
 
+    private static String content(JsonPart mirror) {
+        if (mirror.flag("whole")) {
+            return "everything; serves " + mirror.shown("serve");
+        }
+        List<String> excluded = mirror.at("exclude").texts();
+        return String.join(" ", mirror.at("include").texts())
+                + (excluded.isEmpty() ? "" : " without " + String.join(" ", excluded))
+                + (mirror.is("under", "/") ? "" : ", under " + mirror.shown("under"));
+    }
+
     private void mirror(JsonPart mirror) {
         lines.add("mirror " + mirror.shown("name") + ": " + phase(mirror));
         row(
                 "source",
                 String.join(",", mirror.at("source").texts())
                         + (mirror.flag("zookeeper") ? " (Apache ZooKeeper)" : ""));
-        row(
-                "content",
-                mirror.flag("whole")
-                        ? "everything; serves " + mirror.shown("serve")
-                        : String.join(" ", mirror.at("include").texts())
-                                + (mirror.at("exclude").texts().isEmpty()
-                                        ? ""
-                                        : " without "
-                                                + String.join(
-                                                        " ",
-                                                        mirror.at("exclude").texts()))
-                                + (mirror.is("under", "/") ? "" : ", under " + mirror.shown("under")));
+        row("content", content(mirror));
         if (isPromoted(mirror)) {
             return;
         }

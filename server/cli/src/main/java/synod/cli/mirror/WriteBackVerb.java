@@ -26,6 +26,7 @@ import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
+import synod.feature.mirror.WriteBack;
 
 /** Implements {@code synod mirror write-back}, which keeps the old ensemble of ZooKeeper up to date after a switch. */
 @Command(

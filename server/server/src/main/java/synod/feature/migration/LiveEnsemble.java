@@ -1,4 +1,4 @@
-package synod.cli.migration;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import synod.client.ServerErrorException;
 import synod.client.Servers;
 
 /** A session with each server of an ensemble, which may run Apache ZooKeeper or Synod. */
-final class LiveEnsemble implements AutoCloseable {
+public final class LiveEnsemble implements AutoCloseable {
     /** The way to the servers, with the user's TLS settings and logins. */
     public interface Access {
         Servers servers();

@@ -1,4 +1,4 @@
-package synod.cli.migration;
+package synod.feature.migration;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package synod.cli.migration;
+package synod.feature.migration;
 
 import synod.client.Servers;
 
@@ -9,7 +9,7 @@ import synod.client.Servers;
  * @param role as {@code srvr} shows it
  * @param version as {@code srvr} shows it
  */
-record LiveServer(Servers.Address address, int id, String role, String version) {
+public record LiveServer(Servers.Address address, int id, String role, String version) {
     private static final String SYNOD = "-synod-";
 
     LiveServer withId(int otherId) {

@@ -1,4 +1,4 @@
-package synod.cli.migration;
+package synod.feature.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package synod.cli.migration;
+package synod.feature.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.Servers;
+import synod.server.ServerReplacement;
 
 /** Tests which ensembles {@code synod migrate} accepts, and the order of its steps. */
 class MigrationPlanTest {
@@ -32,7 +33,7 @@ class MigrationPlanTest {
 
     @Test
     void observersGoFirstAndTheLeaderLast() {
-        MigrationPlan plan = new MigrationPlan(servers(APACHE), MEMBERS, List.of());
+        MigrationPlan plan = new MigrationPlan(servers(APACHE), MEMBERS, List.of(), ServerReplacement::check);
 
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.steps(false)).extracting(plan::numberOf).containsExactly(260, 2, 1);
@@ -43,7 +44,7 @@ class MigrationPlanTest {
     @ParameterizedTest
     @ValueSource(strings = {"3.4.14-abc", "3.8.4-abc", "3.10.0-abc", ""})
     void otherReleasesAreRefused(String version) {
-        assertThat(new MigrationPlan(servers(version), MEMBERS, List.of()).problems())
+        assertThat(new MigrationPlan(servers(version), MEMBERS, List.of(), ServerReplacement::check).problems())
                 .singleElement()
                 .asString()
                 .contains("Upgrade to 3.9.5");
@@ -51,7 +52,7 @@ class MigrationPlanTest {
 
     @Test
     void releaseThatLosesDataGetsAWarning() {
-        MigrationPlan plan = new MigrationPlan(servers("3.9.3-abc"), MEMBERS, List.of());
+        MigrationPlan plan = new MigrationPlan(servers("3.9.3-abc"), MEMBERS, List.of(), ServerReplacement::check);
 
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.warnings()).anyMatch(line -> line.contains("3.9.3, whose leaders can lose data"));
@@ -59,7 +60,8 @@ class MigrationPlanTest {
 
     @Test
     void everyMemberMustBeNamed() {
-        assertThat(new MigrationPlan(servers(APACHE).subList(0, 3), MEMBERS, List.of()).problems())
+        assertThat(new MigrationPlan(servers(APACHE).subList(0, 3), MEMBERS, List.of(), ServerReplacement::check)
+                        .problems())
                 .singleElement()
                 .asString()
                 .contains("260 on d");
@@ -72,7 +74,7 @@ class MigrationPlanTest {
                 "clientPort=2181\ndataDir=" + folder + "\n" + MEMBERS + "quorum.auth.enableSasl=true\n"
                         + "quorum.auth.learnerRequireSasl=true\nquorum.auth.serverRequireSasl=true\n");
 
-        assertThat(new MigrationPlan(servers(APACHE), MEMBERS, List.of(file)).problems())
+        assertThat(new MigrationPlan(servers(APACHE), MEMBERS, List.of(file), ServerReplacement::check).problems())
                 .isEmpty();
     }
 
@@ -86,7 +88,7 @@ class MigrationPlanTest {
         Path file = Files.writeString(
                 folder.resolve("zoo.cfg"), "clientPort=2181\ndataDir=" + folder + "\n" + MEMBERS + line);
 
-        assertThat(new MigrationPlan(servers(APACHE), MEMBERS, List.of(file)).problems())
+        assertThat(new MigrationPlan(servers(APACHE), MEMBERS, List.of(file), ServerReplacement::check).problems())
                 .singleElement()
                 .asString()
                 .contains(advice);

@@ -1,4 +1,4 @@
-package synod.cli.migration;
+package synod.feature.migration;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import synod.members.ServerLine;
 import synod.members.ServerList;
-import synod.server.ServerReplacement;
 import synod.server.files.TransferException;
 
 /** Decides whether the servers of an ensemble can be replaced, and in which order. */
@@ -28,12 +27,12 @@ final class MigrationPlan {
      * @param membersText the content of {@code /zookeeper/config}
      * @param files configuration files of the servers
      */
-    MigrationPlan(List<LiveServer> servers, String membersText, List<Path> files) {
+    MigrationPlan(List<LiveServer> servers, String membersText, List<Path> files, RollingReplacement.FileCheck check) {
         this.servers = servers;
         servers.forEach(this::checkServer);
         if (problems.isEmpty()) {
             checkMembers(membersText);
-            files.forEach(this::checkFile);
+            files.forEach(file -> checkFile(file, check));
         }
     }
 
@@ -90,11 +89,11 @@ final class MigrationPlan {
     }
 
     /** A file from another machine does not say to which server it belongs. It has to fit one of them. */
-    private void checkFile(Path file) {
+    private void checkFile(Path file, RollingReplacement.FileCheck check) {
         List<String> reasons = new ArrayList<>();
         for (ServerLine member : members.servers()) {
             try {
-                warnings.addAll(ServerReplacement.check(file, member.id()));
+                warnings.addAll(check.warnings(file, member.id()));
                 return;
             } catch (TransferException e) {
                 reasons.add(String.valueOf(e.getMessage()));

@@ -1,4 +1,4 @@
-package synod.cli.mirror;
+package synod.feature.mirror;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,8 +29,8 @@ import synod.wire.zookeeper.ReplyDecoder;
  * <p>Each of its multis also sets the znode {@link #MARKER}. A znode that is newer than the marker was written by somebody else,
  * so clients have returned to the old ensemble, and their writes must stay.
  */
-final class WriteBack {
-    static final String MARKER = "/synod-write-back";
+public final class WriteBack {
+    public static final String MARKER = "/synod-write-back";
 
     /** A switch skips twice as many epochs. */
     private static final long MIN_EPOCH_DISTANCE = 1 << 15;
@@ -41,7 +41,7 @@ final class WriteBack {
     private static final Set<String> RESERVED = Set.of("/zookeeper", "/synod", MARKER);
 
     /** A znode has changed between two requests. A comparison of all znodes repairs this. */
-    static final class ChangedMeanwhileException extends Exception {
+    public static final class ChangedMeanwhileException extends Exception {
         private static final long serialVersionUID = 1L;
 
         ChangedMeanwhileException(String message) {
@@ -50,7 +50,7 @@ final class WriteBack {
     }
 
     /** The write-back must not continue. The message is for the user, and may contain any character of a path. */
-    static final class StoppedException extends RuntimeException {
+    public static final class StoppedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         StoppedException(String message) {
@@ -90,7 +90,7 @@ final class WriteBack {
     private final Client synod;
     private final Client old;
 
-    WriteBack(Client synod, Client old) {
+    public WriteBack(Client synod, Client old) {
         this.synod = synod;
         this.old = old;
     }
@@ -107,7 +107,7 @@ final class WriteBack {
     }
 
     /** Checks that Synod has replaced this very ensemble, and creates the marker if it is missing. */
-    void begin() throws InterruptedException {
+    public void begin() throws InterruptedException {
         long distance = (synod.call(Call.sync("/")) >>> 32) - (old.call(Call.sync("/")) >>> 32);
         if (distance < MIN_EPOCH_DISTANCE) {
             throw new StoppedException(synod.servers() + " has not taken over from " + old.servers()
@@ -137,7 +137,8 @@ final class WriteBack {
      * @param isRecursive true to include all their descendants
      * @throws StoppedException if somebody else has written to the old ensemble
      */
-    int equalize(Collection<String> paths, boolean isRecursive) throws InterruptedException, ChangedMeanwhileException {
+    public int equalize(Collection<String> paths, boolean isRecursive)
+            throws InterruptedException, ChangedMeanwhileException {
         synod.call(Call.sync("/"));
         old.call(Call.sync("/"));
         Stat marker = orNull(old.send(Call.exists(MARKER, false)));

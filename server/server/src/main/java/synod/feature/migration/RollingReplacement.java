@@ -1,4 +1,4 @@
-package synod.cli.migration;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -8,11 +8,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.client.NotConnectedException;
+import synod.kernel.NodeId;
+import synod.server.files.TransferException;
 
 /** Replaces the servers of an ensemble one at a time. It keeps no state, so a second run continues an interrupted one. */
-final class RollingReplacement {
+public final class RollingReplacement {
+    /** Checks that a server of Synod would start with a configuration file. */
+    public interface FileCheck {
+        /**
+         * Returns the warnings of the server with this number.
+         *
+         * @throws TransferException if the server would not start
+         */
+        List<String> warnings(Path file, NodeId server) throws TransferException;
+    }
+
     /** The replacement must not continue. The message is for the user. */
-    static final class StoppedException extends RuntimeException {
+    public static final class StoppedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         StoppedException(String message) {
@@ -25,16 +37,18 @@ final class RollingReplacement {
     private static final int SHOWN_DIFFERENCES = 20;
 
     private final LiveEnsemble.Access access;
+    private final FileCheck check;
     private final PrintWriter out;
     private long progressAt;
 
-    RollingReplacement(LiveEnsemble.Access access, PrintWriter out) {
+    public RollingReplacement(LiveEnsemble.Access access, FileCheck check, PrintWriter out) {
         this.access = access;
+        this.check = check;
         this.out = out;
     }
 
     /** Prints the servers, the findings and the steps. Fails if the ensemble cannot be moved. */
-    void check(List<Path> files, boolean isBack) throws IOException, InterruptedException {
+    public void check(List<Path> files, boolean isBack) throws IOException, InterruptedException {
         try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
             String row = "%-"
                     + ensemble.clients().keySet().stream()
@@ -57,7 +71,7 @@ final class RollingReplacement {
     }
 
     private MigrationPlan plan(LiveEnsemble ensemble, List<Path> files) throws InterruptedException {
-        MigrationPlan plan = new MigrationPlan(ensemble.servers(), ensemble.members(), files);
+        MigrationPlan plan = new MigrationPlan(ensemble.servers(), ensemble.members(), files, check);
         if (!plan.problems().isEmpty()) {
             plan.problems().forEach(problem -> out.println("Problem: " + problem));
             throw new StoppedException("solve the problems above, and run this command again");
@@ -66,7 +80,7 @@ final class RollingReplacement {
     }
 
     /** Compares all servers, and fails if they differ. */
-    void compare() throws IOException, InterruptedException {
+    public void compare() throws IOException, InterruptedException {
         try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
             compare(ensemble);
         }
@@ -92,7 +106,8 @@ final class RollingReplacement {
      * @param command a shell command that replaces one server; null to ask the operator
      * @param waitSeconds the maximum time until all servers serve again after a step
      */
-    void run(boolean isBack, @Nullable String command, int waitSeconds) throws IOException, InterruptedException {
+    public void run(boolean isBack, @Nullable String command, int waitSeconds)
+            throws IOException, InterruptedException {
         LiveServer replaced = null;
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
         while (true) {
