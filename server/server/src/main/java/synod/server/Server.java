@@ -55,6 +55,7 @@ import synod.server.loop.MemberFiles;
 import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeSettings;
 import synod.server.loop.NodeView;
+import synod.server.loop.settings.NodeConfiguration;
 import synod.server.net.ConnectionBudget;
 import synod.server.net.ConnectionBudget.Port;
 import synod.server.net.Sockets;
@@ -80,7 +81,6 @@ import synod.service.zookeeper.ZooKeeperSettings;
  */
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("synod");
-    private static final long MILLISECOND = 1_000_000L;
     private static final long MEASURE_MILLIS = 100;
 
     private final ServerConfiguration configuration;
@@ -115,7 +115,7 @@ public final class Server implements AutoCloseable {
         ConnectionBudget connections = connections(configuration, tls);
         this.sockets = Sockets.open(configuration.transport());
         this.background = new Background();
-        NodeSettings settings = settings(configuration, tls, mode(logins), folder, environment);
+        NodeSettings settings = NodeConfiguration.of(configuration, folder, choices(configuration, mode(logins)), tls.peers(), environment);
         this.lifecycle = new NodeLifecycle(sockets, settings, fatalExit);
         this.node = lifecycle.view();
         this.audit = audit(configuration.find(AuditKeys.GROUP), configuration.memory(), lifecycle);
@@ -333,110 +333,13 @@ public final class Server implements AutoCloseable {
         return status != null && status.role() == Status.Role.LEADER;
     }
 
-    private static NodeSettings settings(
-            ServerConfiguration configuration,
-            TlsContexts tls,
-            SaslMode mode,
-            DataFolder folder,
-            HostEnvironment environment)
-            throws IOException {
+    private static NodeConfiguration.Choices choices(ServerConfiguration configuration, SaslMode mode) {
         ClientRules rules = configuration.rules().withAudit(configuration.find(AuditKeys.GROUP) != null);
-        ReplicaSettings configured = replica(configuration, folder);
-        ReplicaSettings replica = configured.withZooKeeper(
-                configured.zookeeper().withRules(rules.with(mode, rules.ensembleNames(), rules.eagerAcl())));
-
-        return new NodeSettings(
-                replica,
-                journal(configuration),
-                peers(configuration.ensemble(), tls.peers(), configuration.memory()),
-                folder.journal(),
-                folder.snapshots(),
-                folder.root(),
-                configuration.fsyncWarningMillis() * MILLISECOND,
-                environment,
-                configuration.protocol() == ServerProtocol.ZAB
-                        ? ZabConfiguration.of(configuration, replica, tls.peers())
-                        : null);
-    }
-
-    static JournalSettings journal(ServerConfiguration configuration) {
-        JournalSettings journal = JournalSettings.defaults();
-        long body =
-                Math.max(journal.maxBodyBytes(), 2L * configuration.gateway().maxFrameBytes());
-        return new JournalSettings(
-                Volume.Pair.measure(configuration).journal().segmentBytes(),
-                journal.bufferBytes(),
-                Math.toIntExact(body),
-                journal.identity());
-    }
-
-    private static ReplicaSettings replica(ServerConfiguration configuration, DataFolder folder) throws IOException {
-        NodeId self = folder.server();
-        Ensemble ensemble = configuration.ensemble();
-        String listed = ensemble == null ? "" : ensemble.list().text();
-        String recorded = MemberFiles.recordedIn(folder.root());
-        // An edited file has an effect only when the other servers have the same one.
-        String known = recorded == null || listed.isEmpty() ? listed : recorded;
-        boolean isEdited = !known.equals(listed);
-        ServerList servers = ServerList.parse(known);
-        Membership membership = servers.servers().isEmpty() ? Membership.ofVoters(self.value()) : servers.membership();
-        Timing timing = configuration.timing();
-        ReplicaSettings defaults = ReplicaSettings.defaults(self, membership, timing.tickMillis());
-        MemberSettings members = configuration
-                .get(MemberKeys.GROUP)
-                .withRelease(utf8(Release.current().version()))
-                .withListed(utf8(listed), isEdited);
-        return new ReplicaSettings(
-                        self,
-                        membership,
-                        Math.max(defaults.leaderlessNanos(), 10L * timing.electionTimeoutMillis() * MILLISECOND),
-                        paxos(timing),
-                        defaults.log(),
-                        configuration.upgrade(),
-                        defaults.snapshots().withRequests(configuration.snapshotEvery()),
-                        members,
-                        zookeeper(configuration, defaults.zookeeper()),
-                        defaults.flow().with(configuration.get(FlowKeys.GROUP) == FlowMode.ON))
-                .withLogMemory(configuration.memory());
-    }
-
-    private static ZooKeeperSettings zookeeper(ServerConfiguration configuration, ZooKeeperSettings defaults) {
-        return new ZooKeeperSettings(
-                configuration.reads(),
-                configuration.timing().minSessionMillis(),
-                configuration.timing().maxSessionMillis(),
-                defaults.tickNanos(),
-                defaults.touchNanos(),
-                defaults.connectionRequests(),
-                configuration.maxOutstanding(),
-                defaults.sessionSecret(),
-                configuration.rules(),
-                configuration.sessions(),
-                configuration.znodeExpiry(),
-                configuration.reconfig(),
-                configuration.limits());
-    }
-
-    private static PaxosSettings paxos(Timing timing) {
-        PaxosSettings defaults = PaxosSettings.defaults();
-        return new PaxosSettings(
-                timing.heartbeatMillis() * MILLISECOND,
-                timing.electionTimeoutMillis() * MILLISECOND,
-                // The lease ends before an election, so it does not delay a new leader. It is longer than several
-                // heartbeats, so one lost heartbeat does not end it.
-                timing.electionTimeoutMillis() * MILLISECOND * 2 / 3,
-                defaults.driftPerMille(),
-                Math.max(defaults.retransmitNanos(), 2L * timing.heartbeatMillis() * MILLISECOND),
-                defaults.windowSlots(),
-                defaults.windowBytes(),
-                defaults.messageBytes(),
-                defaults.retainedBytes(),
-                defaults.hintSlots(),
-                defaults.unsavedBytes());
-    }
-
-    private static Bytes utf8(String text) {
-        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+        Bytes release = Bytes.wrap(Release.current().version().getBytes(StandardCharsets.UTF_8));
+        return new NodeConfiguration.Choices(
+                rules.with(mode, rules.ensembleNames(), rules.eagerAcl()),
+                configuration.get(MemberKeys.GROUP).withRelease(release),
+                configuration.get(FlowKeys.GROUP) == FlowMode.ON);
     }
 
     private static void checkMembership(Ensemble ensemble) {
@@ -445,20 +348,6 @@ public final class Server implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException("these servers cannot form an ensemble: " + e.getMessage());
         }
-    }
-
-    private static @Nullable PeerSettings peers(
-            @Nullable Ensemble ensemble, PeerSecurity security, MemoryBudget memory) {
-        if (ensemble == null) {
-            return null;
-        }
-        SortedMap<NodeId, HostPort> others = new TreeMap<>();
-        for (ServerLine server : ensemble.list().servers()) {
-            if (!server.id().equals(ensemble.self())) {
-                others.put(server.id(), server.peerAddress());
-            }
-        }
-        return PeerSettings.of(ensemble.self(), ensemble.listenForPeers(), others, memory, security);
     }
 
     /** Stops with the least harm to the ensemble and its clients, see {@link PoliteStop}. */

@@ -31,6 +31,8 @@ import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.disk.FileDisk;
 import synod.server.files.TransferException;
+import synod.server.loop.settings.NodeConfiguration;
+import synod.server.loop.settings.ZabConfiguration;
 import synod.server.net.Sockets;
 import synod.server.peers.PeerSecurity;
 
@@ -123,7 +125,7 @@ public final class ServerReplacement {
             try (FileDisk journal = FileDisk.open(folder.journal());
                     FileDisk snapshots = FileDisk.open(folder.snapshots())) {
                 data.write(
-                        journal, snapshots, Server.journal(configuration).withIdentity(new SecureRandom().nextLong()));
+                        journal, snapshots, NodeConfiguration.journal(configuration).withIdentity(new SecureRandom().nextLong()));
             }
             apache.block();
             log.info(
@@ -178,7 +180,7 @@ public final class ServerReplacement {
                     ZabConfiguration.of(configuration, common, PeerSecurity.none())
                             .replica(),
                     last);
-            NodeStorage storage = NodeStorage.open(journal, snapshots, Server.journal(configuration), reader);
+            NodeStorage storage = NodeStorage.open(journal, snapshots, NodeConfiguration.journal(configuration), reader);
             try {
                 return reader.data(storage.opened());
             } finally {

@@ -26,7 +26,7 @@ final class EnsembleKeys {
 
     private static final Key<ServerProtocol> PROTOCOL = Key.choice(
             "synod.protocol",
-            ServerProtocol.PAXOS,
+            ServerProtocol.DEFAULT,
             "protocol between the servers. `zab`: the one of Apache ZooKeeper, for ensembles with servers of"
                     + " both products. A new ensemble with ZAB starts when all its voters are connected and none has data");
     static final Key<Integer> INIT_LIMIT = Key.number(

@@ -74,7 +74,7 @@ public final class NodeView {
         return disks == null ? null : disks.snapshots();
     }
 
-    /** Returns the present protocol, to show it. Decisions use capabilities. Any thread may call it. */
+    /** Returns the present protocol, to show it. Decisions use {@link #can}. Any thread may call it. */
     public ServerProtocol protocol() {
         return state().protocol().kind();
     }

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.loop.settings;
 
 import synod.kernel.MemoryShare;
 import synod.replica.ReplicaSettings;
@@ -15,7 +15,7 @@ import synod.service.zookeeper.session.Sessions;
 import synod.zab.ZabSettings;
 
 /** Settings of a server in an ensemble with servers of Apache ZooKeeper. */
-final class ZabConfiguration {
+public final class ZabConfiguration {
     private static final long MILLISECOND = 1_000_000L;
     private static final int UNANSWERED_MILLIS = 30_000;
 
@@ -26,7 +26,7 @@ final class ZabConfiguration {
      *
      * @param common the settings that do not depend on the protocol
      */
-    static ZabNodeSettings of(ServerConfiguration configuration, ReplicaSettings common, PeerSecurity security) {
+    public static ZabNodeSettings of(ServerConfiguration configuration, ReplicaSettings common, PeerSecurity security) {
         Ensemble ensemble = configuration.ensemble();
         if (ensemble == null) {
             throw new ConfigurationException(

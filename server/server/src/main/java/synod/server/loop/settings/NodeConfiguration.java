@@ -1,0 +1,183 @@
+package synod.server.loop.settings;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.journal.JournalSettings;
+import synod.kernel.Bytes;
+import synod.kernel.HostPort;
+import synod.kernel.Membership;
+import synod.kernel.MemoryBudget;
+import synod.kernel.NodeId;
+import synod.members.ServerLine;
+import synod.members.ServerList;
+import synod.multipaxos.PaxosSettings;
+import synod.replica.Node;
+import synod.replica.ReplicaSettings;
+import synod.replica.Status;
+import synod.replica.members.MemberSettings;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.config.ConfigurationException;
+import synod.server.config.Ensemble;
+import synod.server.config.MemoryKeys;
+import synod.server.config.ServerConfiguration;
+import synod.server.config.Timing;
+import synod.server.data.DataFolder;
+import synod.server.data.Volume;
+import synod.server.gateway.ClientGateway;
+import synod.server.gateway.OpenPorts;
+import synod.server.gateway.SaslPort;
+import synod.server.loop.LimitReason;
+import synod.server.loop.MemberFiles;
+import synod.server.loop.NodeLifecycle;
+import synod.server.loop.NodeSettings;
+import synod.server.loop.NodeView;
+import synod.server.net.ConnectionBudget;
+import synod.server.net.ConnectionBudget.Port;
+import synod.server.net.Sockets;
+import synod.server.peers.PeerSecurity;
+import synod.server.peers.PeerSettings;
+import synod.server.process.Background;
+import synod.server.process.FatalExit;
+import synod.server.process.HostEnvironment;
+import synod.server.process.SpareMemory;
+import synod.server.security.ClientPortTls;
+import synod.server.security.SaslLogins;
+import synod.server.security.SaslSettings;
+import synod.service.zookeeper.ClientMemory;
+import synod.service.zookeeper.ClientRules;
+import synod.service.zookeeper.SaslMode;
+import synod.service.zookeeper.WriteLimit;
+import synod.service.zookeeper.ZooKeeperSettings;
+
+/** Derives the settings of the node from the configuration and the data folder. */
+public final class NodeConfiguration {
+    private static final long MILLISECOND = 1_000_000L;
+
+    /**
+     * The settings that depend on features, or on the logins that the server has opened.
+     *
+     * @param members the settings for changes of the members, without server lines
+     */
+    public record Choices(ClientRules rules, MemberSettings members, boolean hasFlowControl) {}
+
+    private NodeConfiguration() {}
+
+    /**
+     * Returns the settings.
+     *
+     * @throws IOException if the recorded server lines cannot be read
+     */
+    public static NodeSettings of(ServerConfiguration configuration, DataFolder folder, Choices choices, PeerSecurity security, HostEnvironment environment) throws IOException {
+        ReplicaSettings replica = replica(configuration, folder, choices);
+        return new NodeSettings(
+                replica,
+                journal(configuration),
+                peers(configuration.ensemble(), security, configuration.memory()),
+                folder.journal(),
+                folder.snapshots(),
+                folder.root(),
+                configuration.fsyncWarningMillis() * MILLISECOND,
+                environment,
+                configuration.protocol() == ServerProtocol.ZAB ? ZabConfiguration.of(configuration, replica, security) : null);
+    }
+
+    /** Returns the settings of the journal, for the size of its volume. */
+    public static JournalSettings journal(ServerConfiguration configuration) {
+        JournalSettings journal = JournalSettings.defaults();
+        long body =
+                Math.max(journal.maxBodyBytes(), 2L * configuration.gateway().maxFrameBytes());
+        return new JournalSettings(
+                Volume.Pair.measure(configuration).journal().segmentBytes(),
+                journal.bufferBytes(),
+                Math.toIntExact(body),
+                journal.identity());
+    }
+
+    private static ReplicaSettings replica(ServerConfiguration configuration, DataFolder folder, Choices choices) throws IOException {
+        NodeId self = folder.server();
+        Ensemble ensemble = configuration.ensemble();
+        String listed = ensemble == null ? "" : ensemble.list().text();
+        String recorded = MemberFiles.recordedIn(folder.root());
+        // An edited file has an effect only when the other servers have the same one.
+        String known = recorded == null || listed.isEmpty() ? listed : recorded;
+        boolean isEdited = !known.equals(listed);
+        ServerList servers = ServerList.parse(known);
+        Membership membership = servers.servers().isEmpty() ? Membership.ofVoters(self.value()) : servers.membership();
+        Timing timing = configuration.timing();
+        ReplicaSettings defaults = ReplicaSettings.defaults(self, membership, timing.tickMillis());
+        MemberSettings members = choices.members.withListed(Bytes.wrap(listed.getBytes(StandardCharsets.UTF_8)), isEdited);
+        return new ReplicaSettings(
+                        self,
+                        membership,
+                        Math.max(defaults.leaderlessNanos(), 10L * timing.electionTimeoutMillis() * MILLISECOND),
+                        paxos(timing),
+                        defaults.log(),
+                        configuration.upgrade(),
+                        defaults.snapshots().withRequests(configuration.snapshotEvery()),
+                        members,
+                        zookeeper(configuration, choices.rules, defaults.zookeeper()),
+                        defaults.flow().with(choices.hasFlowControl))
+                .withLogMemory(configuration.memory());
+    }
+
+    private static ZooKeeperSettings zookeeper(ServerConfiguration configuration, ClientRules rules, ZooKeeperSettings defaults) {
+        return new ZooKeeperSettings(
+                configuration.reads(),
+                configuration.timing().minSessionMillis(),
+                configuration.timing().maxSessionMillis(),
+                defaults.tickNanos(),
+                defaults.touchNanos(),
+                defaults.connectionRequests(),
+                configuration.maxOutstanding(),
+                defaults.sessionSecret(),
+                rules,
+                configuration.sessions(),
+                configuration.znodeExpiry(),
+                configuration.reconfig(),
+                configuration.limits());
+    }
+
+    private static PaxosSettings paxos(Timing timing) {
+        PaxosSettings defaults = PaxosSettings.defaults();
+        return new PaxosSettings(
+                timing.heartbeatMillis() * MILLISECOND,
+                timing.electionTimeoutMillis() * MILLISECOND,
+                // The lease ends before an election, so it does not delay a new leader. It is longer than several
+                // heartbeats, so one lost heartbeat does not end it.
+                timing.electionTimeoutMillis() * MILLISECOND * 2 / 3,
+                defaults.driftPerMille(),
+                Math.max(defaults.retransmitNanos(), 2L * timing.heartbeatMillis() * MILLISECOND),
+                defaults.windowSlots(),
+                defaults.windowBytes(),
+                defaults.messageBytes(),
+                defaults.retainedBytes(),
+                defaults.hintSlots(),
+                defaults.unsavedBytes());
+    }
+
+    private static @Nullable PeerSettings peers(
+            @Nullable Ensemble ensemble, PeerSecurity security, MemoryBudget memory) {
+        if (ensemble == null) {
+            return null;
+        }
+        SortedMap<NodeId, HostPort> others = new TreeMap<>();
+        for (ServerLine server : ensemble.list().servers()) {
+            if (!server.id().equals(ensemble.self())) {
+                others.put(server.id(), server.peerAddress());
+            }
+        }
+        return PeerSettings.of(ensemble.self(), ensemble.listenForPeers(), others, memory, security);
+    }
+}
