@@ -36,7 +36,7 @@ public interface DiskReader {
     /**
      * Checks that the configuration fits the disk, which was read completely.
      *
-     * @throws synod.replica.paxos.OtherVotersException if the disk belongs to an ensemble with other voters
+     * @throws synod.replica.log.OtherVotersException if the disk belongs to an ensemble with other voters
      */
     void checkMembers();
 }

@@ -34,7 +34,7 @@ public record NodeStorage(OpenedJournal opened, SnapshotTransfers snapshots, Lis
      * @throws synod.journal.UnusableFormatException if files have a newer format
      * @throws synod.journal.DiskFailureException if a disk fails
      * @throws synod.replica.log.UnusableStateException if another version wrote the data
-     * @throws synod.replica.paxos.OtherVotersException if the settings have one server, and the disk voted with others
+     * @throws synod.replica.log.OtherVotersException if the settings have one server, and the disk voted with others
      */
     public static NodeStorage open(
             Disk journalDisk, Disk snapshotDisk, JournalSettings journalSettings, DiskReader start) {

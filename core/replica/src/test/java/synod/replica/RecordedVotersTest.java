@@ -14,9 +14,9 @@ import synod.kernel.HierarchicalQuorums;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.VoterList;
+import synod.replica.log.OtherVotersException;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.Detachment;
-import synod.replica.paxos.OtherVotersException;
 import synod.replica.snapshot.SnapshotNote;
 
 /** Tests that a server refuses to start if its settings and its disk name different voters. */

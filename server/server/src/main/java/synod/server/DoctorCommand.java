@@ -25,7 +25,7 @@ import synod.feature.doctor.ServerSetup.OwnPort;
 import synod.feature.migration.MigrationKeys;
 import synod.kernel.HostPort;
 import synod.members.ServerList;
-import synod.replica.wire.quorum.ServerProtocol;
+import synod.replica.Capability;
 import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.KnownKeys;
@@ -195,7 +195,7 @@ public final class DoctorCommand {
         Path data = configuration.dataDirectory();
         boolean usesIt = configuration.ensemble() == null
                 ? configuration.get(MigrationKeys.GROUP)
-                : configuration.protocol() == ServerProtocol.ZAB;
+                : Capability.of(configuration.protocol()).contains(Capability.ZOOKEEPER_PEERS);
         try {
             return !usesIt && DataFolder.isOfZooKeeperAlone(data) && !ApacheBlock.isIn(data);
         } catch (IOException | TransferException e) {
@@ -213,7 +213,7 @@ public final class DoctorCommand {
             String key = "server." + ensemble.self().value();
             HostPort peers = ensemble.listenForPeers();
             ports.add(new OwnPort(key, peers, true));
-            if (configuration.protocol() == ServerProtocol.ZAB) {
+            if (Capability.of(configuration.protocol()).contains(Capability.ZOOKEEPER_PEERS)) {
                 ports.add(new OwnPort(
                         key,
                         new HostPort(

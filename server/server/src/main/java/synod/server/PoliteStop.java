@@ -13,8 +13,8 @@ import synod.replica.Status;
 import synod.server.config.ServerConfiguration;
 import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeView;
+import synod.server.loop.notes.PeerProgress;
 import synod.server.net.Sockets;
-import synod.server.peers.PeerProgress;
 
 /**
  * Steps of a voter between the signal to stop and its end. It serves until the other voters can continue without it,

@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,32 +24,22 @@ import synod.feature.locks.LockSettings;
 import synod.feature.members.MemberKeys;
 import synod.feature.mirror.MirrorHost;
 import synod.feature.mirror.MirrorKeys;
-import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
-import synod.kernel.Membership;
 import synod.kernel.MemoryBudget;
-import synod.kernel.NodeId;
-import synod.members.ServerLine;
-import synod.members.ServerList;
-import synod.multipaxos.PaxosSettings;
 import synod.replica.Node;
-import synod.replica.ReplicaSettings;
 import synod.replica.Status;
-import synod.replica.members.MemberSettings;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.MemoryKeys;
 import synod.server.config.ServerConfiguration;
-import synod.server.config.Timing;
 import synod.server.data.DataFolder;
 import synod.server.data.Volume;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.OpenPorts;
 import synod.server.gateway.SaslPort;
 import synod.server.loop.LimitReason;
-import synod.server.loop.MemberFiles;
 import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeSettings;
 import synod.server.loop.NodeView;
@@ -59,8 +47,6 @@ import synod.server.loop.settings.NodeConfiguration;
 import synod.server.net.ConnectionBudget;
 import synod.server.net.ConnectionBudget.Port;
 import synod.server.net.Sockets;
-import synod.server.peers.PeerSecurity;
-import synod.server.peers.PeerSettings;
 import synod.server.process.Background;
 import synod.server.process.FatalExit;
 import synod.server.process.HostEnvironment;
@@ -73,7 +59,6 @@ import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.SaslMode;
 import synod.service.zookeeper.WriteLimit;
-import synod.service.zookeeper.ZooKeeperSettings;
 
 /**
  * Running server: it creates and connects the data folder, the event loop, the node, the client port and the HTTP
@@ -115,7 +100,8 @@ public final class Server implements AutoCloseable {
         ConnectionBudget connections = connections(configuration, tls);
         this.sockets = Sockets.open(configuration.transport());
         this.background = new Background();
-        NodeSettings settings = NodeConfiguration.of(configuration, folder, choices(configuration, mode(logins)), tls.peers(), environment);
+        NodeSettings settings = NodeConfiguration.of(
+                configuration, folder, choices(configuration, mode(logins)), tls.peers(), environment);
         this.lifecycle = new NodeLifecycle(sockets, settings, fatalExit);
         this.node = lifecycle.view();
         this.audit = audit(configuration.find(AuditKeys.GROUP), configuration.memory(), lifecycle);
@@ -167,7 +153,7 @@ public final class Server implements AutoCloseable {
      * @throws synod.journal.DiskFailureException if a disk fails
      * @throws synod.journal.UnusableFormatException if a newer release wrote the files
      * @throws synod.replica.log.UnusableStateException if the stored state cannot be used
-     * @throws synod.replica.paxos.OtherVotersException if this server is configured alone, and its folder belongs to an ensemble
+     * @throws synod.replica.log.OtherVotersException if this server is configured alone, and its folder belongs to an ensemble
      */
     static Server start(ServerConfiguration configuration, FatalExit fatalExit, HostEnvironment environment)
             throws IOException {

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.members.ServerLine;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.ReplicaStats;
 import synod.replica.Status;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.Ensemble;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
@@ -220,7 +220,7 @@ final class ServerFourLetterData implements FourLetterData {
     @Override
     public Map<String, Number> metrics() {
         Map<String, Number> figures = new LinkedHashMap<>(node.stats().metrics());
-        if (node.protocol() == ServerProtocol.PAXOS) {
+        if (node.can(Capability.PEER_PROGRESS)) {
             node.stats().peers().putInto(figures);
         }
         JournalThread journal = node.journal();

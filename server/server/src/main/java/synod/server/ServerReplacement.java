@@ -125,7 +125,9 @@ public final class ServerReplacement {
             try (FileDisk journal = FileDisk.open(folder.journal());
                     FileDisk snapshots = FileDisk.open(folder.snapshots())) {
                 data.write(
-                        journal, snapshots, NodeConfiguration.journal(configuration).withIdentity(new SecureRandom().nextLong()));
+                        journal,
+                        snapshots,
+                        NodeConfiguration.journal(configuration).withIdentity(new SecureRandom().nextLong()));
             }
             apache.block();
             log.info(
@@ -180,7 +182,8 @@ public final class ServerReplacement {
                     ZabConfiguration.of(configuration, common, PeerSecurity.none())
                             .replica(),
                     last);
-            NodeStorage storage = NodeStorage.open(journal, snapshots, NodeConfiguration.journal(configuration), reader);
+            NodeStorage storage =
+                    NodeStorage.open(journal, snapshots, NodeConfiguration.journal(configuration), reader);
             try {
                 return reader.data(storage.opened());
             } finally {

@@ -15,7 +15,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminPage;
-import synod.server.peers.PeerProgress;
+import synod.server.loop.notes.PeerProgress;
 import synod.server.process.HostEnvironment;
 import synod.server.state.HealthPages;
 import synod.server.state.PublishedState;

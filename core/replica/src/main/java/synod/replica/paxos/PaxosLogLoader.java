@@ -24,6 +24,7 @@ import synod.multipaxos.Restored;
 import synod.multipaxos.VoterList;
 import synod.paxos.Ballot;
 import synod.replica.log.JournalPort;
+import synod.replica.log.OtherVotersException;
 import synod.replica.log.PeerPort;
 import synod.replica.log.UnusableStateException;
 import synod.replica.wire.peer.RecordCodec;

@@ -135,7 +135,7 @@ public final class NodeLifecycle {
      * @throws synod.journal.DiskFailureException if a disk fails
      * @throws synod.journal.UnusableFormatException if a newer release wrote the files
      * @throws synod.replica.log.UnusableStateException if the stored state cannot be used
-     * @throws synod.replica.paxos.OtherVotersException if this server is configured alone, and its disk voted with others
+     * @throws synod.replica.log.OtherVotersException if this server is configured alone, and its disk voted with others
      */
     public synchronized void start(Clients clients) throws IOException {
         allClients = new ServiceClients(clients, services);

@@ -11,7 +11,7 @@ import synod.replica.members.MemberSettings;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.disk.JournalThread;
 import synod.server.disk.SnapshotThread;
-import synod.server.peers.PeerProgress;
+import synod.server.loop.notes.PeerProgress;
 import synod.server.peers.ServerLinks;
 
 /** The parts of a node that depend on the protocol between the servers. */

@@ -6,9 +6,9 @@ import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.replica.Replica;
 import synod.replica.wire.peer.PeerMessage;
+import synod.server.loop.notes.PeerProgress;
 import synod.server.peers.PeerEvents;
 import synod.server.peers.PeerLinks;
-import synod.server.peers.PeerProgress;
 import synod.service.mirror.tasks.MirrorPort;
 
 /** Event loop of a node that uses Multi-Paxos. It adds the messages between the servers. */

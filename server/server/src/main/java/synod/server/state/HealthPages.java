@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.http.AdminPage;
-import synod.server.peers.PeerProgress;
+import synod.server.loop.notes.PeerProgress;
 
 /**
  * Pages below {@code /health} for probes and load balancers. They use the published state of the server, so they also

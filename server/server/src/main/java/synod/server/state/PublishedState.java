@@ -8,7 +8,7 @@ import synod.kernel.NodeId;
 import synod.members.ServerList;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
-import synod.server.peers.PeerProgress;
+import synod.server.loop.notes.PeerProgress;
 import synod.service.flow.AdmissionStats;
 import synod.service.flow.LimitNames;
 

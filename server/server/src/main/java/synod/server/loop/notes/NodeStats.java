@@ -14,7 +14,6 @@ import synod.server.metrics.Latencies;
 import synod.server.metrics.MetricNames;
 import synod.server.metrics.MetricsText;
 import synod.server.metrics.Summary;
-import synod.server.peers.PeerProgress;
 import synod.service.zookeeper.ClientLimit;
 import synod.service.zookeeper.ClientNote;
 

@@ -2,18 +2,9 @@ package synod.server.loop.settings;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
@@ -23,42 +14,20 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
 import synod.multipaxos.PaxosSettings;
-import synod.replica.Node;
 import synod.replica.ReplicaSettings;
-import synod.replica.Status;
 import synod.replica.members.MemberSettings;
 import synod.replica.wire.quorum.ServerProtocol;
-import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
-import synod.server.config.MemoryKeys;
 import synod.server.config.ServerConfiguration;
 import synod.server.config.Timing;
 import synod.server.data.DataFolder;
 import synod.server.data.Volume;
-import synod.server.gateway.ClientGateway;
-import synod.server.gateway.OpenPorts;
-import synod.server.gateway.SaslPort;
-import synod.server.loop.LimitReason;
 import synod.server.loop.MemberFiles;
-import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeSettings;
-import synod.server.loop.NodeView;
-import synod.server.net.ConnectionBudget;
-import synod.server.net.ConnectionBudget.Port;
-import synod.server.net.Sockets;
 import synod.server.peers.PeerSecurity;
 import synod.server.peers.PeerSettings;
-import synod.server.process.Background;
-import synod.server.process.FatalExit;
 import synod.server.process.HostEnvironment;
-import synod.server.process.SpareMemory;
-import synod.server.security.ClientPortTls;
-import synod.server.security.SaslLogins;
-import synod.server.security.SaslSettings;
-import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientRules;
-import synod.service.zookeeper.SaslMode;
-import synod.service.zookeeper.WriteLimit;
 import synod.service.zookeeper.ZooKeeperSettings;
 
 /** Derives the settings of the node from the configuration and the data folder. */
@@ -79,7 +48,13 @@ public final class NodeConfiguration {
      *
      * @throws IOException if the recorded server lines cannot be read
      */
-    public static NodeSettings of(ServerConfiguration configuration, DataFolder folder, Choices choices, PeerSecurity security, HostEnvironment environment) throws IOException {
+    public static NodeSettings of(
+            ServerConfiguration configuration,
+            DataFolder folder,
+            Choices choices,
+            PeerSecurity security,
+            HostEnvironment environment)
+            throws IOException {
         ReplicaSettings replica = replica(configuration, folder, choices);
         return new NodeSettings(
                 replica,
@@ -90,7 +65,9 @@ public final class NodeConfiguration {
                 folder.root(),
                 configuration.fsyncWarningMillis() * MILLISECOND,
                 environment,
-                configuration.protocol() == ServerProtocol.ZAB ? ZabConfiguration.of(configuration, replica, security) : null);
+                configuration.protocol() == ServerProtocol.ZAB
+                        ? ZabConfiguration.of(configuration, replica, security)
+                        : null);
     }
 
     /** Returns the settings of the journal, for the size of its volume. */
@@ -105,7 +82,8 @@ public final class NodeConfiguration {
                 journal.identity());
     }
 
-    private static ReplicaSettings replica(ServerConfiguration configuration, DataFolder folder, Choices choices) throws IOException {
+    private static ReplicaSettings replica(ServerConfiguration configuration, DataFolder folder, Choices choices)
+            throws IOException {
         NodeId self = folder.server();
         Ensemble ensemble = configuration.ensemble();
         String listed = ensemble == null ? "" : ensemble.list().text();
@@ -117,7 +95,8 @@ public final class NodeConfiguration {
         Membership membership = servers.servers().isEmpty() ? Membership.ofVoters(self.value()) : servers.membership();
         Timing timing = configuration.timing();
         ReplicaSettings defaults = ReplicaSettings.defaults(self, membership, timing.tickMillis());
-        MemberSettings members = choices.members.withListed(Bytes.wrap(listed.getBytes(StandardCharsets.UTF_8)), isEdited);
+        MemberSettings members =
+                choices.members.withListed(Bytes.wrap(listed.getBytes(StandardCharsets.UTF_8)), isEdited);
         return new ReplicaSettings(
                         self,
                         membership,
@@ -132,7 +111,8 @@ public final class NodeConfiguration {
                 .withLogMemory(configuration.memory());
     }
 
-    private static ZooKeeperSettings zookeeper(ServerConfiguration configuration, ClientRules rules, ZooKeeperSettings defaults) {
+    private static ZooKeeperSettings zookeeper(
+            ServerConfiguration configuration, ClientRules rules, ZooKeeperSettings defaults) {
         return new ZooKeeperSettings(
                 configuration.reads(),
                 configuration.timing().minSessionMillis(),

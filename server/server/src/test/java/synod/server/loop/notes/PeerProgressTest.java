@@ -1,4 +1,4 @@
-package synod.server.peers;
+package synod.server.loop.notes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

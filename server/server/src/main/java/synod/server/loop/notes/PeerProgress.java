@@ -1,4 +1,4 @@
-package synod.server.peers;
+package synod.server.loop.notes;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,7 +41,7 @@ public final class PeerProgress {
 
     public PeerProgress() {}
 
-    /** Sets the source of {@link PeerBuffers#refusals}. */
+    /** Sets the source of {@link synod.server.peers.PeerBuffers#refusals}. */
     public void countRefusalsWith(LongSupplier refusals) {
         bufferRefusals = refusals;
     }

@@ -1,4 +1,4 @@
-package synod.replica.paxos;
+package synod.replica.log;
 
 import synod.multipaxos.VoterList;
 
@@ -7,7 +7,7 @@ public final class OtherVotersException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** @param recorded the voters that the disk belongs to */
-    OtherVotersException(VoterList recorded) {
+    public OtherVotersException(VoterList recorded) {
         super("this data folder belongs to the voters " + recorded
                 + ", but the configuration has no other server. Restore the server lines. To leave the others, first run"
                 + " bin/synod member remove for each of them. If they are lost, run bin/synod detach");
