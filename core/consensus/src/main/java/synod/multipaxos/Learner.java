@@ -26,6 +26,9 @@ final class Learner {
     /** Peers without a connection, by number. */
     private final BitSet down = new BitSet();
 
+    /** Peers that were asked since the last useful answer, by number. */
+    private final BitSet asked = new BitSet();
+
     /** Every slot up to this one is delivered. */
     private long chosenUpTo;
 
@@ -251,12 +254,19 @@ final class Learner {
         out.sendAhead(peer, new Message.LearnRequest(chosenUpTo + 1, knownChosenUpTo));
     }
 
-    /** Returns a random one of these replicas, preferably a connected one. */
+    /**
+     * Returns a random one of these replicas, preferably a connected one. Each gets its turn before one is asked again, because a
+     * peer can be lost without notice. A voter that stays behind soon has no room for proposals, and the quorum may need it.
+     */
     private NodeId choosePeer(List<NodeId> others) {
+        if (others.stream().allMatch(peer -> isDown(peer) || asked.get(peer.value()))) {
+            asked.clear();
+        }
         int start = (int) random.below(others.size());
         for (int i = 0; i < others.size(); i++) {
             NodeId peer = others.get((start + i) % others.size());
-            if (!isDown(peer)) {
+            if (!isDown(peer) && !asked.get(peer.value())) {
+                asked.set(peer.value());
                 return peer;
             }
         }
@@ -277,8 +287,8 @@ final class Learner {
         }
         knownChosenUpTo = Math.max(knownChosenUpTo, message.chosenUpTo());
         advance(out);
-        if (!isBehind() || memory.isFull()) {
-            return;
+        if (chosenUpTo > before) { asked.clear(); }
+ if (!isBehind() || memory.isFull()) { return;
         }
         if (chosenUpTo > before) {
             // This peer may have more, and its next answer may be as large as this one.

@@ -7,6 +7,7 @@ import static synod.multipaxos.TestReplica.command;
 import static synod.multipaxos.TestReplica.entry;
 import static synod.multipaxos.TestReplica.messages;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +64,25 @@ final class FollowerTest {
 
         assertThat(messages(Message.LearnRequest.class, replica.tick()))
                 .containsExactly(new Message.LearnRequest(3, 3));
+    }
+
+    /** One of the two peers may be lost without notice. Random choices alone could ask it many times in a row. */
+    @Test
+    void asksEachPeerForMissingSlotsBeforeItAsksOneAgain() {
+        TestReplica replica = TestReplica.voter();
+        List<Integer> asked = new ArrayList<>();
+        for (int round = 1; round <= 10; round++) {
+            replica.at(replica.now + PaxosSettings.defaults().retransmitNanos());
+            List<Object> effects = replica.receive(2, new Message.Heartbeat(ballot(1, 2), round, 3, List.of()));
+            TestReplica.only(RecordedEffects.SentAhead.class, effects).stream()
+                    .filter(sent -> sent.message() instanceof Message.LearnRequest)
+                    .forEach(sent -> asked.add(sent.to()));
+        }
+
+        assertThat(asked).hasSize(10);
+        for (int i = 0; i < asked.size(); i += 2) {
+            assertThat(asked.subList(i, i + 2)).containsExactlyInAnyOrder(2, 3);
+        }
     }
 
     private static Message.Learned answer(List<Object> effects) {
