@@ -287,8 +287,11 @@ final class Learner {
         }
         knownChosenUpTo = Math.max(knownChosenUpTo, message.chosenUpTo());
         advance(out);
-        if (chosenUpTo > before) { asked.clear(); }
- if (!isBehind() || memory.isFull()) { return;
+        if (chosenUpTo > before) {
+            asked.clear();
+        }
+        if (!isBehind() || memory.isFull()) {
+            return;
         }
         if (chosenUpTo > before) {
             // This peer may have more, and its next answer may be as large as this one.

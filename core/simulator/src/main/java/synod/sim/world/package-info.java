@@ -8,7 +8,8 @@
  * limit.
  *
  * <p>The checkers share no code with the servers. {@link synod.sim.world.WorldChecker} checks the records, messages and states
- * of the nodes. The histories of the clients are checked for linearizability and for the guarantees of sessions.
+ * of the nodes. Everything else comes from the list of {@link synod.sim.world.Workload}s of a world. Each has its clients and
+ * checks in a package below this one, and {@code synod.sim.world.all} lets a seed choose among them.
  */
 @NullMarked
 package synod.sim.world;

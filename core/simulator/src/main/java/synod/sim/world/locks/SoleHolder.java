@@ -34,6 +34,9 @@ final class SoleHolder implements LockConnection.Owner {
     /** The lock that the client is releasing; null if there is none. */
     private @Nullable Sequencer releasing;
 
+    /** True if the present session has released its lock. */
+    private boolean hasReleased;
+
     private boolean isPausing;
 
     SoleHolder(List<Sequencer> releases, World world, SplittableRandom random) {
@@ -84,13 +87,18 @@ final class SoleHolder implements LockConnection.Owner {
         LockCommand.Acquire acquire =
                 new LockCommand.Acquire(connection.session(), handle, instance, Mode.EXCLUSIVE, false, 0, false);
         connection.request(LockOperation.ACQUIRE, LockRequest.acquire(acquire, 0), 0, reply -> {
-            if (reply.status() == LockStatus.LOCKED) {
+            // After a switch of the sites, a cell grants no lock for some time. That is before the first grant of a
+            // session.
+            boolean mayBeDelayed = !hasReleased && world.nodes().get(0).hasMirrorPort();
+            if (reply.status() == LockStatus.LOCKED && !mayBeDelayed) {
                 throw new ViolationException("a lock is not free after its release was confirmed");
             }
             if (reply.status() == LockStatus.OK) {
                 releasing = new Sequencer(path(), instance, reply.value(), Mode.EXCLUSIVE);
+                connection.proceed();
+            } else {
+                pause();
             }
-            connection.proceed();
         });
     }
 
@@ -98,6 +106,7 @@ final class SoleHolder implements LockConnection.Owner {
         Bytes fields = LockRequest.command(new LockCommand.Release(connection.session(), handle, instance));
         connection.request(LockOperation.COMMAND, fields, 0, reply -> {
             releases.add(held);
+            hasReleased = true;
             releasing = null;
             handle++;
             pause();
@@ -134,5 +143,6 @@ final class SoleHolder implements LockConnection.Owner {
     public void onSessionLost() {
         instance = 0;
         releasing = null;
+        hasReleased = false;
     }
 }

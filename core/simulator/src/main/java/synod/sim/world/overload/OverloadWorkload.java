@@ -13,6 +13,7 @@ import synod.kernel.Note;
 import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.ReplyBacklog;
+import synod.service.mirror.tasks.MirrorNote;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientNote;
@@ -37,11 +38,13 @@ public final class OverloadWorkload implements Workload {
 
     private final SplittableRandom random;
     private final int greedyClients;
-    private final int extraBytes;
+
     private final Map<NodeId, ClientLimits> limits = new TreeMap<>();
     private final Map<NodeId, SlowSockets> sockets = new TreeMap<>();
     private final Map<Long, Long> dataBytesAtSlot = new HashMap<>();
     private @Nullable World world;
+    private int extraBytes;
+    private boolean hasAddedMemory;
     private boolean isHealed;
 
     /** The most data at feature level 1, which has no limit. */
@@ -124,7 +127,20 @@ public final class OverloadWorkload implements Workload {
             world().count("limit " + reached.limit());
         } else if (note instanceof ClientNote.DataLevel level) {
             world().count("data " + level.level());
+        } else if (note instanceof MirrorNote ofMirror
+                && ofMirror.text().contains("fills the memory")
+                && !hasAddedMemory) {
+            hasAddedMemory = true;
+            world().timeline().after(0, this::addMemory);
         }
+    }
+
+    /** A full mirror cannot refuse entries. It asks its operator to restart it with more memory. */
+    private void addMemory() {
+        world().count("memory added to a mirror");
+        extraBytes += MAX_STATE_BYTES;
+        limits.clear();
+        world().nodes().forEach(SimServer::crashHere);
     }
 
     @Override

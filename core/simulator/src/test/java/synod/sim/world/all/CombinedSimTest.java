@@ -1,0 +1,107 @@
+package synod.sim.world.all;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import synod.sim.world.WorldResult;
+
+/** Runs worlds with any set of workloads. {@code bin/synod sim all} does the same. */
+final class CombinedSimTest {
+
+    private static final int WORLDS = Integer.getInteger("synod.worlds", 200) / 20;
+    private static final int MAX_SEED = 2_000;
+    private static final String SITE_SWITCH = "planned promotion";
+
+    /** Returns an event that shows that a workload has done its work. */
+    private static String evidence(WorkloadKind kind) {
+        return switch (kind) {
+            case KEYS -> "history of keys checked";
+            case WATCHES -> "watch event";
+            case MEMBERS -> "member change requested";
+            case UPGRADE -> "upgraded";
+            case OVERLOAD -> "large read";
+            case LARGE_VALUES -> "large value read";
+            // All other workloads must meet the rarest part of this one.
+            case MIRROR -> SITE_SWITCH;
+            case XA -> "registry answers COMMITTED";
+            case LOCKS -> "guarded write accepted";
+        };
+    }
+
+    /** Returns all pairs of these workloads, also of each one with itself. */
+    private static Set<List<WorkloadKind>> pairs(Collection<WorkloadKind> kinds) {
+        Set<List<WorkloadKind>> pairs = new HashSet<>();
+        kinds.forEach(one -> kinds.forEach(other -> pairs.add(List.of(one, other))));
+        return pairs;
+    }
+
+    private static WorldResult run(long seed) {
+        WorldResult result = CombinedWorld.run(seed, 0, null);
+        assertThat(result.failure()).as("bin/synod sim all --seed %d", seed).isNull();
+        return result;
+    }
+
+    /** Takes the seeds with the most workloads first, and skips those that add no pair. */
+    @Test
+    void eachPairOfWorkloadsWorksInOneWorld() {
+        List<Long> seeds = LongStream.rangeClosed(1, MAX_SEED)
+                .boxed()
+                .sorted(Comparator.comparing(seed -> -WorkloadKind.of(seed).size()))
+                .toList();
+        Set<List<WorkloadKind>> missing = new HashSet<>();
+        seeds.forEach(seed -> missing.addAll(pairs(WorkloadKind.of(seed))));
+        for (WorkloadKind kind : WorkloadKind.values()) {
+            assertThat(missing).contains(List.of(kind, WorkloadKind.KEYS));
+        }
+        assertThat(missing)
+                .containsAll(pairs(EnumSet.of(
+                        WorkloadKind.LOCKS,
+                        WorkloadKind.XA,
+                        WorkloadKind.MEMBERS,
+                        WorkloadKind.UPGRADE,
+                        WorkloadKind.MIRROR,
+                        WorkloadKind.OVERLOAD)));
+
+        for (long seed : seeds) {
+            Set<WorkloadKind> kinds = WorkloadKind.of(seed);
+            if (!Collections.disjoint(missing, pairs(kinds))) {
+                Set<String> effects = run(seed).effects().keySet();
+                missing.removeAll(pairs(kinds.stream()
+                        .filter(kind -> effects.contains(evidence(kind)))
+                        .toList()));
+            }
+        }
+
+        assertThat(missing).isEmpty();
+    }
+
+    /** Each commit has other seeds, so that CI keeps searching. Without {@code -Dsynod.commit=ID} they begin with 1. */
+    @Test
+    @Tag("larger")
+    void seedsOfTheCommitPass() {
+        String commit = System.getProperty("synod.commit", "");
+        long first = commit.isEmpty() ? 1 : Long.parseLong(commit.substring(0, Math.min(commit.length(), 12)), 16);
+        System.out.println("to repeat these worlds: bin/synod sim all --from " + first + " --seeds " + WORLDS);
+        LongStream.range(first, first + WORLDS).forEach(CombinedSimTest::run);
+    }
+
+    @Test
+    void seedDecidesTheRunAndATraceChangesNothing() {
+        long seed = LongStream.rangeClosed(1, MAX_SEED)
+                .filter(each -> WorkloadKind.of(each)
+                        .containsAll(List.of(WorkloadKind.MIRROR, WorkloadKind.LOCKS, WorkloadKind.XA)))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(CombinedWorld.run(seed, 0, line -> {})).isEqualTo(run(seed));
+    }
+}
