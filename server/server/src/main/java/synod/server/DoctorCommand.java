@@ -182,6 +182,7 @@ public final class DoctorCommand {
                                 volumes.journal().reserveBytes(snapshot)),
                         size -> (size == volumes.snapshots().size() ? volumes.snapshots() : volumes.journal())
                                 .lowBytes(snapshot)),
+                hasZooKeeperPeers(configuration),
                 ports(configuration),
                 configuration.clientTls() == null
                         ? null
@@ -191,11 +192,15 @@ public final class DoctorCommand {
                         : configuration.quorumTls().settings());
     }
 
+    private static boolean hasZooKeeperPeers(ServerConfiguration configuration) {
+        return Capability.of(configuration.protocol()).contains(Capability.ZOOKEEPER_PEERS);
+    }
+
     private static boolean refusesZooKeeperData(ServerConfiguration configuration) {
         Path data = configuration.dataDirectory();
         boolean usesIt = configuration.ensemble() == null
                 ? configuration.get(MigrationKeys.GROUP)
-                : Capability.of(configuration.protocol()).contains(Capability.ZOOKEEPER_PEERS);
+                : hasZooKeeperPeers(configuration);
         try {
             return !usesIt && DataFolder.isOfZooKeeperAlone(data) && !ApacheBlock.isIn(data);
         } catch (IOException | TransferException e) {
@@ -213,7 +218,7 @@ public final class DoctorCommand {
             String key = "server." + ensemble.self().value();
             HostPort peers = ensemble.listenForPeers();
             ports.add(new OwnPort(key, peers, true));
-            if (Capability.of(configuration.protocol()).contains(Capability.ZOOKEEPER_PEERS)) {
+            if (hasZooKeeperPeers(configuration)) {
                 ports.add(new OwnPort(
                         key,
                         new HostPort(

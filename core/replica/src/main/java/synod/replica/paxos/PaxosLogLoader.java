@@ -93,7 +93,7 @@ public final class PaxosLogLoader {
         if (recorded != null
                 && recorded.voters().size() > 1
                 && configured.voters().size() == 1) {
-            throw new OtherVotersException(recorded);
+            throw new OtherVotersException(recorded.toString());
         }
     }
 

@@ -99,7 +99,7 @@ public final class ConfigurationChecks {
         List<String> limits = setup.givenKeys().stream()
                 .filter(List.of("initLimit", "syncLimit")::contains)
                 .toList();
-        if (!setup.usesZab() && !limits.isEmpty()) {
+        if (!setup.hasZooKeeperPeers() && !limits.isEmpty()) {
             findings.add(FindingKind.ZAB_LIMIT.of(
                     String.join(" and ", limits) + (limits.size() == 1 ? " has" : " have") + " no effect.",
                     "Keep these lines only while you may return to ZooKeeper.",

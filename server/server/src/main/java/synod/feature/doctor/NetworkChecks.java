@@ -86,7 +86,7 @@ record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
                             line.value().replaceFirst("^\\[[^]]*]|^[^:]*", "ITS-OWN-NAME"))));
         }
         // With ZAB, only the leader listens on the first port.
-        HostPort target = setup.usesZab() ? line.electionAddress() : line.peerAddress();
+        HostPort target = setup.hasZooKeeperPeers() ? line.electionAddress() : line.peerAddress();
         boolean isRefused = false;
         for (InetAddress address : addresses) {
             PortProbe probe = machine.probe(new InetSocketAddress(address, target.port()));
@@ -111,7 +111,7 @@ record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
 
     private void checkRoundTrip(String server, long millis) {
         long heartbeat = setup.number("synod.heartbeatMillis");
-        if (!setup.usesZab() && millis > heartbeat) {
+        if (!setup.hasZooKeeperPeers() && millis > heartbeat) {
             long proposed = (millis * 3 / 2 / 50 + 1) * 50;
             findings.add(FindingKind.LONG_ROUND_TRIP.of(
                     "A round trip to " + server + " takes " + millis + " ms. Heartbeats come every " + heartbeat

@@ -18,6 +18,7 @@ import synod.server.security.TlsSettings;
  * @param givenKeys the keys that the operator has set
  * @param servers the members, or the server lines of the file if these are unknown; none for a server alone
  * @param own the line of this server; null for a server alone
+ * @param hasZooKeeperPeers true if the server talks to the others as Apache ZooKeeper does, with an election port and in ticks
  * @param ports the addresses on which the server listens
  * @param clientTls the TLS settings for clients; null for none
  * @param serverTls the TLS settings between servers and of the HTTP port; null for none
@@ -29,6 +30,7 @@ public record ServerSetup(
         ServerList servers,
         @Nullable ServerLine own,
         Storage storage,
+        boolean hasZooKeeperPeers,
         List<OwnPort> ports,
         @Nullable TlsSettings clientTls,
         @Nullable TlsSettings serverTls) {
@@ -62,9 +64,5 @@ public record ServerSetup(
 
     long number(String key) {
         return text(key).matches("[0-9]{1,18}") ? Long.parseLong(text(key)) : 0;
-    }
-
-    boolean usesZab() {
-        return text("synod.protocol").equals("zab");
     }
 }
