@@ -23,6 +23,7 @@ import synod.server.config.ServerConfiguration;
 import synod.server.gateway.GatewayReport;
 import synod.server.gateway.OpenPorts;
 import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCallers;
 import synod.server.http.AdminCommand;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;

@@ -13,6 +13,7 @@ import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.AdminSettings;
 import synod.server.config.ServerConfiguration;
 import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCallers;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminStream;

@@ -21,6 +21,7 @@ import synod.server.config.AdminSettings;
 import synod.server.config.ServerConfiguration;
 import synod.server.gateway.GatewayReport;
 import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCallers;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.loop.NodeView;

@@ -26,10 +26,12 @@ import synod.server.config.MetricsSettings;
 import synod.server.config.ServerConfiguration;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.GatewayReport;
+import synod.server.http.AdminCallers;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminPage;
 import synod.server.http.AdminServer;
 import synod.server.http.AdminTls;
+import synod.server.http.HiddenPaths;
 import synod.server.http.TokenFile;
 import synod.server.http.WebConsole;
 import synod.server.loop.NodeView;
@@ -105,7 +107,7 @@ final class HttpPorts implements AutoCloseable {
         this.api = api(configuration, node, gateway, data, sockets);
         Map<String, AdminPage> pages = new HashMap<>(health.all());
         pages.put(METRICS, metrics(node, gateway, upkeep, audit, true));
-        AdminCallers callers = new AdminCallers(configuration, node, sockets, tokens, background, audit);
+        AdminCallers callers = new AdminCallers(configuration.rules(), configuration.access(), node, sockets, tokens, background, audit == null ? (user, address, command, isAllowed) -> {} : audit::onCommand);
         AdminSettings commands = configuration.admin();
         if (commands != null) {
             AdminPage routes = (accept, authorization) -> RouteDescriptions.page(commands.root(), isOpen);

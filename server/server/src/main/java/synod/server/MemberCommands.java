@@ -23,6 +23,7 @@ import synod.replica.Status;
 import synod.replica.members.MemberChanges;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCallers;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminRole;

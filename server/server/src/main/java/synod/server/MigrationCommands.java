@@ -17,6 +17,7 @@ import synod.replica.Node;
 import synod.replica.Status;
 import synod.server.config.ServerConfiguration;
 import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCallers;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminRole;

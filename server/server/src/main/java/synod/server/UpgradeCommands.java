@@ -11,6 +11,7 @@ import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCallers;
 import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminRole;

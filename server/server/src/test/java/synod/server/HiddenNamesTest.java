@@ -16,6 +16,7 @@ import synod.kernel.Bytes;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminRequest;
+import synod.server.http.HiddenPaths;
 import synod.service.flow.LimitNames;
 
 /** A caller without a login sees no user and no protected path, and no caller sees the hash of a password. */

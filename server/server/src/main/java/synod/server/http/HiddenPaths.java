@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.http;
 
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -6,24 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCommand;
 
 /** Removes the paths of znodes from all fields of an answer, for callers without a login. */
-final class HiddenPaths {
+public final class HiddenPaths {
     /** The text in place of a hidden name. */
-    static final String HIDDEN = "(hidden without a login)";
+    public static final String HIDDEN = "(hidden without a login)";
 
     private final Pattern path;
 
     /** @param folder a folder of this server. Errors name its files, and these are no znodes */
-    HiddenPaths(Path folder) {
+    public HiddenPaths(Path folder) {
         // A path can contain spaces, so it reaches to the end of the text. The slashes of a URL do not begin one.
         this.path = Pattern.compile("(?<![\\w.:/])(?!" + Pattern.quote(folder + "/") + ")/.+", Pattern.DOTALL);
     }
 
     /** Returns a handler with the same answers, but without paths other than the root. */
-    AdminCommand.Handler in(AdminCommand.Handler handler) {
+    public AdminCommand.Handler in(AdminCommand.Handler handler) {
         return (request, then) -> handler.handle(
                 request,
                 answer -> then.accept(new AdminAnswer(answer.status(), fields(answer.fields()), answer.error())));

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.server.http;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -7,18 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import synod.feature.audit.AuditLog;
 import synod.kernel.Bytes;
 import synod.replica.Node;
 import synod.server.config.AdminAccess;
-import synod.server.config.ServerConfiguration;
-import synod.server.http.AddressDelays;
-import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCommand;
-import synod.server.http.AdminRequest;
-import synod.server.http.AdminRole;
-import synod.server.http.AdminTokens;
-import synod.server.http.TokenFile;
 import synod.server.loop.NodeView;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
@@ -33,7 +24,7 @@ import synod.service.zookeeper.tree.Tree;
  */
 // Ignore the future of a delayed check: the caller gets no answer if the loop ends.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class AdminCallers {
+public final class AdminCallers {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int BUSY = 429;
@@ -43,6 +34,17 @@ final class AdminCallers {
 
     /** The values of the header {@code Host} that no name server controls. */
     private static final Pattern LITERAL_HOST = Pattern.compile("(localhost|[0-9.]*|\\[.*\\])(:[0-9]*)?");
+
+    /** Receiver of the protected commands and of all refusals. */
+    public interface Listener {
+        /**
+         * Reports a decision.
+         *
+         * @param user the name of the caller; null if it is unknown
+         * @param address the IP address of the caller
+         */
+        void onCommand(@Nullable String user, String address, String command, boolean isAllowed);
+    }
 
     /** @param user the name for the audit log; null if it is unknown */
     private record Decision(
@@ -57,34 +59,33 @@ final class AdminCallers {
     private final Sockets sockets;
     private final TokenFile tokens;
     private final Background background;
-    private final @Nullable AuditLog audit;
+    private final Listener listener;
     private final AddressDelays delays = new AddressDelays();
     private int delayed;
 
-    /** @param audit receives protected commands and failed logins; null for none */
-    AdminCallers(
-            ServerConfiguration configuration,
+    /** Creates the checks. */
+    public AdminCallers(ClientRules rules, AdminAccess access,
             NodeView node,
             Sockets sockets,
             TokenFile tokens,
             Background background,
-            @Nullable AuditLog audit) {
-        this.rules = configuration.rules();
-        this.access = configuration.access();
+            Listener listener) {
+        this.rules = rules;
+        this.access = access;
         this.node = node;
         this.sockets = sockets;
         this.tokens = tokens;
         this.background = background;
-        this.audit = audit;
+        this.listener = listener;
     }
 
     /** Returns a handler that checks the role of each caller first. */
-    AdminCommand.Handler only(AdminRole needed, AdminCommand.Handler handler) {
+    public AdminCommand.Handler only(AdminRole needed, AdminCommand.Handler handler) {
         return guarded(new Need(needed, false), handler);
     }
 
     /** Returns a handler for operators, and for the callers that ZooKeeper accepts: those with all permissions on the root. */
-    AdminCommand.Handler ofRootOwners(AdminCommand.Handler handler) {
+    public AdminCommand.Handler ofRootOwners(AdminCommand.Handler handler) {
         return guarded(new Need(AdminRole.OPERATOR, true), handler);
     }
 
@@ -93,7 +94,7 @@ final class AdminCallers {
     }
 
     /** Returns a handler for a command of ZooKeeper that everyone may use, unless the configuration forbids it. */
-    AdminCommand.Handler reading(AdminCommand.Handler handler) {
+    public AdminCommand.Handler reading(AdminCommand.Handler handler) {
         return access.isOpen() ? handler : only(AdminRole.VIEWER, handler);
     }
 
@@ -102,7 +103,7 @@ final class AdminCallers {
      *
      * @param reduced answers without these names, to callers without a valid login
      */
-    AdminCommand.Handler reading(AdminCommand.Handler full, AdminCommand.Handler reduced) {
+    public AdminCommand.Handler reading(AdminCommand.Handler full, AdminCommand.Handler reduced) {
         if (!access.isOpen()) {
             return only(AdminRole.VIEWER, full);
         }
@@ -164,8 +165,8 @@ final class AdminCallers {
         if (refusal != null && request.authorization() != null) {
             delays.onFailure(request.address(), System.nanoTime());
         }
-        if (audit != null && (refusal != null || needed.role != AdminRole.VIEWER)) {
-            audit.onCommand(decision.user, request.address(), "admin." + request.name(), refusal == null);
+        if (refusal != null || needed.role != AdminRole.VIEWER) {
+            listener.onCommand(decision.user, request.address(), "admin." + request.name(), refusal == null);
         }
         if (refusal == null) {
             allowed.run();
