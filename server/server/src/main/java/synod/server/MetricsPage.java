@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.feature.audit.AuditLog;
+import synod.feature.flow.FlowMetrics;
 import synod.feature.mirror.MirrorHost;
 import synod.kernel.NodeId;
 import synod.members.ServerLine;

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.flow;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ import synod.service.flow.load.OverloadStep;
 import synod.service.zookeeper.ClientRules;
 
 /** HTTP commands for flow control: its figures, and a range for the overload step. */
-final class FlowCommands {
+public final class FlowCommands {
     private static final Logger LOG = LoggerFactory.getLogger(FlowCommands.class);
     private static final int BAD_REQUEST = 400;
     private static final int MAX_SECONDS = 86_400;
@@ -38,12 +38,12 @@ final class FlowCommands {
     private final NodeView node;
     private final ClientRules rules;
 
-    FlowCommands(NodeView node, ClientRules rules) {
+    public FlowCommands(NodeView node, ClientRules rules) {
         this.node = node;
         this.rules = rules;
     }
 
-    List<AdminCommand> all(AdminCallers callers) {
+    public List<AdminCommand> all(AdminCallers callers) {
         return List.of(
                 new AdminCommand(List.of("flow"), false, callers.reading(this::show, this::showToEveryone)),
                 new AdminCommand(List.of("flow_steps"), false, callers.only(AdminRole.OPERATOR, this::force)));

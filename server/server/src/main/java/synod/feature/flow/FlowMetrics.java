@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.flow;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +12,7 @@ import synod.service.flow.LimitNames;
 import synod.service.flow.load.LoadSignal;
 
 /** Writes the metrics of flow control. */
-final class FlowMetrics {
+public final class FlowMetrics {
     /** The maximum number of limits with their own samples. The others are added up, with those whose names are hidden. */
     private static final int MAX_LIMITS = 100;
 
@@ -20,7 +20,7 @@ final class FlowMetrics {
 
     private FlowMetrics() {}
 
-    static void write(MetricsText text, AdmissionStats stats, LimitNames names) {
+    public static void write(MetricsText text, AdmissionStats stats, LimitNames names) {
         text.begin(MetricNames.of("synod_overload_step"));
         text.sample("", stats.step().number());
         text.begin(MetricNames.of("synod_load"));
