@@ -12,6 +12,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import synod.feature.flow.FlowCommands;
+import synod.feature.members.MemberCommands;
+import synod.feature.members.UpgradeCommands;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.tls.TlsConfigurationException;
+import synod.feature.members.DynamicConfigFiles;
 import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
 import synod.replica.log.OtherVotersException;

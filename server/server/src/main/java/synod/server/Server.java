@@ -21,6 +21,7 @@ import synod.feature.flow.FlowKeys;
 import synod.feature.flow.FlowMode;
 import synod.feature.locks.LockKeys;
 import synod.feature.locks.LockSettings;
+import synod.feature.members.DynamicConfigFiles;
 import synod.feature.members.MemberKeys;
 import synod.feature.mirror.MirrorHost;
 import synod.feature.mirror.MirrorKeys;

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import synod.feature.console.EventFeed;
 import synod.feature.console.FigureSeries;
+import synod.feature.members.MemberCommands;
 import synod.feature.mirror.MirrorHost;
 import synod.kernel.NodeId;
 import synod.replica.Status;

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.Features;
 import synod.server.config.ServerConfiguration;
 
 class DynamicConfigFilesTest {

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.members;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,14 +18,14 @@ import synod.server.http.AdminRole;
 import synod.server.loop.NodeView;
 
 /** HTTP commands for the end of a rolling upgrade: the feature level, and the request to raise it. */
-final class UpgradeCommands {
+public final class UpgradeCommands {
     private final NodeView node;
 
-    UpgradeCommands(NodeView node) {
+    public UpgradeCommands(NodeView node) {
         this.node = node;
     }
 
-    List<AdminCommand> all(AdminCallers callers) {
+    public List<AdminCommand> all(AdminCallers callers) {
         return List.of(
                 new AdminCommand(List.of("upgrade"), false, callers.reading(this::status)),
                 new AdminCommand(List.of("upgrade_finish"), false, callers.only(AdminRole.OPERATOR, this::finish)));

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.members;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ import synod.server.files.DurableFile;
  *
  * <p>With Multi-Paxos, Synod itself does not need these files: the log has the members.
  */
-final class DynamicConfigFiles {
+public final class DynamicConfigFiles {
     private static final Logger log = LoggerFactory.getLogger("synod");
     private static final String VERSION = "version=";
     private static final String POINTER = "dynamicConfigFile=";
@@ -29,7 +29,7 @@ final class DynamicConfigFiles {
     private boolean isClosed;
 
     /** @param file the configuration file of this server */
-    DynamicConfigFiles(Path file) {
+    public DynamicConfigFiles(Path file) {
         this.file = file.toAbsolutePath();
     }
 
@@ -37,12 +37,12 @@ final class DynamicConfigFiles {
      * Returns true if a server may write the members of its {@code /zookeeper/config}. With ZAB, the next start takes the members
      * from the files. The znode is out of date until the server is in sync, and a server that joins needs its own line.
      */
-    static boolean isReliable(ServerProtocol protocol, boolean isServing, boolean isMember) {
+    public static boolean isReliable(ServerProtocol protocol, boolean isServing, boolean isMember) {
         return protocol == ServerProtocol.PAXOS || (isServing && isMember);
     }
 
     /** Returns true if the files have these members, or need not have them. */
-    boolean isCurrent(String members) {
+    public boolean isCurrent(String members) {
         return members.isEmpty() || members.endsWith(VERSION + "0") || members.equals(written);
     }
 
@@ -51,7 +51,7 @@ final class DynamicConfigFiles {
      *
      * @param members the content of {@code /zookeeper/config}
      */
-    synchronized void write(String members) {
+    public synchronized void write(String members) {
         if (isClosed || isCurrent(members)) {
             return;
         }
@@ -83,7 +83,7 @@ final class DynamicConfigFiles {
     }
 
     /** Writes the members, and ignores later calls. These come from tasks that were queued earlier, with older members. */
-    synchronized void writeLast(String members) {
+    public synchronized void writeLast(String members) {
         write(members);
         isClosed = true;
     }

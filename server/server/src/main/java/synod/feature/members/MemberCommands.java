@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.members;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,7 +30,7 @@ import synod.server.http.AdminRole;
 import synod.server.loop.NodeView;
 
 /** HTTP commands that list and change the members of the ensemble. {@code bin/synod member} uses them. */
-final class MemberCommands {
+public final class MemberCommands {
     private static final String NOT_POSSIBLE =
             "this server cannot change the members: it uses another protocol, or still loads its data";
     private static final String ONLY_PAXOS =
@@ -42,12 +42,12 @@ final class MemberCommands {
     /** The outcome of the last change that this server was asked for; null before the first one. */
     private @Nullable String outcome;
 
-    MemberCommands(NodeView node, String release) {
+    public MemberCommands(NodeView node, String release) {
         this.node = node;
         this.release = release;
     }
 
-    List<AdminCommand> all(AdminCallers callers) {
+    public List<AdminCommand> all(AdminCallers callers) {
         return List.of(
                 new AdminCommand(List.of("members"), true, callers.reading(this::list)),
                 new AdminCommand(List.of("member_change"), true, callers.only(AdminRole.ADMIN, this::change)),
@@ -132,7 +132,7 @@ final class MemberCommands {
     }
 
     /** Returns the answer of {@code members}. */
-    Map<String, @Nullable Object> fields() {
+    public Map<String, @Nullable Object> fields() {
         Status status = node.status();
         MemberChanges members = members();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
