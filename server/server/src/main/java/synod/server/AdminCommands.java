@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import synod.feature.backup.BackupCommands;
 import synod.feature.flow.FlowCommands;
 import synod.feature.members.MemberCommands;
 import synod.feature.members.UpgradeCommands;

@@ -24,6 +24,7 @@ import synod.server.api.MemberRelay;
 import synod.server.config.AdminSettings;
 import synod.server.config.MetricsSettings;
 import synod.server.config.ServerConfiguration;
+import synod.server.data.Upkeep;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.GatewayReport;
 import synod.server.http.AdminCallers;

@@ -14,6 +14,7 @@ import synod.kernel.NodeId;
 import synod.members.ServerLine;
 import synod.members.ServerList;
 import synod.replica.Status;
+import synod.server.data.Upkeep;
 import synod.server.gateway.stats.RequestTimes;
 import synod.server.http.AdminPage;
 import synod.server.loop.NodeView;

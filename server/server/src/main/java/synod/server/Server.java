@@ -17,6 +17,8 @@ import synod.feature.audit.AuditKeys;
 import synod.feature.audit.AuditLog;
 import synod.feature.audit.AuditSettings;
 import synod.feature.backup.BackupKeys;
+import synod.feature.backup.BackupSchedule;
+import synod.feature.backup.BackupSettings;
 import synod.feature.flow.FlowKeys;
 import synod.feature.flow.FlowMode;
 import synod.feature.locks.LockKeys;
@@ -36,6 +38,7 @@ import synod.server.config.Ensemble;
 import synod.server.config.MemoryKeys;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
+import synod.server.data.Upkeep;
 import synod.server.data.Volume;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.OpenPorts;
@@ -110,7 +113,11 @@ public final class Server implements AutoCloseable {
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
         gateway.use(connections.quota(Port.CLIENT));
-        this.upkeep = new Upkeep(configuration.find(BackupKeys.GROUP), folder, node, sockets, background);
+        this.upkeep = new Upkeep(folder, node, sockets, background);
+        BackupSettings backups = configuration.find(BackupKeys.GROUP);
+        if (backups != null) {
+            upkeep.follow(new BackupSchedule(backups, node, sockets, upkeep.disks()));
+        }
         this.mirrors = new MirrorHost(
                 configuration.get(MirrorKeys.GROUP),
                 folder.journal().resolve("..").normalize(),

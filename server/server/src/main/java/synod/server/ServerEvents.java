@@ -14,6 +14,7 @@ import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
 import synod.server.data.DiskState;
+import synod.server.data.Upkeep;
 import synod.server.state.PublishedState;
 import synod.server.state.Release;
 

@@ -15,6 +15,7 @@ import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DiskState;
+import synod.server.data.Upkeep;
 import synod.server.gateway.stats.RequestTimes;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;

@@ -23,14 +23,14 @@ import synod.testkit.Ports;
 
 /** Base of tests with servers in this process. */
 @Timeout(300)
-abstract class ServersTestCase {
+public abstract class ServersTestCase {
     static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
 
     @TempDir
-    Path folder;
+    public Path folder;
 
     final Endings endings = new Endings();
-    final List<Server> servers = new ArrayList<>();
+    public final List<Server> servers = new ArrayList<>();
     private final List<String> serverLines = new ArrayList<>();
 
     @AfterEach
@@ -66,7 +66,7 @@ abstract class ServersTestCase {
         return server;
     }
 
-    static void await(BooleanSupplier condition) {
+    public static void await(BooleanSupplier condition) {
         long until = System.nanoTime() + 60_000_000_000L;
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).isLessThan(until);
@@ -92,7 +92,7 @@ abstract class ServersTestCase {
         return ports;
     }
 
-    static String scrape(Server server) {
+    public static String scrape(Server server) {
         HttpPorts ports = ports(server);
         String answer = get(ports.adminPort(), "/metrics", "*/*");
         assertThat(answer).startsWith("HTTP/1.1 200 OK");
@@ -100,7 +100,7 @@ abstract class ServersTestCase {
     }
 
     /** Waits until a scrape has this text. */
-    static void awaitLine(Server server, String part) {
+    public static void awaitLine(Server server, String part) {
         long until = System.nanoTime() + 60_000_000_000L;
         String text = scrape(server);
         while (!text.contains(part)) {
@@ -123,7 +123,7 @@ abstract class ServersTestCase {
     }
 
     /** Starts three servers and waits until they serve clients and have published that. */
-    List<Server> ensemble(String more) throws IOException {
+    public List<Server> ensemble(String more) throws IOException {
         List<Server> three = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             three.add(member(number, more));
@@ -137,7 +137,7 @@ abstract class ServersTestCase {
      *
      * @param more further settings, in which HOME stands for the server's folder
      */
-    Server member(int number, String more) throws IOException {
+    public Server member(int number, String more) throws IOException {
         for (int id = serverLines.size() + 1; id <= 4; id++) {
             serverLines.add("server." + id + "=127.0.0.1:" + Ports.free() + ":" + id + "\n");
         }
@@ -147,16 +147,16 @@ abstract class ServersTestCase {
                 + String.join("", serverLines.subList(0, Math.max(3, number))) + more.replace("HOME", home.toString()));
     }
 
-    void close(Server server) {
+    public void close(Server server) {
         servers.remove(server);
         server.close();
     }
 
-    static void awaitReady(Server server) {
+    public static void awaitReady(Server server) {
         awaitLine(server, "\nsynod_ready 1\n");
     }
 
-    Server awaitLeader() {
+    public Server awaitLeader() {
         List<Server> leaders = new ArrayList<>();
         await(() -> leaders.addAll(servers.stream().filter(Server::isLeading).toList()));
         return leaders.get(0);

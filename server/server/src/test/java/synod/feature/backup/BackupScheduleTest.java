@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import synod.feature.backup.BackupFolder;
-import synod.feature.backup.BackupName;
 import synod.feature.migration.SavedState;
+import synod.server.Server;
+import synod.server.ServersTestCase;
 
 /** Item 65: the ensemble takes one backup in each period, also if the leader ends before its backup is complete. */
 @Tag("full")

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.backup;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,13 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.feature.backup.BackupFolder;
-import synod.feature.backup.BackupName;
-import synod.feature.backup.BackupSettings;
-import synod.feature.backup.BackupWriter;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.data.DiskSpace;
+import synod.server.data.Upkeep;
 import synod.server.data.Volume;
 import synod.server.files.TransferException;
 import synod.server.loop.Backups;
@@ -27,7 +24,7 @@ import synod.server.process.Background;
  * Takes backups on a schedule. The leader does it, and tells the others, so that the next leader continues the schedule.
  * For the event loop only; a thread of its own writes the files.
  */
-final class BackupSchedule implements AutoCloseable {
+public final class BackupSchedule implements Upkeep.Schedule {
     private static final Logger log = LoggerFactory.getLogger("backup");
     private static final int PIECE_BYTES = 1 << 20;
     private static final long RETRY_MILLIS = 600_000;
@@ -48,7 +45,7 @@ final class BackupSchedule implements AutoCloseable {
     private long notBeforeMillis;
     private long progressMillis;
 
-    BackupSchedule(BackupSettings settings, NodeView node, Sockets sockets, DiskSpace disks) {
+    public BackupSchedule(BackupSettings settings, NodeView node, Sockets sockets, DiskSpace disks) {
         this.disks = disks;
         this.settings = settings;
         this.node = node;
@@ -72,22 +69,18 @@ final class BackupSchedule implements AutoCloseable {
         });
     }
 
-    /** Returns the time of the last backup that this server made, in milliseconds since 1970; 0 for none. */
-    long lastMillis() {
+    @Override
+    public long lastMillis() {
         return lastMillis;
     }
 
-    /** Returns the number of failed backups since the start. Any thread may call it. */
-    long failures() {
+    @Override
+    public long failures() {
         return failures.get();
     }
 
-    /**
-     * Begins a backup if it is time for one.
-     *
-     * @param knownMillis the time of the last backup that any server made
-     */
-    void tick(long wallMillis, long knownMillis) {
+    @Override
+    public void tick(long wallMillis, long knownMillis) {
         if (isRunning && wallMillis - progressMillis > STALLED_MILLIS) {
             isRunning = false;
             fail(wallMillis, "this server has reloaded its data");

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.backup;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ import synod.server.loop.NodeView;
  * HTTP commands for snapshots. The caller must authenticate with the header {@code Authorization}: a scheme, a space
  * and the credentials. It needs the role operator or, as in ZooKeeper, all permissions on the root znode.
  */
-final class BackupCommands {
+public final class BackupCommands {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final long MILLISECOND = 1_000_000L;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -36,12 +36,12 @@ final class BackupCommands {
     private boolean hasGivenSnapshot;
     private long lastSnapshotNanos;
 
-    BackupCommands(ServerConfiguration configuration, NodeView node) {
+    public BackupCommands(ServerConfiguration configuration, NodeView node) {
         this.configuration = configuration;
         this.node = node;
     }
 
-    List<AdminCommand> all(AdminCallers callers) {
+    public List<AdminCommand> all(AdminCallers callers) {
         return List.of(
                 new AdminCommand(List.of("snapshot", "snap"), false, callers.ofRootOwners(this::snapshot)),
                 new AdminCommand(List.of("restore", "rest"), false, true, 0, callers.ofRootOwners(this::restore)));

@@ -1,17 +1,13 @@
-package synod.server;
+package synod.server.data;
 
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.feature.backup.BackupSettings;
 import synod.replica.Node;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
-import synod.server.data.DataFolder;
-import synod.server.data.DiskSpace;
-import synod.server.data.DiskState;
 import synod.server.loop.LimitReason;
 import synod.server.loop.NodeView;
 import synod.server.metrics.MetricNames;
@@ -21,17 +17,36 @@ import synod.server.process.Background;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.WriteLimit;
 
-/** Regular work of a server besides its clients: it watches the disks, tells the other servers about them, and takes backups. */
-final class Upkeep implements AutoCloseable {
+/** Regular work of a server besides its clients: it watches the disks, and tells the other servers about them and about backups. */
+public final class Upkeep implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("disk");
 
     /** A server has three snapshot files. */
     private static final int MAX_REPLACEMENTS = 3;
 
+    /** A schedule of backups that all servers share. The event loop calls it. */
+    public interface Schedule {
+        /**
+         * Begins a backup if it is time for one.
+         *
+         * @param knownMillis the time of the last backup that any server made
+         */
+        void tick(long wallMillis, long knownMillis);
+
+        /** Returns the time of the last backup that this server made, in milliseconds since 1970; 0 for none. */
+        long lastMillis();
+
+        /** Returns the number of failed backups since the start. Any thread may call it. */
+        long failures();
+
+        /** Ends the schedule, before the node stops. Not for the event loop. */
+        void close();
+    }
+
     private final NodeView node;
     private final Sockets sockets;
     private final DiskSpace disks;
-    private final @Nullable BackupSchedule backups;
+    private @Nullable Schedule backups;
     private volatile DiskState state = DiskState.OK;
     private volatile long lastBackupMillis;
     private boolean isRefusing;
@@ -39,8 +54,8 @@ final class Upkeep implements AutoCloseable {
     private int replacements;
     private @Nullable ScheduledFuture<?> task;
 
-    Upkeep(
-            @Nullable BackupSettings settings,
+    public Upkeep(
+            
             DataFolder folder,
             NodeView node,
             Sockets sockets,
@@ -48,13 +63,22 @@ final class Upkeep implements AutoCloseable {
         this.node = node;
         this.sockets = sockets;
         this.disks = new DiskSpace(folder, background);
-        this.backups = settings == null ? null : new BackupSchedule(settings, node, sockets, disks);
         node.journalGrowth().limitTo(disks.journal().intervalBytes());
         node.journalGrowth().reportTo(() -> sockets.loop().execute(this::onJournalGrown));
     }
 
+    /** Sets the schedule of backups. Call it before {@link #start}. */
+    public void follow(Schedule schedule) {
+        backups = schedule;
+    }
+
+    /** Returns the space of the disks. */
+    public DiskSpace disks() {
+        return disks;
+    }
+
     /** Starts the work. Not for the event loop. */
-    void start() {
+    public void start() {
         task = sockets.loop().scheduleAtFixedRate(this::tick, 0, 1, TimeUnit.SECONDS);
     }
 
@@ -140,35 +164,35 @@ final class Upkeep implements AutoCloseable {
         }
     }
 
-    DiskState diskState() {
+    public DiskState diskState() {
         return state;
     }
 
     /** Returns the time of the last scheduled backup of any server, in milliseconds since 1970; 0 for none. */
-    long lastBackupMillis() {
+    public long lastBackupMillis() {
         return lastBackupMillis;
     }
 
-    long backupFailures() {
+    public long backupFailures() {
         return backups == null ? 0 : backups.failures();
     }
 
     /** Returns the fields for {@code /api/v1/now}. */
-    JsonObject json() {
+    public JsonObject json() {
         JsonObject schedule = JsonObject.of("lastMillis", lastBackupMillis == 0 ? null : Long.valueOf(lastBackupMillis))
                 .with("failures", backupFailures());
         return disks.json().with("state", JsonObject.word(state)).with("backups", backups == null ? null : schedule);
     }
 
     /** Writes the metrics. Any thread may call it. */
-    void write(MetricsText text) {
+    public void write(MetricsText text) {
         disks.write(text);
         text.begin(MetricNames.of("synod_disk_state"));
         DiskState now = state;
         for (DiskState each : DiskState.values()) {
             text.sample("", each == now ? 1 : 0, "state", each.name().toLowerCase(java.util.Locale.ROOT));
         }
-        BackupSchedule schedule = backups;
+        Schedule schedule = backups;
         if (schedule != null) {
             text.begin(MetricNames.of("synod_backup_failures_total"));
             text.sample("", schedule.failures());
