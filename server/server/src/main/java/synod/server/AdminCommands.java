@@ -15,6 +15,7 @@ import synod.feature.backup.BackupCommands;
 import synod.feature.flow.FlowCommands;
 import synod.feature.members.MemberCommands;
 import synod.feature.members.UpgradeCommands;
+import synod.feature.migration.MigrationCommands;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;

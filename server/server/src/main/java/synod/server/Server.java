@@ -25,6 +25,7 @@ import synod.feature.locks.LockKeys;
 import synod.feature.locks.LockSettings;
 import synod.feature.members.DynamicConfigFiles;
 import synod.feature.members.MemberKeys;
+import synod.feature.migration.FirstImport;
 import synod.feature.mirror.MirrorHost;
 import synod.feature.mirror.MirrorKeys;
 import synod.kernel.Bytes;

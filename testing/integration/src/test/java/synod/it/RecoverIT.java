@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import synod.cli.backup.RecoverVerb;
 import synod.it.cluster.Clients;
-import synod.server.SeedCommand;
+import synod.feature.migration.SeedCommand;
 import synod.testkit.Cluster;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
-import synod.server.SeedCommand;
+import synod.feature.migration.SeedCommand;
 import synod.testkit.Cluster;
 import synod.testkit.JavaCommand;
 import synod.testkit.Ports;

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.feature.migration.SavedState;
 import synod.it.cluster.Clients;
 import synod.it.zab.TreeCopy;
-import synod.server.SeedCommand;
+import synod.feature.migration.SeedCommand;
 import synod.server.files.TransferException;
 import synod.testkit.Cluster;
 import synod.testkit.JavaCommand;

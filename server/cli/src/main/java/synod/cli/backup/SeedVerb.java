@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.replica.EnsembleSeed;
-import synod.server.SeedCommand;
+import synod.feature.migration.SeedCommand;
 import synod.server.files.FolderOwner;
 
 /** Implements {@code synod seed}, which writes a snapshot into the data folder of a new server. */

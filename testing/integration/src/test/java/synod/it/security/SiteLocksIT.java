@@ -34,7 +34,7 @@ import synod.it.Commands;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
 import synod.server.DetachCommand;
-import synod.server.SeedCommand;
+import synod.feature.migration.SeedCommand;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Ports;

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.migration;
 
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -25,7 +25,7 @@ import synod.server.loop.NodeView;
 import synod.service.zookeeper.session.Sessions;
 
 /** HTTP commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
-final class MigrationCommands {
+public final class MigrationCommands {
     private static final long MIB = 1 << 20;
 
     /** The size of a znode without its path and data, in memory or in a snapshot. */
@@ -34,12 +34,12 @@ final class MigrationCommands {
     private final ServerConfiguration configuration;
     private final NodeView node;
 
-    MigrationCommands(ServerConfiguration configuration, NodeView node) {
+    public MigrationCommands(ServerConfiguration configuration, NodeView node) {
         this.configuration = configuration;
         this.node = node;
     }
 
-    List<AdminCommand> all(AdminCallers callers) {
+    public List<AdminCommand> all(AdminCallers callers) {
         return List.of(
                 new AdminCommand(List.of("migration"), true, callers.reading(this::status)),
                 new AdminCommand(List.of("migration_switch"), true, callers.only(AdminRole.ADMIN, this::begin)),

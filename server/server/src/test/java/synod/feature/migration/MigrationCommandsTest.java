@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

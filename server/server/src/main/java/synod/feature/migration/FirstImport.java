@@ -1,12 +1,10 @@
-package synod.server;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.feature.migration.MigrationKeys;
-import synod.feature.migration.SavedState;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
@@ -16,7 +14,7 @@ import synod.server.files.TransferException;
  * Import of ZooKeeper's data at the first start of a server alone ({@code synod.import=auto}). The servers of an ensemble can
  * have different data, so they start with ZAB instead, or from one common backup.
  */
-final class FirstImport {
+public final class FirstImport {
     private static final Logger log = LoggerFactory.getLogger("synod");
 
     private FirstImport() {}
@@ -26,7 +24,7 @@ final class FirstImport {
      *
      * @throws DataFolderException if the data cannot be used; nothing was changed then
      */
-    static void run(ServerConfiguration configuration) {
+    public static void run(ServerConfiguration configuration) {
         Path data = configuration.dataDirectory();
         Path journal = configuration.journalDirectory();
         boolean isWanted = configuration.get(MigrationKeys.GROUP) && configuration.ensemble() == null;

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.feature.migration.SavedState;
 import synod.replica.transfer.ZooKeeperImport;
 import synod.server.files.TransferException;
 

@@ -1,9 +1,8 @@
-package synod.server;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import synod.feature.migration.SavedState;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
