@@ -28,6 +28,7 @@ import synod.feature.members.MemberKeys;
 import synod.feature.migration.FirstImport;
 import synod.feature.mirror.MirrorHost;
 import synod.feature.mirror.MirrorKeys;
+import synod.feature.zookeeper.ServerFourLetterData;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;

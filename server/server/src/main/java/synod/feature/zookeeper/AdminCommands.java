@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.zookeeper;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +38,7 @@ import synod.service.zookeeper.commands.DigestHistory;
 import synod.service.zookeeper.watch.Watches;
 
 /** Commands that operators can send over HTTP, with ZooKeeper's names and fields. */
-final class AdminCommands {
+public final class AdminCommands {
     // The heap of one row of a listing, besides its path.
     private static final int CONNECTION_BYTES = 900;
     private static final int BRIEF_CONNECTION_BYTES = 450;
@@ -67,7 +67,7 @@ final class AdminCommands {
         this.sockets = sockets;
     }
 
-    static List<AdminCommand> of(
+    public static List<AdminCommand> of(
             ServerConfiguration configuration,
             NodeView node,
             ServerFourLetterData data,

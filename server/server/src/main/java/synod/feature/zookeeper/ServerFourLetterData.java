@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.zookeeper;
 
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -39,7 +39,7 @@ import synod.service.zookeeper.tree.QuotaFigures;
 import synod.service.zookeeper.watch.Watches;
 
 /** Data of this server for the four-letter commands. */
-final class ServerFourLetterData implements FourLetterData {
+public final class ServerFourLetterData implements FourLetterData {
     private static final List<String> ENVIRONMENT = List.of(
             "java.version",
             "java.vendor",
@@ -71,7 +71,7 @@ final class ServerFourLetterData implements FourLetterData {
     private final Release release = Release.current();
     private final long startedNanos = System.nanoTime();
 
-    ServerFourLetterData(ServerConfiguration configuration, DataFolder folder, NodeView node, Background background) {
+    public ServerFourLetterData(ServerConfiguration configuration, DataFolder folder, NodeView node, Background background) {
         this.configuration = configuration;
         this.folder = folder;
         this.node = node;
@@ -385,7 +385,7 @@ final class ServerFourLetterData implements FourLetterData {
         return background;
     }
 
-    DataFolder folder() {
+    public DataFolder folder() {
         return folder;
     }
 }
