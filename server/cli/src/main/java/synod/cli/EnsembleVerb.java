@@ -29,7 +29,7 @@ import synod.cli.admin.LoginVerb;
 import synod.kernel.HostPort;
 import synod.server.files.DurableFile;
 import synod.server.http.AdminRole;
-import synod.server.http.LoginLinks;
+import synod.feature.console.LoginLinks;
 import synod.server.http.TokenFile;
 
 /** Implements {@code synod ensemble}, which runs several servers on this machine, each in its own process. */

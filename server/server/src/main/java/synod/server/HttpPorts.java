@@ -14,6 +14,7 @@ import synod.feature.backup.BackupSettings;
 import synod.feature.console.ApiRoutes;
 import synod.feature.console.ApiSources;
 import synod.feature.console.ConsoleKeys;
+import synod.feature.console.ServerPicture;
 import synod.feature.locks.LockKeys;
 import synod.feature.mirror.MirrorHost;
 import synod.feature.mirror.MirrorKeys;
@@ -37,7 +38,7 @@ import synod.server.http.AdminServer;
 import synod.server.http.AdminTls;
 import synod.server.http.HiddenPaths;
 import synod.server.http.TokenFile;
-import synod.server.http.WebConsole;
+import synod.feature.console.WebConsole;
 import synod.server.loop.NodeView;
 import synod.server.metrics.PauseMeter;
 import synod.server.net.ConnectionBudget;
@@ -144,7 +145,7 @@ final class HttpPorts implements AutoCloseable {
                         configuration.memory());
         if (admin != null && commands != null && configuration.get(ConsoleKeys.GROUP)) {
             WebConsole console = new WebConsole(tokens.path(), commands.root(), background);
-            admin.serve(console);
+            admin.filterWith(console::newHandler);
             http.loop().scheduleAtFixedRate(console::endExpiredLogins, 1, 1, TimeUnit.MINUTES);
         }
         MetricsSettings more = configuration.metrics();

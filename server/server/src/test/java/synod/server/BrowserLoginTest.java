@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
-import synod.server.http.LoginLinks;
+import synod.feature.console.LoginLinks;
 import synod.server.http.TokenFile;
 
 /** Tests of the login for browsers and of the files of the console, against a running server. */

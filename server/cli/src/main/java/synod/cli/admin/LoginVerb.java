@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.server.http.AdminRole;
-import synod.server.http.LoginLinks;
+import synod.feature.console.LoginLinks;
 
 /** Implements {@code synod login}, which prints a link to the web console. */
 @Command(

@@ -1,12 +1,14 @@
 package synod.server.http;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -48,7 +50,7 @@ public final class AdminServer implements AutoCloseable {
     private final Routes routes;
     private final @Nullable AdminTls tls;
     private @Nullable Channel listener;
-    private @Nullable WebConsole console;
+    private final List<Supplier<ChannelHandler>> filters = new ArrayList<>();
     private final HttpConnections connections;
 
     /**
@@ -104,9 +106,9 @@ public final class AdminServer implements AutoCloseable {
         this.connections = new HttpConnections(quota, false, memory, 0);
     }
 
-    /** Adds the web console. Call it before {@link #start}. */
-    public void serve(WebConsole added) {
-        console = added;
+    /** Adds a handler that sees the requests of each connection before the routes do. Call it before {@link #start}. */
+    public void filterWith(Supplier<ChannelHandler> filter) {
+        filters.add(filter);
     }
 
     /**
@@ -150,9 +152,7 @@ public final class AdminServer implements AutoCloseable {
         channel.pipeline()
                 .addLast(new IdleStateHandler(0, 0, idleMillis, TimeUnit.MILLISECONDS))
                 .addLast(new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES));
-        if (console != null) {
-            channel.pipeline().addLast(console.newHandler());
-        }
+        filters.forEach(filter -> channel.pipeline().addLast(filter.get()));
         channel.pipeline().addLast(new HttpRequestHandler(routes, MAX_BODY_BYTES, MAX_SECONDS, connections));
     }
 

@@ -140,7 +140,7 @@ public final class AdminTokens {
         return found;
     }
 
-    static String hash(String salt, String token) {
+    public static String hash(String salt, String token) {
         try {
             byte[] hash =
                     MessageDigest.getInstance("SHA-256").digest((salt + ' ' + token).getBytes(StandardCharsets.UTF_8));

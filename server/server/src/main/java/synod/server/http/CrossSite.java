@@ -5,10 +5,10 @@ import io.netty.handler.codec.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
 /** Detects requests that a page of another site makes with the browser of an operator. */
-final class CrossSite {
+public final class CrossSite {
     private CrossSite() {}
 
-    static boolean isForeign(HttpHeaders headers) {
+    public static boolean isForeign(HttpHeaders headers) {
         @Nullable String site = headers.get("Sec-Fetch-Site");
         if (site != null && !site.equals("same-origin") && !site.equals("none")) {
             return true;

@@ -15,7 +15,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
-import synod.server.http.LoginLinks;
+import synod.feature.console.LoginLinks;
 import synod.server.http.TokenFile;
 import synod.testkit.Cluster;
 import synod.testkit.Ports;

@@ -1,4 +1,4 @@
-package synod.server.http;
+package synod.feature.console;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

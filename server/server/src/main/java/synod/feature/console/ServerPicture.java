@@ -1,12 +1,10 @@
-package synod.server;
+package synod.feature.console;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.feature.console.EventFeed;
-import synod.feature.console.FigureSeries;
 import synod.feature.members.MemberCommands;
 import synod.feature.mirror.MirrorHost;
 import synod.kernel.NodeId;
@@ -27,7 +25,7 @@ import synod.server.state.Release;
 import synod.service.flow.AdmissionStats;
 
 /** Builds the answer of {@code /api/v1/now} once a second, for all pages together. For the event loop only. */
-final class ServerPicture {
+public final class ServerPicture {
     private static final long BEHIND_SECONDS = 30;
 
     private final NodeView node;
@@ -45,7 +43,7 @@ final class ServerPicture {
     private final ServerEvents events;
 
     /** @param http runs a task on the thread of the HTTP server */
-    ServerPicture(
+    public ServerPicture(
             NodeView node,
             RequestTimes requests,
             Upkeep upkeep,
@@ -66,16 +64,16 @@ final class ServerPicture {
         this.events = new ServerEvents(feed, upkeep);
     }
 
-    EventFeed feed() {
+    public EventFeed feed() {
         return feed;
     }
 
-    FigureSeries series() {
+    public FigureSeries series() {
         return series;
     }
 
     /** Returns the answer of {@code /api/v1/settings}. The configuration has already hidden its secrets. */
-    static JsonObject settings(ServerConfiguration configuration) {
+    public static JsonObject settings(ServerConfiguration configuration) {
         List<JsonObject> settings = new ArrayList<>();
         for (String line : configuration.effective()) {
             String[] parts = line.split("=", 2);
@@ -86,7 +84,7 @@ final class ServerPicture {
         return JsonObject.of("settings", settings).with("warnings", configuration.warnings());
     }
 
-    void onState(PublishedState state) {
+    public void onState(PublishedState state) {
         events.onState(state);
         long wallMillis = System.currentTimeMillis();
         long heapBytes =

@@ -1,4 +1,4 @@
-package synod.server.http;
+package synod.feature.console;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import synod.server.http.AdminTokens;
 
 /**
  * The files of the console and of the pages below {@code /learn/}, from the class path. The first request reads and compresses

@@ -1,4 +1,4 @@
-package synod.server.http;
+package synod.feature.console;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +11,9 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import synod.server.files.DurableFile;
+import synod.server.http.AdminRole;
+import synod.server.http.AdminTokens;
+import synod.server.http.TokenFile;
 
 /**
  * Links that log a browser in once. A link contains one half of a new token. The other half is in a file next to the token

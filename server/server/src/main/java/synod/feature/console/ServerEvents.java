@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.console;
 
 import java.time.Instant;
 import java.util.HashMap;
@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.feature.console.EventFeed;
 import synod.kernel.NodeId;
 import synod.replica.Status;
 import synod.replica.wire.quorum.ServerProtocol;

@@ -1,4 +1,4 @@
-package synod.server.http;
+package synod.feature.console;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -32,11 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.kernel.Json;
-import synod.server.http.BrowserLogins.Credentials;
+import synod.feature.console.BrowserLogins.Credentials;
+import synod.server.http.CrossSite;
 
 /**
  * Handler for the parts of a connection that concern browsers. It sends the files of the console, begins and ends logins, and
- * turns the cookie of a login into the header {@code Authorization}. All other work is left to {@link HttpRequestHandler}, so a
+ * turns the cookie of a login into the header {@code Authorization}. All other work is left to {@link synod.server.http.HttpRequestHandler}, so a
  * browser passes the same checks as any other caller.
  */
 // Ignore these futures: a failed write also closes the connection.

@@ -1,4 +1,4 @@
-package synod.server.http;
+package synod.feature.console;
 
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;

@@ -1,4 +1,4 @@
-package synod.server.http;
+package synod.feature.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

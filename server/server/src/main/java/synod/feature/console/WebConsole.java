@@ -1,4 +1,4 @@
-package synod.server.http;
+package synod.feature.console;
 
 import io.netty.channel.ChannelHandler;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public final class WebConsole {
     }
 
     /** Returns the handler for a new connection. */
-    ChannelHandler newHandler() {
+    public ChannelHandler newHandler() {
         return new BrowserHandler(files, readingPaths, logins, links, background);
     }
 }
