@@ -15,6 +15,7 @@ import synod.feature.console.ApiRoutes;
 import synod.feature.console.ApiSources;
 import synod.feature.console.ConsoleKeys;
 import synod.feature.console.ServerPicture;
+import synod.feature.doctor.DoctorRoute;
 import synod.feature.locks.LockKeys;
 import synod.feature.mirror.MirrorHost;
 import synod.feature.mirror.MirrorKeys;

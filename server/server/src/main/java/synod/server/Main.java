@@ -5,7 +5,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +18,7 @@ import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
+import synod.server.config.ZooConfig;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.net.Sockets;
@@ -35,12 +35,6 @@ import synod.server.state.Release;
  * with an {@link ExitCode}.
  */
 public final class Main {
-    /** The configuration of a server without arguments. */
-    static final String ALONE = """
-            tickTime=2000
-            dataDir=synod-data
-            clientPort=2181
-            """;
 
     private static final int SERVING_POLL_MILLIS = 20;
     private static final int MEMBERS_POLL_MILLIS = 100;
@@ -134,9 +128,9 @@ public final class Main {
     }
 
     private static ServerConfiguration read(List<String> arguments) {
-        SortedMap<String, String> properties = systemProperties();
+        SortedMap<String, String> properties = ZooConfig.systemProperties();
         if (arguments.isEmpty()) {
-            return Features.parser().parse(ALONE, "built-in configuration", properties, DataFolder::readMyId);
+            return Features.parser().parse(ZooConfig.ALONE, "built-in configuration", properties, DataFolder::readMyId);
         }
         if (arguments.size() > 1) {
             return Features.parser().positional(arguments, properties);
@@ -152,16 +146,6 @@ public final class Main {
         }
     }
 
-    static SortedMap<String, String> systemProperties() {
-        SortedMap<String, String> properties = new TreeMap<>();
-        for (String name : System.getProperties().stringPropertyNames()) {
-            String value = System.getProperty(name);
-            if (value != null) {
-                properties.put(name, value);
-            }
-        }
-        return properties;
-    }
 
     private static void logStart(Logger log, ServerConfiguration configuration) {
         Release release = Release.current();

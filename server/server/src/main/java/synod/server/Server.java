@@ -254,7 +254,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** Returns the port for clients without TLS, or the port with TLS if there is no other. */
-    int clientPort() {
+    public int clientPort() {
         return ports.plain() == OpenPorts.NONE ? ports.secure() : ports.plain();
     }
 

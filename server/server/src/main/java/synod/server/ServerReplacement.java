@@ -27,6 +27,7 @@ import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
+import synod.server.config.ZooConfig;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.disk.FileDisk;
@@ -59,7 +60,7 @@ public final class ServerReplacement {
         try {
             String text = PropertiesText.read(file);
             // The other properties belong to this command, and a server would refuse them.
-            SortedMap<String, String> properties = Main.systemProperties();
+            SortedMap<String, String> properties = ZooConfig.systemProperties();
             properties.keySet().removeIf(name -> name.startsWith("synod."));
             boolean hasProtocol = text.lines().anyMatch(line -> line.strip().matches("synod\\.protocol\\s*=\\s*zab"));
             return Features.parser()

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import synod.feature.doctor.Doctor;
+import synod.feature.doctor.DoctorCommand;
 import synod.feature.doctor.DoctorFinding;
 import synod.feature.doctor.DoctorReport;
 import synod.feature.doctor.EnsembleChecks;
@@ -79,7 +80,7 @@ final class DoctorSite {
 
     /** Runs {@code doctor zoo.cfg} on the first machine. */
     DoctorReport local() {
-        return DoctorCommand.check(first.text(), first.javaOptions, first.machine);
+        return DoctorCommand.check(Features.parser(), first.text(), first.javaOptions, first.machine);
     }
 
     /** Runs {@code doctor --ensemble}. */

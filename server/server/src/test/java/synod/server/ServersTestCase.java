@@ -24,7 +24,7 @@ import synod.testkit.Ports;
 /** Base of tests with servers in this process. */
 @Timeout(300)
 public abstract class ServersTestCase {
-    static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
+    public static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
 
     @TempDir
     public Path folder;
@@ -60,7 +60,7 @@ public abstract class ServersTestCase {
         return server;
     }
 
-    Server alone(String more) throws IOException {
+    public Server alone(String more) throws IOException {
         Server server = start("dataDir=" + folder + "\n" + more);
         await(server::isServing);
         return server;
@@ -162,12 +162,12 @@ public abstract class ServersTestCase {
         return leaders.get(0);
     }
 
-    static String get(Server server, String path) {
+    public static String get(Server server, String path) {
         return get(ports(server).adminPort(), path, "*/*");
     }
 
     /** Sends a request as the super user of {@link #SUPER}. */
-    static String getAsSuper(Server server, String path) {
+    public static String getAsSuper(Server server, String path) {
         return get(ports(server).adminPort(), path, "*/*\r\nAuthorization: digest super:test");
     }
 

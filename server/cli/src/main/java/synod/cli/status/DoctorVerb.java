@@ -30,7 +30,8 @@ import synod.feature.doctor.FindingKind;
 import synod.feature.doctor.KubernetesChecks;
 import synod.feature.doctor.LocalMachine;
 import synod.kernel.Json;
-import synod.server.DoctorCommand;
+import synod.feature.doctor.DoctorCommand;
+import synod.server.Features;
 import synod.server.config.AdminSettings;
 
 /** Implements {@code synod doctor}, which finds mistakes in the set-up of servers. */
@@ -94,7 +95,7 @@ public final class DoctorVerb implements Callable<Integer> {
                 Path found = file == null ? usualFile() : file;
                 subjects.add(found == null ? "the built-in configuration (no zoo.cfg found)" : found.toString());
                 String options = System.getenv().getOrDefault("SYNOD_OPTS", "");
-                report = DoctorCommand.check(found, List.of(options.split("\\s+", -1)), new LocalMachine());
+                report = DoctorCommand.check(Features.parser(), found, List.of(options.split("\\s+", -1)), new LocalMachine());
             }
             if (!servers.isEmpty()) {
                 subjects.add(String.join(", ", servers));

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.MemoryBudget;
@@ -20,6 +21,13 @@ import synod.service.zookeeper.ReconfigRules;
 
 /** Reader for {@code zoo.cfg} and for the positional arguments. The result is a {@link ServerConfiguration}. */
 public final class ZooConfig {
+    /** The configuration of a server without arguments. */
+    public static final String ALONE = """
+            tickTime=2000
+            dataDir=synod-data
+            clientPort=2181
+            """;
+
     /** Reads the file {@code myid}. */
     public interface MyIdFile {
         /** Returns the text of {@code folder/myid}, or null if the file does not exist. */
@@ -170,5 +178,17 @@ public final class ZooConfig {
         new MissingProtections(values).check();
         values.refuseProblems();
         return values.result(settings);
+    }
+
+    /** Returns the system properties of this process. */
+    public static SortedMap<String, String> systemProperties() {
+        SortedMap<String, String> properties = new TreeMap<>();
+        for (String name : System.getProperties().stringPropertyNames()) {
+            String value = System.getProperty(name);
+            if (value != null) {
+                properties.put(name, value);
+            }
+        }
+        return properties;
     }
 }

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.doctor;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -13,14 +13,6 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import synod.feature.doctor.CheckArea;
-import synod.feature.doctor.CheckedMachine;
-import synod.feature.doctor.ConfigurationChecks;
-import synod.feature.doctor.Doctor;
-import synod.feature.doctor.DoctorReport;
-import synod.feature.doctor.FindingKind;
-import synod.feature.doctor.ProcessState;
-import synod.feature.doctor.ServerSetup;
 import synod.feature.doctor.ServerSetup.OwnPort;
 import synod.feature.migration.MigrationKeys;
 import synod.kernel.HostPort;
@@ -32,6 +24,7 @@ import synod.server.config.KnownKeys;
 import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
 import synod.server.config.Timing;
+import synod.server.config.ZooConfig;
 import synod.server.data.ApacheBlock;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
@@ -52,17 +45,18 @@ public final class DoctorCommand {
     /**
      * Checks a server, which may be running.
      *
+     * @param parser knows the keys of all features
      * @param file its configuration; null for the built-in one
      * @param javaOptions the options with which the server would start
      */
-    public static DoctorReport check(@Nullable Path file, List<String> javaOptions, CheckedMachine machine) {
+    public static DoctorReport check(ZooConfig parser, @Nullable Path file, List<String> javaOptions, CheckedMachine machine) {
         String text;
         try {
-            text = file == null ? Main.ALONE : PropertiesText.read(file);
+            text = file == null ? ZooConfig.ALONE : PropertiesText.read(file);
         } catch (IOException e) {
             return unreadable(file, e);
         }
-        return check(text, javaOptions, machine);
+        return check(parser, text, javaOptions, machine);
     }
 
     private static DoctorReport unreadable(@Nullable Path file, IOException e) {
@@ -76,17 +70,17 @@ public final class DoctorCommand {
                         problem, "Name the zoo.cfg of the server. conf/zoo_sample.cfg is an example.")));
     }
 
-    static DoctorReport check(String text, List<String> javaOptions, CheckedMachine machine) {
+    public static DoctorReport check(ZooConfig parser, String text, List<String> javaOptions, CheckedMachine machine) {
         SortedMap<String, String> lines = new TreeMap<>();
         ServerConfiguration configuration;
         try {
             // A misspelled key of a secret is no longer recognised as one.
-            KnownKeys known = Features.parser().knownKeys();
+            KnownKeys known = parser.knownKeys();
             PropertiesText.parse(text).forEach(entry -> {
                 boolean isSecret = KnownKeys.isSecret(entry.key() + " " + known.nearest(entry.key()));
                 lines.put(entry.key(), isSecret ? "SECRET" : entry.value());
             });
-            configuration = Features.parser().parse(text, "", properties(javaOptions), DataFolder::readMyId);
+            configuration = parser.parse(text, "", properties(javaOptions), DataFolder::readMyId);
         } catch (ConfigurationException e) {
             String message = String.valueOf(e.getMessage()).replaceFirst("^:\\s+", "");
             return ConfigurationChecks.ofRefused(List.of(message.split("\n {2}", -1)), lines, machine);
@@ -155,7 +149,7 @@ public final class DoctorCommand {
      *
      * @param members the members of the running ensemble, which can be newer than the file; empty if they are unknown
      */
-    static ServerSetup setup(ServerConfiguration configuration, ServerList members) {
+    public static ServerSetup setup(ServerConfiguration configuration, ServerList members) {
         SortedMap<String, String> settings = new TreeMap<>();
         for (String line : configuration.effective()) {
             settings.put(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));

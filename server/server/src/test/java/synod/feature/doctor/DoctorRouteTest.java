@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +7,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
-import synod.feature.doctor.CheckedMachine;
-import synod.feature.doctor.LocalMachine;
+import synod.server.Server;
+import synod.server.ServersTestCase;
 import synod.testkit.FourLetters;
 import synod.testkit.Ports;
 

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.doctor;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,12 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import synod.feature.doctor.AccessChecks;
-import synod.feature.doctor.CheckedMachine;
-import synod.feature.doctor.Doctor;
-import synod.feature.doctor.DoctorReport;
-import synod.feature.doctor.LocalMachine;
-import synod.feature.doctor.ProcessState;
 import synod.members.ServerList;
 import synod.replica.Node;
 import synod.server.config.AdminSettings;
@@ -33,7 +27,7 @@ import synod.server.state.NearLimit;
  * Answers {@code GET /doctor} with the findings of this server. Callers share one run of the checks, so that they cannot
  * keep the server busy. For the event loop only.
  */
-final class DoctorRoute implements AutoCloseable {
+public final class DoctorRoute implements AutoCloseable {
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_WAITING = 64;
     private static final int UNAVAILABLE = 503;
@@ -52,7 +46,7 @@ final class DoctorRoute implements AutoCloseable {
     private Doctor.@Nullable Examination latest;
     private long latestNanos;
 
-    DoctorRoute(
+    public DoctorRoute(
             ServerConfiguration configuration,
             GatewayReport gateway,
             ConnectionBudget connections,
@@ -65,7 +59,7 @@ final class DoctorRoute implements AutoCloseable {
         this.loop = loop;
     }
 
-    AdminCommand command(AdminCallers callers) {
+    public AdminCommand command(AdminCallers callers) {
         return new AdminCommand(List.of("/doctor"), true, callers.reading(this::handle));
     }
 
