@@ -26,10 +26,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.cli.admin.LoginVerb;
+import synod.feature.console.LoginLinks;
 import synod.kernel.HostPort;
 import synod.server.files.DurableFile;
 import synod.server.http.AdminRole;
-import synod.feature.console.LoginLinks;
 import synod.server.http.TokenFile;
 
 /** Implements {@code synod ensemble}, which runs several servers on this machine, each in its own process. */

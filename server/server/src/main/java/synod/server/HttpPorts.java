@@ -15,6 +15,7 @@ import synod.feature.console.ApiRoutes;
 import synod.feature.console.ApiSources;
 import synod.feature.console.ConsoleKeys;
 import synod.feature.console.ServerPicture;
+import synod.feature.console.WebConsole;
 import synod.feature.doctor.DoctorRoute;
 import synod.feature.locks.LockKeys;
 import synod.feature.mirror.MirrorHost;
@@ -39,7 +40,6 @@ import synod.server.http.AdminServer;
 import synod.server.http.AdminTls;
 import synod.server.http.HiddenPaths;
 import synod.server.http.TokenFile;
-import synod.feature.console.WebConsole;
 import synod.server.loop.NodeView;
 import synod.server.metrics.PauseMeter;
 import synod.server.net.ConnectionBudget;
@@ -113,7 +113,14 @@ final class HttpPorts implements AutoCloseable {
         this.api = api(configuration, node, gateway, data, sockets);
         Map<String, AdminPage> pages = new HashMap<>(health.all());
         pages.put(METRICS, metrics(node, gateway, upkeep, audit, true));
-        AdminCallers callers = new AdminCallers(configuration.rules(), configuration.access(), node, sockets, tokens, background, audit == null ? (user, address, command, isAllowed) -> {} : audit::onCommand);
+        AdminCallers callers = new AdminCallers(
+                configuration.rules(),
+                configuration.access(),
+                node,
+                sockets,
+                tokens,
+                background,
+                audit == null ? (user, address, command, isAllowed) -> {} : audit::onCommand);
         AdminSettings commands = configuration.admin();
         if (commands != null) {
             AdminPage routes = (accept, authorization) -> RouteDescriptions.page(commands.root(), isOpen);

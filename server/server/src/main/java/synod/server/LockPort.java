@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import synod.feature.locks.CellView;
 import synod.feature.locks.DnsResponder;
 import synod.feature.locks.LockKeys;
 import synod.feature.locks.LockSettings;

@@ -146,7 +146,6 @@ public final class Main {
         }
     }
 
-
     private static void logStart(Logger log, ServerConfiguration configuration) {
         Release release = Release.current();
         log.info(

@@ -11,9 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import synod.feature.console.LoginLinks;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
-import synod.feature.console.LoginLinks;
 import synod.server.http.TokenFile;
 
 /** Tests of the login for browsers and of the files of the console, against a running server. */

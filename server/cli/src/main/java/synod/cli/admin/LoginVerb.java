@@ -12,8 +12,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.server.http.AdminRole;
 import synod.feature.console.LoginLinks;
+import synod.server.http.AdminRole;
 
 /** Implements {@code synod login}, which prints a link to the web console. */
 @Command(

@@ -10,8 +10,8 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.replica.EnsembleSeed;
 import synod.feature.migration.SeedCommand;
+import synod.replica.EnsembleSeed;
 import synod.server.files.FolderOwner;
 
 /** Implements {@code synod seed}, which writes a snapshot into the data folder of a new server. */

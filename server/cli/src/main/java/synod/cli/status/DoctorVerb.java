@@ -22,6 +22,7 @@ import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
 import synod.cli.output.JsonText;
 import synod.client.text.TypedText;
+import synod.feature.doctor.DoctorCommand;
 import synod.feature.doctor.DoctorFinding;
 import synod.feature.doctor.DoctorReport;
 import synod.feature.doctor.EnsembleChecks;
@@ -30,7 +31,6 @@ import synod.feature.doctor.FindingKind;
 import synod.feature.doctor.KubernetesChecks;
 import synod.feature.doctor.LocalMachine;
 import synod.kernel.Json;
-import synod.feature.doctor.DoctorCommand;
 import synod.server.Features;
 import synod.server.config.AdminSettings;
 
@@ -95,7 +95,8 @@ public final class DoctorVerb implements Callable<Integer> {
                 Path found = file == null ? usualFile() : file;
                 subjects.add(found == null ? "the built-in configuration (no zoo.cfg found)" : found.toString());
                 String options = System.getenv().getOrDefault("SYNOD_OPTS", "");
-                report = DoctorCommand.check(Features.parser(), found, List.of(options.split("\\s+", -1)), new LocalMachine());
+                report = DoctorCommand.check(
+                        Features.parser(), found, List.of(options.split("\\s+", -1)), new LocalMachine());
             }
             if (!servers.isEmpty()) {
                 subjects.add(String.join(", ", servers));

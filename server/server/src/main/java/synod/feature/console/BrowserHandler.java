@@ -30,9 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.feature.console.BrowserLogins.Credentials;
 import synod.kernel.Bytes;
 import synod.kernel.Json;
-import synod.feature.console.BrowserLogins.Credentials;
 import synod.server.http.CrossSite;
 
 /**

@@ -49,7 +49,8 @@ public final class DoctorCommand {
      * @param file its configuration; null for the built-in one
      * @param javaOptions the options with which the server would start
      */
-    public static DoctorReport check(ZooConfig parser, @Nullable Path file, List<String> javaOptions, CheckedMachine machine) {
+    public static DoctorReport check(
+            ZooConfig parser, @Nullable Path file, List<String> javaOptions, CheckedMachine machine) {
         String text;
         try {
             text = file == null ? ZooConfig.ALONE : PropertiesText.read(file);

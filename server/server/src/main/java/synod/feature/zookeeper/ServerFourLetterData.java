@@ -71,7 +71,8 @@ public final class ServerFourLetterData implements FourLetterData {
     private final Release release = Release.current();
     private final long startedNanos = System.nanoTime();
 
-    public ServerFourLetterData(ServerConfiguration configuration, DataFolder folder, NodeView node, Background background) {
+    public ServerFourLetterData(
+            ServerConfiguration configuration, DataFolder folder, NodeView node, Background background) {
         this.configuration = configuration;
         this.folder = folder;
         this.node = node;

@@ -54,12 +54,7 @@ public final class Upkeep implements AutoCloseable {
     private int replacements;
     private @Nullable ScheduledFuture<?> task;
 
-    public Upkeep(
-            
-            DataFolder folder,
-            NodeView node,
-            Sockets sockets,
-            Background background) {
+    public Upkeep(DataFolder folder, NodeView node, Sockets sockets, Background background) {
         this.node = node;
         this.sockets = sockets;
         this.disks = new DiskSpace(folder, background);

@@ -64,7 +64,9 @@ public final class AdminCallers {
     private int delayed;
 
     /** Creates the checks. */
-    public AdminCallers(ClientRules rules, AdminAccess access,
+    public AdminCallers(
+            ClientRules rules,
+            AdminAccess access,
             NodeView node,
             Sockets sockets,
             TokenFile tokens,

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.locks;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,8 +12,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.feature.locks.CellServer;
-import synod.feature.locks.LockSettings;
 import synod.kernel.HostPort;
 import synod.kernel.Member;
 import synod.kernel.NodeId;
@@ -22,7 +20,7 @@ import synod.replica.Status;
 import synod.server.loop.NodeView;
 
 /** The servers of the lock service and its master, for threads other than the event loop. */
-final class CellView {
+public final class CellView {
     private static final Logger log = LoggerFactory.getLogger("synod.dns");
     private static final long LOOKUP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -34,20 +32,20 @@ final class CellView {
     private volatile List<CellServer> servers = List.of();
     private long lookupAt = System.nanoTime();
 
-    CellView(LockSettings settings, NodeView node, Executor background) {
+    public CellView(LockSettings settings, NodeView node, Executor background) {
         this.settings = settings;
         this.node = node;
         this.background = background;
     }
 
     /** Returns the voters. Only they can be the master. */
-    List<CellServer> servers() {
+    public List<CellServer> servers() {
         return servers;
     }
 
     /** Returns the lock port of the master; null if this server does not know it. */
     @Nullable
-    HostPort master() {
+    public HostPort master() {
         return servers.stream()
                 .filter(CellServer::isMaster)
                 .map(CellServer::locks)
@@ -56,7 +54,7 @@ final class CellView {
     }
 
     /** Copies the members and the leader. For the event loop only. */
-    void refresh(int ownPort) {
+    public void refresh(int ownPort) {
         Status status = node.status();
         List<CellServer> next = new ArrayList<>();
         for (Member voter : node.membership().voters()) {
