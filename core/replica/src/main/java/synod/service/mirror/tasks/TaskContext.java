@@ -1,8 +1,6 @@
 package synod.service.mirror.tasks;
 
 import java.util.ArrayDeque;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -54,12 +52,10 @@ final class TaskContext {
     long due = Long.MAX_VALUE;
 
     private final CommandLog commands;
-    private final CommandLog reads;
+    private final TaskBarriers barriers;
     private final Consumer<Note> notes;
     private final ArrayDeque<Consumer<@Nullable String>> submitted = new ArrayDeque<>();
-    private final TreeMap<Long, Runnable> barriers = new TreeMap<>();
     private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
-    private long lastBarrier;
     private long coin;
 
     TaskContext(
@@ -78,7 +74,7 @@ final class TaskContext {
         this.port = port;
         this.settings = port.settings();
         this.commands = logs.apply(Service.ZOOKEEPER);
-        this.reads = logs.apply(MirrorTasks.ID);
+        this.barriers = new TaskBarriers(logs.apply(MirrorTasks.ID));
         this.notes = notes;
         this.now = start.now();
         this.wallMillis = start.wallMillis();
@@ -130,12 +126,11 @@ final class TaskContext {
 
     /** Runs an action when this server has applied everything that was chosen before now. */
     void whenCurrent(Runnable action) {
-        barriers.put(++lastBarrier, action);
-        reads.awaitRead(lastBarrier);
+        barriers.await(action);
     }
 
     void onReadable(long waiter) {
-        later(Objects.requireNonNull(barriers.remove(waiter)));
+        later(barriers.take(waiter));
     }
 
     <T> void onDisk(MirrorPort.Folder folder, Function<Disk, T> work, Consumer<T> then) {

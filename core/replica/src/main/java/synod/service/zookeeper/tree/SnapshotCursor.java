@@ -56,6 +56,25 @@ public final class SnapshotCursor {
     /** A slice ends at this length, so that large znodes neither fill the memory nor block the caller. */
     private static final int SLICE_BYTES = 1 << 20;
 
+    /** A table on the way from the root to the position, with the next place in it. */
+    private static final class Level {
+        Directory directory;
+
+        /** The digest of the path of the directory. */
+        long path;
+
+        int page;
+        int next;
+
+        /** The entry that was visited last on this level. */
+        Object visited;
+
+        Level(Directory directory) {
+            this.directory = directory;
+            this.visited = directory;
+        }
+    }
+
     private final Tree tree;
     private final long zxid;
     private final SnapshotOutput out = new SnapshotOutput();
@@ -70,14 +89,9 @@ public final class SnapshotCursor {
     private byte[][] names = new byte[FIRST_DEPTH][];
     private int[] hashes = new int[FIRST_DEPTH];
 
-    // The stack of tables, with the next place in each. Valid within one slice.
+    // The stack of tables. Valid within one slice.
     private int level = -1;
-    private Directory[] directories = new Directory[FIRST_DEPTH];
-    private int[] pages = new int[FIRST_DEPTH];
-    private int[] next = new int[FIRST_DEPTH];
-    private long[] paths = new long[FIRST_DEPTH];
-    private Object[] visited = new Object[FIRST_DEPTH];
-
+    private Level[] levels = new Level[FIRST_DEPTH];
     private final Directory.Spot spot = new Directory.Spot();
     private long znodes;
     private long content;
@@ -210,9 +224,9 @@ public final class SnapshotCursor {
         push(tree.root, ContentDigest.root());
         for (int i = 0; i < depth; i++) {
             byte[] name = names[i];
-            boolean isThere = directories[i].find(hashes[i], name, 0, name.length, spot);
-            pages[i] = spot.pageIndex;
-            next[i] = isThere ? spot.index + 1 : spot.index;
+            boolean isThere = levels[i].directory.find(hashes[i], name, 0, name.length, spot);
+            levels[i].page = spot.pageIndex;
+            levels[i].next = isThere ? spot.index + 1 : spot.index;
             Directory below = isThere ? imageDirectory(spot.entry()) : null;
             boolean isLast = i == depth - 1;
             if (below == null) {
@@ -220,9 +234,9 @@ public final class SnapshotCursor {
                 isBelowDone = true;
                 depth = i + 1;
             } else {
-                visited[i] = below;
+                levels[i].visited = below;
                 if (!isLast || !isBelowDone) {
-                    push(below, ContentDigest.child(paths[i], name, 0, name.length));
+                    push(below, ContentDigest.child(levels[i].path, name, 0, name.length));
                 }
             }
         }
@@ -235,26 +249,27 @@ public final class SnapshotCursor {
 
     /** Moves one step. Returns true if it visited a znode. */
     private boolean step() {
-        Directory directory = directories[level];
-        if (pages[level] == directory.pageCount()) {
+        Level top = levels[level];
+        Directory directory = top.directory;
+        if (top.page == directory.pageCount()) {
             level--;
             depth = level + 1;
             isBelowDone = true;
             return false;
         }
-        Page page = directory.page(pages[level]);
-        if (next[level] == page.used) {
-            pages[level]++;
-            next[level] = 0;
+        Page page = directory.page(top.page);
+        if (top.next == page.used) {
+            top.page++;
+            top.next = 0;
             return false;
         }
-        Object entry = page.entries[next[level]++];
+        Object entry = page.entries[top.next++];
         visit(entry, Page.record(entry));
         return true;
     }
 
     private void visit(Object entry, byte[] record) {
-        visited[level] = entry;
+        levels[level].visited = entry;
         // Names are copied at the end of the slice. Until then, the entries contain them.
         names[level] = NOT_COPIED;
         depth = level + 1;
@@ -263,8 +278,8 @@ public final class SnapshotCursor {
             isBelowDone = true;
             return;
         }
-        long path =
-                ContentDigest.child(paths[level], record, ZnodeRecord.nameAt(record), ZnodeRecord.nameLength(record));
+        long path = ContentDigest.child(
+                levels[level].path, record, ZnodeRecord.nameAt(record), ZnodeRecord.nameLength(record));
         if (isUntouched(record) && (uncounted.isEmpty() || !uncounted.contains(pathOfVisited()))) {
             write(depth, path, record);
         } else if (entry instanceof Directory) {
@@ -281,26 +296,25 @@ public final class SnapshotCursor {
 
     private void push(Directory directory, long path) {
         level++;
-        if (level == directories.length) {
+        if (level == levels.length) {
             int capacity = 2 * level;
-            directories = Arrays.copyOf(directories, capacity);
-            pages = Arrays.copyOf(pages, capacity);
-            next = Arrays.copyOf(next, capacity);
-            paths = Arrays.copyOf(paths, capacity);
-            visited = Arrays.copyOf(visited, capacity);
+            levels = Arrays.copyOf(levels, capacity);
             names = Arrays.copyOf(names, capacity);
             hashes = Arrays.copyOf(hashes, capacity);
         }
-        directories[level] = directory;
-        pages[level] = 0;
-        next[level] = 0;
-        paths[level] = path;
+        if (levels[level] == null) {
+            levels[level] = new Level(directory);
+        }
+        levels[level].directory = directory;
+        levels[level].page = 0;
+        levels[level].next = 0;
+        levels[level].path = path;
     }
 
     private void rememberPlace() {
         for (int i = 0; i < depth; i++) {
             if (names[i] == NOT_COPIED) {
-                byte[] record = Page.record(visited[i]);
+                byte[] record = Page.record(levels[i].visited);
                 int at = ZnodeRecord.nameAt(record);
                 names[i] = Arrays.copyOfRange(record, at, at + ZnodeRecord.nameLength(record));
                 hashes[i] = Paths.hash(names[i], 0, names[i].length);
@@ -312,12 +326,12 @@ public final class SnapshotCursor {
     private Bytes pathOfVisited() {
         int size = 0;
         for (int i = 0; i < depth; i++) {
-            size += 1 + ZnodeRecord.nameLength(Page.record(visited[i]));
+            size += 1 + ZnodeRecord.nameLength(Page.record(levels[i].visited));
         }
         byte[] path = new byte[size];
         int at = 0;
         for (int i = 0; i < depth; i++) {
-            byte[] record = Page.record(visited[i]);
+            byte[] record = Page.record(levels[i].visited);
             path[at++] = '/';
             System.arraycopy(record, ZnodeRecord.nameAt(record), path, at, ZnodeRecord.nameLength(record));
             at += ZnodeRecord.nameLength(record);
