@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Turn;
+import synod.kernel.WriteMode;
 import synod.service.locks.state.LockHold.Mode;
 import synod.tree.Paths;
 
 /** Tests of the end and the new beginning of a cell. */
 final class LockHandoverTest {
     private static final long LEAP = 1L << 48;
+
+    private record At(long slot, long timeMillis, long leadership, int featureLevel) implements Turn {}
 
     private final LockCell cell = new LockCell();
     private final LockHandover handover = cell.table.handover();
@@ -29,6 +34,26 @@ final class LockHandoverTest {
         assertThat(cell.node(node).lock()).isEqualTo(new NodeLock(1, List.of(), List.of()));
         assertThat(cell.table.sessionBytes()).isZero();
         assertThat(handover.delay().millis()).isEqualTo(2 * LockSession.DEFAULT_LEASE_MILLIS + 1_000);
+    }
+
+    @Test
+    void aPauseKeepsTheHoldersAndOnlyFreezingEndsThem() {
+        long holder = cell.open();
+        long node = cell.create(holder, "/lock", "");
+        cell.acquire(holder, node, Mode.EXCLUSIVE);
+
+        cell.table.onWriteMode(new At(1, 0, 1, FeatureLevel.SECOND), WriteMode.PAUSED);
+        assertThat(cell.acquire(cell.open(), node, Mode.EXCLUSIVE)).isEqualTo(LockStatus.READ_ONLY);
+        cell.table.restoreWriteMode(WriteMode.FROZEN);
+        assertThat(handover.isReplaced()).isTrue();
+        cell.table.onWriteMode(new At(2, 0, 1, FeatureLevel.FIRST), WriteMode.FROZEN);
+        assertThat(cell.node(node).lock().isHeld())
+                .as("neither a start nor level 1 ends a hold")
+                .isTrue();
+
+        cell.table.onWriteMode(new At(3, 0, 1, FeatureLevel.SECOND), WriteMode.FROZEN);
+        assertThat(cell.node(node).lock().isIdle()).isTrue();
+        assertThat(cell.table.sessions()).isEmpty();
     }
 
     @Test

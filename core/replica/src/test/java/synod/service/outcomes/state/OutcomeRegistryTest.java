@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.DataRoom;
 import synod.kernel.MalformedBytesException;
@@ -228,6 +229,33 @@ final class OutcomeRegistryTest {
         SectionLoader<OutcomeRegistry> cut = new OutcomeRegistry(RegistryLimits.USUAL, sessions::contains).loader();
         cut.accept(blocks.get(0));
         assertThatThrownBy(cut::finish).isInstanceOf(MalformedBytesException.class);
+    }
+
+    @Test
+    void eachKindOfCommandKeepsItsCodeAndItsFields() throws MalformedBytesException {
+        EpochId epoch = new EpochId(1, 2);
+        GlobalId id = new GlobalId(epoch, 3);
+        List<RegistryCommand> byCode = List.of(
+                new RegistryCommand.Open("m", 5),
+                new RegistryCommand.Close(epoch),
+                new RegistryCommand.Decide(id, List.of(FIRST)),
+                new RegistryCommand.Resolve(epoch, List.of(id)),
+                new RegistryCommand.Report(epoch, List.of(new RegistryCommand.Progress(id, true, FIRST))),
+                new RegistryCommand.Sweep(),
+                new RegistryCommand.Read(id),
+                new RegistryCommand.Abort(id, "stuck"),
+                new RegistryCommand.Forget(id, "a", "gone"),
+                new RegistryCommand.Delegate(id, List.of(FIRST), "local"),
+                new RegistryCommand.Settle(id, true));
+
+        assertThat(byCode).map(RegistryCommand::kind).containsExactlyInAnyOrder(RegistryCommand.Kind.values());
+        for (int i = 0; i < byCode.size(); i++) {
+            RegistryRequest request = new RegistryRequest("bank", byCode.get(i));
+            ByteReader in = new ByteReader(request.encode());
+            assertThat(in.readText()).isEqualTo("bank");
+            assertThat(in.readByte()).as("%s", request).isEqualTo(i + 1);
+            assertThat(RegistryRequest.decode(request.encode())).isEqualTo(request);
+        }
     }
 
     /** A request that the receiving server accepts is applied on all servers, so it must not break an assertion. */

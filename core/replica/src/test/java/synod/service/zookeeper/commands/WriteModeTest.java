@@ -12,10 +12,14 @@ import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
+import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
 import synod.kernel.WriteMode;
+import synod.replica.log.HostedService;
+import synod.replica.log.Service;
+import synod.replica.snapshot.StateLoader;
 import synod.service.mirror.state.PathFilter;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.state.SourceFence;
@@ -33,6 +37,29 @@ final class WriteModeTest implements Turn, StateMachine {
     private final ZooKeeperCommands commands = new ZooKeeperCommands(state);
     private final List<String> heard = new ArrayList<>();
 
+    /** Starts the state machines of a server, with this test as a second service. */
+    private void startWith(ZooKeeperCommands zookeeper) throws MalformedBytesException {
+        new StateLoader(
+                        FeatureLevel.SUPPORTED,
+                        List.of(hosted(Service.ZOOKEEPER, zookeeper), hosted(Service.FIRST_ID, this)))
+                .finish();
+    }
+
+    private static HostedService<StateMachine> hosted(int id, StateMachine machine) {
+        SectionLoader<StateMachine> loader = new SectionLoader<>() {
+            @Override
+            public void accept(Bytes block) {
+                throw new AssertionError("a block for a loaded state");
+            }
+
+            @Override
+            public StateMachine finish() {
+                return machine;
+            }
+        };
+        return new HostedService<>(id, () -> loader, loaded -> {});
+    }
+
     private void run(Consumer<ByteWriter> command) throws MalformedBytesException {
         ByteWriter out = new ByteWriter(64);
         command.accept(out);
@@ -48,7 +75,7 @@ final class WriteModeTest implements Turn, StateMachine {
 
     @Test
     void theServicesHearEachChangeOnce() throws MalformedBytesException {
-        commands.reportWriteModeTo(this);
+        startWith(commands);
         fence(1, SourceFence.Step.PAUSE);
         fence(1, SourceFence.Step.PAUSE);
         fence(1, SourceFence.Step.RESUME);
@@ -73,7 +100,7 @@ final class WriteModeTest implements Turn, StateMachine {
         for (Bytes block : blocks) {
             loader.accept(block);
         }
-        loader.finish().reportWriteModeTo(this);
+        startWith(loader.finish());
 
         assertThat(heard).containsExactly("restored FROZEN");
     }
