@@ -9,8 +9,6 @@ import synod.kernel.InvariantViolationException;
 import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
-import synod.kernel.SnapshotSection;
-import synod.kernel.StateMachine;
 import synod.kernel.Turn;
 import synod.replica.wire.peer.ValueCodec;
 
@@ -30,7 +28,7 @@ public final class LogApplier implements Turn {
     private static final int RAISE = 2;
     private static final int END = 3;
 
-    private final StateMachine machine;
+    private final StateMachines machine;
     private final AppliedBatches appliedBatches;
     private final LevelRange levels;
     private long appliedSlot;
@@ -50,7 +48,7 @@ public final class LogApplier implements Turn {
      * @param levels the feature levels that this release supports
      */
     public LogApplier(
-            StateMachine machine,
+            StateMachines machine,
             AppliedBatches appliedBatches,
             long appliedSlot,
             long leaderships,
@@ -110,9 +108,9 @@ public final class LogApplier implements Turn {
         return identity == 0 ? 1 : identity;
     }
 
-    /** Freezes the state machines for a snapshot. */
-    public SnapshotSection snapshot() {
-        return machine.snapshot();
+    /** Returns the state machines, for a snapshot. */
+    public StateMachines machines() {
+        return machine;
     }
 
     /** Returns the connection that waits for the result of the current request on this server; 0 if there is none. */

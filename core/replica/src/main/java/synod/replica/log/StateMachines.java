@@ -1,14 +1,18 @@
 package synod.replica.log;
 
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
-import synod.kernel.SectionLoader;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
 import synod.kernel.Turn;
@@ -20,21 +24,27 @@ import synod.kernel.WriteMode;
  * <pre>
  * command of ZooKeeper       = kind:1, from 1 to 15, then the layout of that kind
  * command of another service = id:1, from 16 on  length:4  command:length
- * snapshot                   = for each service, in ascending order of the ids: its blocks, then an empty block
+ * snapshot                   = for some services, in ascending order of the ids: its blocks, then an empty block
  * </pre>
  */
 public final class StateMachines implements StateMachine {
-    private final List<HostedService<?>> services;
+    private final SortedMap<Integer, StateMachine> services;
 
-    /** The state machines by the id of their service. */
+    /** The same as an array, for commands. */
     private final @Nullable StateMachine[] machines = new @Nullable StateMachine[Service.LAST_ID + 1];
 
-    private StateMachines(List<HostedService<?>> services) {
-        this.services = services;
-        services.forEach(service -> machines[service.id()] = service.state());
+    /** @param byId the state machines by the id of their service; ZooKeeper is one of them */
+    public StateMachines(Map<Integer, StateMachine> byId) {
+        this.services = new TreeMap<>(byId);
+        services.forEach((id, machine) -> machines[id] = machine);
         if (machines[Service.ZOOKEEPER] instanceof WriteModeSource source) {
             source.reportWriteModeTo(this);
         }
+    }
+
+    /** Returns the state machines of a server that has only the ZooKeeper service. */
+    public static StateMachines of(StateMachine zookeeper) {
+        return new StateMachines(Collections.singletonMap(Service.ZOOKEEPER, zookeeper));
     }
 
     @Override
@@ -60,50 +70,58 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public void onLeadership(Turn turn) {
-        services.forEach(service -> service.state().onLeadership(turn));
+        services.values().forEach(machine -> machine.onLeadership(turn));
     }
 
     @Override
     public void onMembership(Turn turn, Membership membership) {
-        services.forEach(service -> service.state().onMembership(turn, membership));
+        services.values().forEach(machine -> machine.onMembership(turn, membership));
     }
 
     @Override
     public void restoreMembership(Membership membership, boolean isFirst) {
-        services.forEach(service -> service.state().restoreMembership(membership, isFirst));
+        services.values().forEach(machine -> machine.restoreMembership(membership, isFirst));
     }
 
     @Override
     public void onWriteMode(Turn turn, WriteMode mode) {
-        services.forEach(service -> service.state().onWriteMode(turn, mode));
+        services.values().forEach(machine -> machine.onWriteMode(turn, mode));
     }
 
     @Override
     public void restoreWriteMode(WriteMode mode) {
-        services.forEach(service -> service.state().restoreWriteMode(mode));
+        services.values().forEach(machine -> machine.restoreWriteMode(mode));
     }
 
     @Override
     public long digest() {
         long digest = 0;
-        for (HostedService<?> service : services) {
-            if (!service.state().isUnused()) {
-                digest = 31 * digest + service.state().digest();
+        for (StateMachine machine : services.values()) {
+            if (!machine.isUnused()) {
+                digest = 31 * digest + machine.digest();
             }
         }
         return digest;
     }
 
+    /** Returns the ids of the services that have something for a snapshot, in ascending order. */
+    public List<Integer> usedIds() {
+        return services.keySet().stream()
+                .filter(id -> !Objects.requireNonNull(machines[id]).isUnused())
+                .toList();
+    }
+
+    /** Freezes all services up to the last used one, so that the position of a section identifies its service. */
     @Override
     public SnapshotSection snapshot() {
-        // The position identifies a section, so only the last ones can be left out.
-        int used = services.size();
-        while (services.get(used - 1).state().isUnused()) {
-            used--;
-        }
-        return new Sections(services.stream()
-                .limit(used)
-                .map(service -> service.state().snapshot())
+        int last = Collections.max(usedIds());
+        return snapshot(services.keySet().stream().filter(id -> id <= last).toList());
+    }
+
+    /** Freezes these services. */
+    public SnapshotSection snapshot(List<Integer> ids) {
+        return new Sections(ids.stream()
+                .map(id -> Objects.requireNonNull(machines[id]).snapshot())
                 .toList());
     }
 
@@ -148,51 +166,6 @@ public final class StateMachines implements StateMachine {
             if (block.length() > 0) {
                 owner.release(block);
             }
-        }
-    }
-
-    /** Loads the state machines of all services. A service without a section begins with the empty state. */
-    public static final class Loader implements SectionLoader<StateMachines> {
-        private final List<HostedService<?>> services;
-        private int current;
-
-        /** @param services in ascending order of their ids; ZooKeeper is the first one */
-        public Loader(List<HostedService<?>> services) {
-            this.services = List.copyOf(services);
-            int last = 0;
-            for (HostedService<?> service : services) {
-                boolean isAllowed = last == 0 ? service.id() == Service.ZOOKEEPER : service.id() >= Service.FIRST_ID;
-                if (!isAllowed || service.id() <= last || service.id() > Service.LAST_ID) {
-                    throw new IllegalArgumentException("service " + service.id() + " after service " + last);
-                }
-                last = service.id();
-            }
-        }
-
-        /** Forgets all blocks. */
-        public void clear() {
-            current = 0;
-            services.forEach(HostedService::clear);
-        }
-
-        @Override
-        public void accept(Bytes block) throws MalformedBytesException {
-            if (current == services.size()) {
-                throw new MalformedBytesException("it has a service that this release does not have");
-            }
-            if (block.length() == 0) {
-                current++;
-            } else {
-                services.get(current).accept(block);
-            }
-        }
-
-        @Override
-        public StateMachines finish() throws MalformedBytesException {
-            for (HostedService<?> service : services) {
-                service.finish();
-            }
-            return new StateMachines(services);
         }
     }
 }

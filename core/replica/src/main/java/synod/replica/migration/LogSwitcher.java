@@ -1,5 +1,6 @@
 package synod.replica.migration;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +48,7 @@ public final class LogSwitcher implements Switcher {
 
     private long reportAt = Long.MIN_VALUE / 2;
     private boolean isRequested;
-    private Set<String> mayDrop = Set.of();
+    private Set<String> mayDrop = Collections.emptySet();
     private long proposedSlot;
     private @Nullable ProtocolSwitch applied;
 

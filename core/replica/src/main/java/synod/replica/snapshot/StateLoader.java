@@ -1,5 +1,6 @@
 package synod.replica.snapshot;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
@@ -9,10 +10,8 @@ import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.replica.log.AppliedBatches;
-import synod.replica.log.HostedService;
 import synod.replica.log.Incarnation;
 import synod.replica.log.LogApplier;
-import synod.replica.log.StateMachines;
 import synod.replica.log.UnusableStateException;
 import synod.replica.wire.peer.NodeIdCodec;
 import synod.snapshot.SnapshotInfo;
@@ -20,7 +19,7 @@ import synod.snapshot.SnapshotInfo;
 /** Builds the state from the blocks of a snapshot, or the empty state without one. */
 public final class StateLoader {
     private final LevelRange levels;
-    private final StateMachines.Loader services;
+    private final SectionsLoader services;
     private AppliedBatches appliedBatches = new AppliedBatches();
     private @Nullable SnapshotInfo snapshot;
     private @Nullable Membership membership;
@@ -35,7 +34,7 @@ public final class StateLoader {
      */
     public StateLoader(LevelRange levels, List<HostedService<?>> services) {
         this.levels = levels;
-        this.services = new StateMachines.Loader(services);
+        this.services = new SectionsLoader(services);
     }
 
     /**
@@ -91,12 +90,14 @@ public final class StateLoader {
     private void head(Bytes block) throws MalformedBytesException {
         ByteReader in = new ByteReader(block);
         int format = in.readByte();
-        if (format != StateSnapshot.FORMAT) {
-            throw new MalformedBytesException("it has format " + format + ", not " + StateSnapshot.FORMAT);
-        }
         featureLevel = in.readInt();
-        if (!levels.supports(featureLevel)) {
+        // The level tells the operator more than a later format does.
+        if (format >= StateSnapshot.BY_POSITION && !levels.supports(featureLevel)) {
             throw UnusableStateException.ofLevel(featureLevel, levels);
+        }
+        if (format != StateSnapshot.BY_POSITION && format != StateSnapshot.BY_ID) {
+            throw new MalformedBytesException(
+                    "it has format " + format + ", not " + StateSnapshot.BY_POSITION + " or " + StateSnapshot.BY_ID);
         }
         long slot = in.readLong();
         if (slot != slot()) {
@@ -106,6 +107,13 @@ public final class StateLoader {
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
             appliedBatches.set(NodeIdCodec.read(in), new Incarnation(in.readInt(), in.readLong()), in.readLong());
+        }
+        if (format == StateSnapshot.BY_ID) {
+            List<Integer> ids = new ArrayList<>();
+            for (int left = in.readByte(); left > 0; left--) {
+                ids.add(in.readByte());
+            }
+            services.expect(ids);
         }
         in.end();
     }

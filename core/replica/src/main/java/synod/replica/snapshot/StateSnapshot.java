@@ -5,25 +5,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.kernel.SnapshotSection;
 import synod.replica.log.AppliedBatches;
 import synod.replica.log.Incarnation;
 import synod.replica.log.LogApplier;
+import synod.replica.log.StateMachines;
 import synod.replica.wire.peer.NodeIdCodec;
 
 /**
  * A snapshot of the whole state at one slot. It is written a slice at a time while the state changes.
  *
  * <pre>
- * first block  = format:1  feature level:4  slot:8  leaderships:8  count:4  (node  counter:4  coin:8  next:8)*
+ * first block  = format:1  feature level:4  slot:8  leaderships:8  count:4  (node  counter:4  coin:8  next:8)*  sections
+ * sections     = count:1  service id:1*      nothing in format 3
  * then         = the sections of the services, see {@link synod.replica.log.StateMachines}
  * </pre>
  *
  * <p>Later releases may change everything after the feature level. A release that does not support the level stops there.
  */
 public final class StateSnapshot {
-    static final int FORMAT = 3;
+    /** The format of the first feature level. The position of a section identifies its service. */
+    static final int BY_POSITION = 3;
+
+    /** The format from the second feature level on. The first block lists the services of the sections. */
+    static final int BY_ID = 4;
 
     private final SnapshotSection services;
     private @Nullable Bytes first;
@@ -31,8 +38,20 @@ public final class StateSnapshot {
 
     /** Freezes the present state. */
     public StateSnapshot(LogApplier applier) {
-        first = head(applier);
-        services = applier.snapshot();
+        StateMachines machines = applier.machines();
+        ByteWriter head;
+        if (applier.featureLevel() >= FeatureLevel.SECOND) {
+            List<Integer> ids = machines.usedIds();
+            head = head(BY_ID, applier);
+            head.writeByte(ids.size());
+            ids.forEach(head::writeByte);
+            services = machines.snapshot(ids);
+        } else {
+            // Servers of the first release may fetch this snapshot, or start from it after a downgrade.
+            head = head(BY_POSITION, applier);
+            services = machines.snapshot();
+        }
+        first = head.toBytes();
     }
 
     /**
@@ -64,9 +83,9 @@ public final class StateSnapshot {
         isFirstReleased = true;
     }
 
-    private static Bytes head(LogApplier applier) {
+    private static ByteWriter head(int format, LogApplier applier) {
         ByteWriter out = new ByteWriter(256);
-        out.writeByte(FORMAT);
+        out.writeByte(format);
         out.writeInt(applier.featureLevel());
         out.writeLong(applier.appliedSlot());
         out.writeLong(applier.leadership());
@@ -80,6 +99,6 @@ public final class StateSnapshot {
             out.writeLong(incarnation.coin());
             out.writeLong(batches.next(node));
         }
-        return out.toBytes();
+        return out;
     }
 }

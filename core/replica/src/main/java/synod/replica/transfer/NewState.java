@@ -6,6 +6,7 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.Membership;
 import synod.replica.log.AppliedBatches;
 import synod.replica.log.LogApplier;
+import synod.replica.log.StateMachines;
 import synod.replica.snapshot.SnapshotHeader;
 import synod.replica.snapshot.StateSnapshot;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
@@ -35,12 +36,11 @@ public final class NewState {
 
     /** @param members the members of the ensemble; null if it still has to be formed */
     static SnapshotInfo write(ZooKeeperState state, int featureLevel, @Nullable Membership members, SnapshotStore to) {
-        LogApplier applier = new LogApplier(
-                new ZooKeeperCommands(state), new AppliedBatches(), SLOT, 0, featureLevel, FeatureLevel.SUPPORTED);
-        Writer writer = begin(applier, members, to);
-        // The end of the ZooKeeper service. The other services begin with an empty state.
-        writer.write(Bytes.EMPTY);
-        return writer.commit();
+        // The other services begin with an empty state.
+        StateMachines machines = StateMachines.of(new ZooKeeperCommands(state));
+        LogApplier applier =
+                new LogApplier(machines, new AppliedBatches(), SLOT, 0, featureLevel, FeatureLevel.SUPPORTED);
+        return begin(applier, members, to).commit();
     }
 
     /**

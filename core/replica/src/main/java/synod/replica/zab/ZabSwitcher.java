@@ -1,5 +1,6 @@
 package synod.replica.zab;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -148,7 +149,7 @@ final class ZabSwitcher implements Switcher {
             return null;
         }
         isRequested = false;
-        if (obstacle(Set.of()) != null) {
+        if (obstacle(Collections.emptySet()) != null) {
             return null;
         }
         NodeNumbers diskIds = NodeNumbers.NONE;

@@ -18,6 +18,7 @@ import synod.replica.log.CommandLog;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
+import synod.replica.log.StateMachines;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
@@ -63,7 +64,13 @@ class LogSwitcherTest {
                 stub(
                         OrderedLog.class,
                         Map.of("isLeading", true, "isVoting", true, "membership", MEMBERS, "durableUpTo", 0L)),
-                new LogApplier(new ZooKeeperCommands(state), new AppliedBatches(), 1, 0, 1, FeatureLevel.SUPPORTED),
+                new LogApplier(
+                        StateMachines.of(new ZooKeeperCommands(state)),
+                        new AppliedBatches(),
+                        1,
+                        0,
+                        1,
+                        FeatureLevel.SUPPORTED),
                 new LogSwitcher.Host(state, stub(CommandLog.class, Map.of()), obstacles, () -> true));
         switcher.endOfBatch(0, true);
         switcher.onReport(OTHER, READY);

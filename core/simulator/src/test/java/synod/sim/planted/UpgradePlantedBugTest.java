@@ -27,14 +27,10 @@ final class UpgradePlantedBugTest {
                         "            common = Math.min(common, highestOf(voter.id()));\n",
                         ""),
                 PlantedBug.of(
-                                "a snapshot is without the feature level",
-                                "StateSnapshot",
-                                "        out.writeInt(applier.featureLevel());\n",
-                                "        out.writeInt(FeatureLevel.FIRST);\n")
-                        .and(
-                                "StateSnapshot",
-                                "import synod.kernel.NodeId;\n",
-                                "import synod.kernel.FeatureLevel;\nimport synod.kernel.NodeId;\n"));
+                        "a snapshot is without the feature level",
+                        "StateSnapshot",
+                        "        out.writeInt(applier.featureLevel());\n",
+                        "        out.writeInt(FeatureLevel.FIRST);\n"));
     }
 
     @ParameterizedTest

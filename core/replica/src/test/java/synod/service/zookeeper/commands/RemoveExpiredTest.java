@@ -17,6 +17,7 @@ import synod.replica.log.Incarnation;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OutgoingBatches;
 import synod.replica.log.RequestBatch;
+import synod.replica.log.StateMachines;
 import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
@@ -36,8 +37,8 @@ final class RemoveExpiredTest {
     private final Changes changes = new Changes();
     private final ZooKeeperState state = new ZooKeeperState(tree, new Sessions(Bytes.EMPTY), 9, 0);
     private final ZooKeeperCommands commands = new ZooKeeperCommands(state);
-    private final LogApplier applier =
-            new LogApplier(commands, new AppliedBatches(), 0, 0, FeatureLevel.FIRST, FeatureLevel.SUPPORTED);
+    private final LogApplier applier = new LogApplier(
+            StateMachines.of(commands), new AppliedBatches(), 0, 0, FeatureLevel.FIRST, FeatureLevel.SUPPORTED);
     private int removed;
 
     @BeforeEach

@@ -16,6 +16,7 @@ import synod.replica.log.Incarnation;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OutgoingBatches;
 import synod.replica.log.RequestBatch;
+import synod.replica.log.StateMachines;
 import synod.service.zookeeper.access.IdentityList;
 import synod.service.zookeeper.session.Sessions;
 import synod.service.zookeeper.tree.Changes;
@@ -31,8 +32,8 @@ final class ZxidCarryTest {
     private final ZooKeeperState state =
             new ZooKeeperState(new Tree(), new Sessions(Bytes.EMPTY), LAST_OF_EPOCH_FIVE - 3, 0);
     private final ZooKeeperCommands commands = new ZooKeeperCommands(state);
-    private final LogApplier applier =
-            new LogApplier(commands, new AppliedBatches(), 0, 5, FeatureLevel.FIRST, FeatureLevel.SUPPORTED);
+    private final LogApplier applier = new LogApplier(
+            StateMachines.of(commands), new AppliedBatches(), 0, 5, FeatureLevel.FIRST, FeatureLevel.SUPPORTED);
     private final OutgoingBatches outgoing = new OutgoingBatches(NodeId.of(9), 1, 64);
     private long session;
 

@@ -1,4 +1,4 @@
-package synod.replica.log;
+package synod.replica.snapshot;
 
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -20,7 +20,7 @@ public final class HostedService<S extends StateMachine> {
     private SectionLoader<S> loader;
     private @Nullable S state;
 
-    /** See {@link Service} for the arguments. */
+    /** See {@link synod.replica.log.Service} for the arguments. */
     public HostedService(int id, Supplier<SectionLoader<S>> loaders, Consumer<S> onLoaded) {
         this.id = id;
         this.loaders = loaders;
