@@ -159,7 +159,7 @@ public record ReplicaSettings(
      * Returns how long a leader may not hear this server before this server begins to send its clients away: half a tick, so that
      * they reach another server before the shortest session ends.
      */
-    long unheardNanos() {
+    public long unheardNanos() {
         return zookeeper.tickNanos() / 2;
     }
 }

@@ -51,7 +51,7 @@ public final class ServerReports {
     private long movedAtNanos = Long.MIN_VALUE / 2;
     private long lastBackupMillis;
 
-    ServerReports(NodeId self, PeerPort peers, Consumer<Note> notes, OrderedLog log, ZooKeeperClients clients) {
+    public ServerReports(NodeId self, PeerPort peers, Consumer<Note> notes, OrderedLog log, ZooKeeperClients clients) {
         this.self = self;
         this.peers = peers;
         this.notes = notes;
@@ -60,7 +60,7 @@ public final class ServerReports {
     }
 
     /** A peer has sent its report. */
-    void onReceived(long now, NodeId from, PeerMessage.ServerReport report) {
+    public void onReceived(long now, NodeId from, PeerMessage.ServerReport report) {
         received.put(from, new Received(report, now));
         lastBackupMillis = Math.max(lastBackupMillis, report.backupMillis());
     }

@@ -1,9 +1,9 @@
 /**
  * One whole server without its threads, sockets and files. The simulator runs this package as the production server does.
  *
- * <p>{@link synod.replica.Replica} takes the inputs of the server in batches and connects four parts: the way into the log
- * ({@code log}), the log itself ({@code paxos}), the ZooKeeper service ({@code zookeeper}) and the snapshots ({@code
- * snapshot}). Everything that leaves goes through {@link synod.replica.Ports}.
+ * <p>A {@link synod.replica.Node} takes the inputs of the server in batches. There is one for each protocol, in the packages {@code
+ * paxos} and {@code zab}. Both own a {@link synod.replica.ZooKeeperFront}, and report their {@link synod.replica.Capability
+ * capabilities}. {@link synod.replica.Services} lists the other services.
  *
  * <p><b>Durable:</b> the records of the log, in the journal, and snapshots of the state at one slot. <b>Volatile:</b>
  * connections, watches, request batches that are not applied yet, and the leader's session timers.

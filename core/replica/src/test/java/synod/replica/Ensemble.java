@@ -19,6 +19,9 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.log.CloseReason;
+import synod.replica.paxos.PaxosReplica;
+import synod.replica.paxos.Ports;
+import synod.replica.paxos.ReplicaStart;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.peer.PeerCodec;
 import synod.replica.wire.peer.PeerMessage;
@@ -229,7 +232,7 @@ final class Ensemble {
         /** Peers for which this node asked for a new connection. */
         final List<NodeId> relinked = new ArrayList<>();
 
-        private @Nullable Replica replica;
+        private @Nullable PaxosReplica replica;
         private @Nullable NodeStorage storage;
 
         Node(NodeId id, Membership configured, UnaryOperator<ZooKeeperSettings> settings) {
@@ -247,7 +250,7 @@ final class Ensemble {
             return replica != null;
         }
 
-        Replica replica() {
+        PaxosReplica replica() {
             if (replica == null) {
                 throw new AssertionError(id + " is down");
             }
@@ -325,7 +328,7 @@ final class Ensemble {
         }
 
         private void turn() {
-            Replica current = replica;
+            PaxosReplica current = replica;
             if (current == null || now < pausedUntil) {
                 return;
             }

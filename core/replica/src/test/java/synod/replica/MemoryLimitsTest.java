@@ -16,6 +16,7 @@ import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
 import synod.replica.log.UpgradeSettings;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.zookeeper.ClientLimit;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientNote;
@@ -146,7 +147,7 @@ final class MemoryLimitsTest {
         ensemble.node(3).crash();
         ensemble.run(3_000);
         fill(connect(ensemble, 1), "/a");
-        Replica leader = ensemble.leader().replica();
+        PaxosReplica leader = ensemble.leader().replica();
         Membership two = Membership.ofVoters(1, 2);
         leader.changeMembership(new Membership(leader.membership().voters().subList(0, 2), List.of(), two.quorums()));
         ensemble.run(3_000);

@@ -17,6 +17,7 @@ import synod.multipaxos.VoterList;
 import synod.replica.log.OtherVotersException;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.Detachment;
+import synod.replica.paxos.ReplicaStart;
 import synod.replica.snapshot.SnapshotNote;
 
 /** Tests that a server refuses to start if its settings and its disk name different voters. */

@@ -16,7 +16,7 @@ import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
 import synod.replica.log.UpgradeSettings;
-import synod.replica.transfer.NewState;
+import synod.replica.snapshot.NewState;
 import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZooKeeperState;

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  *     {@code quorums}
  * @param observers the members that only learn, in ascending order
  * @param quorums quorums for exactly this number of voters
- * @param addresses the addresses of the members, as text for {@code synod.members.ServerList}; no protocol reads them
+ * @param addresses the addresses of the members, as text for {@code synod.replica.members.list.ServerList}; no protocol reads them
  */
 public record Membership(List<Member> voters, List<NodeId> observers, Quorums quorums, Bytes addresses) {
     /** Maximum number of observers. */

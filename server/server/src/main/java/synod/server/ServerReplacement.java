@@ -18,7 +18,7 @@ import synod.kernel.NodeId;
 import synod.replica.NodeStorage;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.UnusableStateException;
-import synod.replica.migration.ProtocolFiles;
+import synod.replica.migration.files.ProtocolFiles;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.zab.ZabData;

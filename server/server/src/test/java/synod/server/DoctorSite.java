@@ -20,7 +20,7 @@ import synod.feature.doctor.EnsembleChecks;
 import synod.feature.doctor.EnsembleChecks.DoctorAnswer;
 import synod.feature.doctor.Fix;
 import synod.feature.doctor.ProcessState;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerList;
 import synod.server.data.DataFolder;
 import synod.server.state.NearLimit;
 

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.kernel.ByteWriter;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerList;
 import synod.replica.wire.quorum.ElectionHello;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.NotificationCodec;

@@ -18,9 +18,7 @@ public enum Part {
     /** The services that the log carries. They do not depend on a protocol. */
     SERVICES(List.of("synod.service"), Set.of("KERNEL", "PROTOCOL", "STORAGE", "REPLICA")),
     /** Complete deterministic server. */
-    REPLICA(
-            List.of("synod.replica", "synod.members"),
-            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES")),
+    REPLICA(List.of("synod.replica"), Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES")),
     /** Commit protocols and transactional stores. */
     COMMIT(List.of("synod.commit", "synod.transactions"), Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE")),
     /** Simulated clusters and their checkers. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SeedCommand;
 import synod.kernel.Bytes;
-import synod.replica.transfer.ZooKeeperImport;
+import synod.replica.migration.files.ZooKeeperImport;
 import synod.testkit.Cluster;
 import synod.testkit.JavaCommand;
 import synod.testkit.Product;

@@ -12,7 +12,7 @@ import synod.kernel.NodeId;
  */
 public final class AppliedBatches {
     /** The result for a request batch that arrives in the log. */
-    enum Verdict {
+    public enum Verdict {
         /** The next batch of its stream: its requests are applied. */
         NEXT,
         /** The batch was applied before. */

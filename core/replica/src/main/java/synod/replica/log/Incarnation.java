@@ -12,7 +12,7 @@ public record Incarnation(int counter, long coin) {
     static final Incarnation NONE = new Incarnation(0, 0);
 
     /** Returns true if this incarnation is newer than the known one, so that it replaces it. */
-    boolean succeeds(Incarnation known) {
+    public boolean succeeds(Incarnation known) {
         return counter > known.counter;
     }
 }

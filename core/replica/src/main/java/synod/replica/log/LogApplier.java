@@ -114,7 +114,7 @@ public final class LogApplier implements Turn {
     }
 
     /** Returns the connection that waits for the result of the current request on this server; 0 if there is none. */
-    long waiter() {
+    public long waiter() {
         return waiter;
     }
 

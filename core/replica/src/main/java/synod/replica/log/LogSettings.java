@@ -44,7 +44,7 @@ public record LogSettings(
     }
 
     /** Returns the length of the request batches that a server may have on their way to the leader; one batch always may. */
-    int submittedBytes() {
+    public int submittedBytes() {
         return waitingBytes / 4;
     }
 

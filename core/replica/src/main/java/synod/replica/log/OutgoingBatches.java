@@ -51,7 +51,7 @@ public final class OutgoingBatches {
     }
 
     /** Returns the buffer for the next request of the open batch. {@link #added} must follow. */
-    ByteWriter open() {
+    public ByteWriter open() {
         return open;
     }
 
@@ -60,7 +60,7 @@ public final class OutgoingBatches {
      *
      * @param waiter waits for the result; 0 if there is none
      */
-    void added(long waiter, AppliedBatches appliedBatches, Consumer<RequestBatch> onSealed) {
+    public void added(long waiter, AppliedBatches appliedBatches, Consumer<RequestBatch> onSealed) {
         if (openCount == openWaiters.length) {
             openWaiters = Arrays.copyOf(openWaiters, 2 * openCount);
         }
@@ -116,14 +116,14 @@ public final class OutgoingBatches {
     }
 
     /** Visits every sealed request batch that is not applied yet, in order. */
-    void forEachPending(Consumer<RequestBatch> visitor) {
+    public void forEachPending(Consumer<RequestBatch> visitor) {
         for (Sealed next : sealed) {
             visitor.accept(next.requestBatch);
         }
     }
 
     /** Returns the number of the oldest sealed request batch that is not applied yet; 0 if there is none. */
-    long firstPending() {
+    public long firstPending() {
         return sealed.isEmpty() ? 0 : sealed.getFirst().requestBatch.sequence();
     }
 

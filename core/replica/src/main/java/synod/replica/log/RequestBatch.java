@@ -24,7 +24,7 @@ public record RequestBatch(NodeId origin, Incarnation incarnation, long sequence
     private static final int HEADER_BYTES = 4 + 8 + 8 + 4 + 4;
 
     /** Returns the length in a command, in bytes. */
-    int encodedLength() {
+    public int encodedLength() {
         return NodeIdCodec.length(origin) + HEADER_BYTES + requests.length();
     }
 
@@ -37,13 +37,13 @@ public record RequestBatch(NodeId origin, Incarnation incarnation, long sequence
         out.writeSized(requests);
     }
 
-    Bytes encoded() {
+    public Bytes encoded() {
         ByteWriter out = new ByteWriter(encodedLength());
         encode(out);
         return Bytes.wrap(out.array(), 0, out.length());
     }
 
-    static RequestBatch decode(ByteReader in) throws MalformedBytesException {
+    public static RequestBatch decode(ByteReader in) throws MalformedBytesException {
         NodeId origin = NodeIdCodec.read(in);
         Incarnation incarnation = new Incarnation(in.readInt(), in.readLong());
         long sequence = in.readLong();

@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
 
 /**
  * The servers in the configuration files of the connected servers. A server may list itself with the address 0.0.0.0, which

@@ -13,12 +13,12 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
-import synod.members.InvalidServersException;
-import synod.members.ServerEdit;
-import synod.members.ServerList;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
+import synod.replica.members.list.InvalidServersException;
+import synod.replica.members.list.ServerEdit;
+import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
 

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.members.ServerList;
 import synod.replica.members.MemberChanges.Outcome;
+import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
 

@@ -10,14 +10,14 @@ public interface SnapshotPort {
     void beginSnapshot(SnapshotInfo info);
 
     /**
-     * Adds a block to the snapshot. The answer is {@code Replica.onSnapshotBlockWritten}; the bytes do not change before it.
+     * Adds a block to the snapshot. The answer is {@code PaxosReplica.onSnapshotBlockWritten}; the bytes do not change before it.
      * Blocks are answered in order.
      */
     void writeSnapshot(Bytes block);
 
     /**
      * Completes the snapshot: makes it durable, deletes old ones, and trims the journal below the oldest that is kept. The
-     * answer is {@code Replica.onSnapshotSaved}, or {@code Replica.onSnapshotAbandoned} if the disk is full.
+     * answer is {@code PaxosReplica.onSnapshotSaved}, or {@code PaxosReplica.onSnapshotAbandoned} if the disk is full.
      */
     void commitSnapshot();
 
@@ -25,7 +25,7 @@ public interface SnapshotPort {
     void abortSnapshot();
 
     /**
-     * Reads a piece of a snapshot file for a peer. The answer is {@code Replica.onSnapshotChunkRead}.
+     * Reads a piece of a snapshot file for a peer. The answer is {@code PaxosReplica.onSnapshotChunkRead}.
      *
      * @param slot of the snapshot, or 0 for the newest
      * @param offset in the file, in bytes
@@ -34,7 +34,7 @@ public interface SnapshotPort {
     void readSnapshotChunk(NodeId forPeer, long slot, long offset, int max);
 
     /**
-     * Stores a piece of a snapshot that is being fetched. The answer is {@code Replica.onSnapshotChunkStored}. A complete
+     * Stores a piece of a snapshot that is being fetched. The answer is {@code PaxosReplica.onSnapshotChunkStored}. A complete
      * snapshot is checked and becomes the newest before that answer.
      *
      * @param total the length of the file, in bytes

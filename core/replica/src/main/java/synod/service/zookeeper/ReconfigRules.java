@@ -3,9 +3,9 @@ package synod.service.zookeeper;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.members.InvalidServersException;
-import synod.members.ServerEdit;
-import synod.members.ServerList;
+import synod.replica.members.list.InvalidServersException;
+import synod.replica.members.list.ServerEdit;
+import synod.replica.members.list.ServerList;
 import synod.wire.zookeeper.ClientRequest;
 
 /**

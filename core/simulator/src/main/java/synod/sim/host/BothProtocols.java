@@ -2,8 +2,8 @@ package synod.sim.host;
 
 import synod.journal.JournalSettings;
 import synod.replica.migration.ProtocolEnd;
-import synod.replica.migration.ProtocolFiles;
-import synod.replica.transfer.NextProtocol;
+import synod.replica.migration.files.NextProtocol;
+import synod.replica.migration.files.ProtocolFiles;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.zab.ZabReplicaSettings;

@@ -6,12 +6,12 @@ import synod.journal.DiskFullException;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.NodeStorage;
-import synod.replica.Ports;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
-import synod.replica.ReplicaStart;
 import synod.replica.migration.SwitchPort;
 import synod.replica.migration.WayBack;
+import synod.replica.paxos.PaxosReplica;
+import synod.replica.paxos.Ports;
+import synod.replica.paxos.ReplicaStart;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
@@ -47,8 +47,8 @@ final class PaxosProcess extends SimProcess implements Ports {
         return storage;
     }
 
-    private Replica replica() {
-        return (Replica) running();
+    private PaxosReplica replica() {
+        return (PaxosReplica) running();
     }
 
     @Override

@@ -9,7 +9,7 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerCodec;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ElectionMessage;
@@ -173,8 +173,8 @@ public final class SimNetwork implements Peers {
         if (!one.isUp() || !other.isUp()) {
             return;
         }
-        Replica first = one.replica();
-        Replica second = other.replica();
+        PaxosReplica first = one.replica();
+        PaxosReplica second = other.replica();
         boolean isRefused = first == null || second == null || areOfTwoEnsembles(first, second);
         if (first != null && second != null && (!first.accepts(other.levels()) || !second.accepts(one.levels()))) {
             isRefused = true;
@@ -185,7 +185,7 @@ public final class SimNetwork implements Peers {
         path(other.id, one.id).isRefused = isRefused;
     }
 
-    private static boolean areOfTwoEnsembles(Replica one, Replica other) {
+    private static boolean areOfTwoEnsembles(PaxosReplica one, PaxosReplica other) {
         return one.ensembleId() != other.ensembleId() && one.ensembleId() != 0 && other.ensembleId() != 0;
     }
 

@@ -11,9 +11,9 @@ import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
-import synod.replica.Replica;
 import synod.replica.Status;
 import synod.replica.log.UnusableStateException;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.CrashStyle;
 import synod.sim.disk.SimDisk;
 
@@ -61,8 +61,8 @@ public final class SimServer {
     }
 
     /** Returns the node, or null if the process is down or uses ZAB. */
-    public @Nullable Replica replica() {
-        return node() instanceof Replica replica ? replica : null;
+    public @Nullable PaxosReplica replica() {
+        return node() instanceof PaxosReplica replica ? replica : null;
     }
 
     /** Returns the status of the node, or null if the process is down. */
@@ -309,8 +309,8 @@ public final class SimServer {
     }
 
     /** Gives an input to the next turn of the node. It is lost if the process is down or uses ZAB. */
-    public void input(Consumer<Replica> input) {
-        Replica replica = replica();
+    public void input(Consumer<PaxosReplica> input) {
+        PaxosReplica replica = replica();
         if (replica != null) {
             toNode(node -> input.accept(replica));
         }

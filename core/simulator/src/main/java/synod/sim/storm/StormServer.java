@@ -12,9 +12,9 @@ import synod.kernel.LongMap;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.replica.Node;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.CloseReason;
+import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.flow.AdmissionNote;
 import synod.service.zookeeper.ClientNote;
@@ -83,7 +83,7 @@ final class StormServer implements ServerOwner {
         return server.isUp();
     }
 
-    Replica replica() {
+    PaxosReplica replica() {
         return Objects.requireNonNull(server.replica(), "the server is down");
     }
 
@@ -134,7 +134,7 @@ final class StormServer implements ServerOwner {
 
     // ---- inputs
 
-    void input(Consumer<Replica> input) {
+    void input(Consumer<PaxosReplica> input) {
         server.input(input);
     }
 

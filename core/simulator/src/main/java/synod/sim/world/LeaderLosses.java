@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 
@@ -70,7 +70,7 @@ final class LeaderLosses {
     private void take(SimServer leader) {
         if (random.nextBoolean()) {
             world.count("leader handed over");
-            leader.input(Replica::handOver);
+            leader.input(PaxosReplica::handOver);
             // Like a real server, the leader stops even if no other server can take over.
             long end = world.now() + HAND_OVER_NANOS;
             while (leader.isLeading() && world.now() < end) {

@@ -1,8 +1,8 @@
 package synod.sim.world;
 
-import synod.replica.Replica;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.ReplyBacklog;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 
@@ -21,12 +21,12 @@ final class ResourceChecker {
     private long overdue;
     private int overdueTurns;
 
-    ResourceChecker(Replica replica, int longestValueBytes) {
+    ResourceChecker(PaxosReplica replica, int longestValueBytes) {
         this.spareBytes = Math.max(SPARE_BYTES, 2L * longestValueBytes);
         this.bytesAtStart = replica.log().memoryBytes();
     }
 
-    void onTurn(SimServer node, Replica replica, ReplyBacklog backlog) {
+    void onTurn(SimServer node, PaxosReplica replica, ReplyBacklog backlog) {
         OrderedLog log = replica.log();
 
         if (log.memoryBytes() > Math.max(bytesAtStart, log.maxMemoryBytes()) + spareBytes) {

@@ -2,11 +2,11 @@ package synod.sim.world;
 
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Note;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
 import synod.replica.log.ReplyBacklog;
 import synod.replica.migration.ProtocolEnd;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.ServerProtocols;
@@ -76,7 +76,7 @@ public interface Workload {
     }
 
     /** Returns true if the ensemble must know this owner of ephemerals. */
-    default boolean needsSession(Replica replica, long owner) {
+    default boolean needsSession(PaxosReplica replica, long owner) {
         return true;
     }
 
@@ -84,7 +84,7 @@ public interface Workload {
     default void onDamagedSnapshots(SimServer node, String findings) {}
 
     /** A node with Multi-Paxos has ended a batch of inputs. */
-    default void onTurn(SimServer node, Replica replica) {}
+    default void onTurn(SimServer node, PaxosReplica replica) {}
 
     /** A node has reported an event to its operator. */
     default void onNote(SimServer node, Note note) {}

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.Services;
 import synod.replica.log.ReplyBacklog;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.tasks.MirrorPort;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.ServerProtocols;
@@ -104,7 +104,7 @@ public final class Workloads {
         return ReplyBacklog.NONE;
     }
 
-    boolean needsSession(Replica replica, long owner) {
+    boolean needsSession(PaxosReplica replica, long owner) {
         return all.stream().allMatch(workload -> workload.needsSession(replica, owner));
     }
 

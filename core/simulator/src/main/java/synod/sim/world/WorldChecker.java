@@ -14,7 +14,7 @@ import synod.kernel.LongMap;
 import synod.kernel.NodeId;
 import synod.multipaxos.Message;
 import synod.replica.NodeStorage;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.RecordCodec;
 import synod.sim.host.SimServer;
@@ -109,7 +109,7 @@ public final class WorldChecker {
         disk.persistedNode = disk.promisedNode;
         ledgerOf(node).onStarted();
         Watched watched = watched(node);
-        Replica replica = node.replica();
+        PaxosReplica replica = node.replica();
         if (replica != null) {
             watched.applied = Math.min(watched.applied, replica.status().appliedSlot());
             watched.resources = new ResourceChecker(replica, world.workloads.longestValueBytes());
@@ -201,7 +201,7 @@ public final class WorldChecker {
     // ---- states and replies
 
     /** Checks that all nodes have the same state after the same slot, and that the applied slot never decreases. */
-    void onTurn(SimServer node, Replica replica) {
+    void onTurn(SimServer node, PaxosReplica replica) {
         turns++;
         long slot = replica.appliedSlot();
         Watched watched = watched(node);
@@ -229,7 +229,7 @@ public final class WorldChecker {
     }
 
     /** Checks that a majority of the disks has all applied slots when a node replies to a client. */
-    public void onReply(SimServer node, Replica replica) {
+    public void onReply(SimServer node, PaxosReplica replica) {
         long slot = replica.appliedSlot();
         if (world.mayLoseDisks() || world.workloads.changesMembers()) {
             // Chosen values may be lost from some disks. The simulation of the log checks the quorums of changing
@@ -252,7 +252,7 @@ public final class WorldChecker {
         quorumCheckedTo = Math.max(quorumCheckedTo, slot);
     }
 
-    private void checkEphemerals(SimServer node, Replica replica) {
+    private void checkEphemerals(SimServer node, PaxosReplica replica) {
         for (long owner : replica.tree().ephemeralOwners()) {
             if (!replica.sessions().contains(owner) && world.workloads.needsSession(replica, owner)) {
                 throw new ViolationException(node + " has an ephemeral znode of session " + Long.toHexString(owner)

@@ -10,10 +10,10 @@ import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.ReplyBacklog;
 import synod.replica.migration.ProtocolEnd;
+import synod.replica.paxos.PaxosReplica;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.wire.peer.PeerMessage;
 import synod.service.mirror.tasks.MirrorPort;
@@ -164,14 +164,14 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onReply(SimServer node, Node running) {
-        if (running instanceof Replica replica) {
+        if (running instanceof PaxosReplica replica) {
             checker(node).onReply(node, replica);
         }
     }
 
     @Override
     public void onTurn(SimServer node, Node running) {
-        if (running instanceof Replica replica) {
+        if (running instanceof PaxosReplica replica) {
             checker(node).onTurn(node, replica);
         }
     }

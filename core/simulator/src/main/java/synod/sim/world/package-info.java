@@ -1,5 +1,5 @@
 /**
- * Simulations of complete servers. Each node runs the production {@link synod.replica.Replica} with its journal and snapshots
+ * Simulations of complete servers. Each node runs the production {@link synod.replica.paxos.PaxosReplica} with its journal and snapshots
  * on a simulated disk. Clients use ZooKeeper's binary protocol. One seed determines all faults of the network, the disks, the
  * clocks and the processes.
  *

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import synod.journal.Journal;
 import synod.kernel.NodeId;
 import synod.paxos.Ballot;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.world.zookeeper.WorldRun;
 import synod.transactions.Participant;
 
@@ -43,7 +43,7 @@ final class BrokenClasses extends ClassLoader {
             NodeId.class,
             Ballot.class,
             Journal.class,
-            Replica.class,
+            PaxosReplica.class,
             Participant.class,
             WorldRun.class,
             NullMarked.class);

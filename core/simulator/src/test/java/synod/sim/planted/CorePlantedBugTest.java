@@ -104,27 +104,27 @@ final class CorePlantedBugTest {
                         "        if (accept.ballot().compareTo(Ballot.ZERO) < 0) {"),
                 PlantedBug.of(
                         "the single decree: a proposer insists on its own value",
-                        "Proposer",
+                        "synod.paxos.Proposer",
                         "        Bytes value = highest == null ? ownValue : highest.value();",
                         "        Bytes value = ownValue;"),
                 PlantedBug.of(
                                 "the single decree: a proposer insists on its own value, unasserted",
-                                "Proposer",
+                                "synod.paxos.Proposer",
                                 "        Bytes value = highest == null ? ownValue : highest.value();",
                                 "        Bytes value = ownValue;")
-                        .and("Proposer", "        checkP2c(value);\n", ""),
+                        .and("synod.paxos.Proposer", "        checkP2c(value);\n", ""),
                 PlantedBug.of(
                                 "the single decree: the lowest report is inherited, unasserted",
-                                "Proposer",
+                                "synod.paxos.Proposer",
                                 "reported.ballot().compareTo(highest.ballot()) > 0",
                                 "reported.ballot().compareTo(highest.ballot()) < 0")
-                        .and("Proposer", "        checkP2c(value);\n", ""),
+                        .and("synod.paxos.Proposer", "        checkP2c(value);\n", ""),
                 PlantedBug.of(
                                 "the single decree: one promise is enough, unasserted",
-                                "Proposer",
+                                "synod.paxos.Proposer",
                                 "        if (promises.size() >= PaxosRoles.majority(acceptors)) {",
                                 "        if (promises.size() >= 1) {")
-                        .and("Proposer", "        checkP2c(value);\n", ""),
+                        .and("synod.paxos.Proposer", "        checkP2c(value);\n", ""),
                 PlantedBug.of(
                         "the single decree: a learner adds up votes of different ballots",
                         "synod.paxos.Learner",

@@ -73,7 +73,7 @@ final class SwitchPlantedBugTest {
                                 "LogApplier",
                                 "if (end != null) {",
                                 "if (false) {")
-                        .and("Proposer", "&& !switcher.holdsProposals()", ""),
+                        .and("replica.paxos.Proposer", "&& !switcher.holdsProposals()", ""),
                 PlantedBug.of(
                         "SW14: a server leaves the log before a quorum has stored the switch",
                         "LogSwitcher",

@@ -26,7 +26,7 @@ import synod.kernel.Json;
 import synod.kernel.MalformedBytesException;
 import synod.multipaxos.Entry;
 import synod.paxos.Ballot;
-import synod.replica.transfer.RecoveryPlan;
+import synod.replica.paxos.RecoveryPlan;
 import synod.replica.wire.peer.ValueCodec;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;

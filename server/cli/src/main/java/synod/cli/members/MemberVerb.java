@@ -19,7 +19,7 @@ import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 
 /** Implements {@code synod member}, which lists and changes the servers of a running ensemble. */
 @Command(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import synod.feature.migration.SavedState;
-import synod.replica.transfer.ZooKeeperImport;
+import synod.replica.migration.files.ZooKeeperImport;
 
 /** Tests the refusals of {@code synod snapshot}. */
 class SnapshotVerbTest {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.client.tls.StoreFile;
 import synod.client.tls.TlsConfigurationException;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 import synod.server.security.OwnKeys;
 import synod.server.security.TlsSettings;
 

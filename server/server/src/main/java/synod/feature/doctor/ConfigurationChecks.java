@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 
 /**
  * Checks of {@code zoo.cfg}. The server's own reader finds the mistakes, so that both always agree. This class adds the

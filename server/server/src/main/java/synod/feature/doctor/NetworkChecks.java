@@ -13,7 +13,7 @@ import synod.feature.doctor.CheckedMachine.PortProbe;
 import synod.feature.doctor.CheckedMachine.Reach;
 import synod.feature.doctor.ServerSetup.OwnPort;
 import synod.kernel.HostPort;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 
 /** Checks of names, of this server's ports, and of the paths to the other servers. */
 record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine machine, List<DoctorFinding> findings) {

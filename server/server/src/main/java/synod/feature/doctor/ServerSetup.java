@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
-import synod.members.ServerLine;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
 import synod.server.security.TlsSettings;
 
 /**

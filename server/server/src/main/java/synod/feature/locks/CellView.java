@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
 import synod.kernel.Member;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
 import synod.replica.Status;
+import synod.replica.members.list.ServerLine;
 import synod.server.loop.NodeView;
 
 /** The servers of the lock service and its master, for threads other than the event loop. */

@@ -3,8 +3,8 @@ package synod.feature.locks;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
-import synod.members.ServerLine;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
 
 /**
  * The settings of the lock service.

@@ -7,8 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import synod.members.ServerLine;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
 import synod.server.files.TransferException;
 
 /** Decides whether the servers of an ensemble can be replaced, and in which order. */

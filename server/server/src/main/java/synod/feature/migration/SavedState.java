@@ -20,7 +20,7 @@ import synod.multipaxos.Entry;
 import synod.replica.LoadedSnapshot;
 import synod.replica.log.LogApplier;
 import synod.replica.log.UnusableStateException;
-import synod.replica.transfer.NewState;
+import synod.replica.snapshot.NewState;
 import synod.server.disk.FileDisk;
 import synod.server.files.DurableFile;
 import synod.server.files.FolderOwner;

@@ -18,7 +18,7 @@ import synod.kernel.Membership;
 import synod.multipaxos.VoterList;
 import synod.replica.StoppedServer;
 import synod.replica.log.UnusableStateException;
-import synod.replica.transfer.RecoveryPlan;
+import synod.replica.paxos.RecoveryPlan;
 import synod.server.files.TransferException;
 
 /**

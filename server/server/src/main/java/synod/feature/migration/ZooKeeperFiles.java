@@ -18,7 +18,7 @@ import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
-import synod.replica.transfer.ZooKeeperSnapshotWriter;
+import synod.replica.migration.files.ZooKeeperSnapshotWriter;
 import synod.replica.wire.quorum.SnapshotStreamReader;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.Transaction;

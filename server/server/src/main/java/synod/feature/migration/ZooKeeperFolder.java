@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.MalformedBytesException;
-import synod.replica.transfer.ZooKeeperImport;
+import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.wire.zookeeper.TransactionCodec;

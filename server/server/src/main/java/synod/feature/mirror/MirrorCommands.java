@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
 import synod.server.http.AdminCommand;
@@ -39,7 +39,7 @@ final class MirrorCommands {
 
     /** A command with checked arguments. It runs as an input of the replica. */
     private interface Action {
-        void run(Replica replica, Consumer<AdminAnswer> then);
+        void run(PaxosReplica replica, Consumer<AdminAnswer> then);
     }
 
     private final Supplier<@Nullable MirrorInputs> inputs;
@@ -217,7 +217,7 @@ final class MirrorCommands {
         };
     }
 
-    private static Optional<MirrorStatus> find(Replica replica, String name) {
+    private static Optional<MirrorStatus> find(PaxosReplica replica, String name) {
         return replica.mirrors().status().mirrors().stream()
                 .filter(mirror -> mirror.config().name().equals(name))
                 .findFirst();

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
 import synod.server.http.AdminCommand;
@@ -90,7 +90,7 @@ public final class MirrorRoutes {
 
     /** Returns the way to the replica; null if there is none. For the event loop only. */
     private @Nullable MirrorInputs inputs() {
-        return node.replica() instanceof Replica ? host.inputs() : null;
+        return node.replica() instanceof PaxosReplica ? host.inputs() : null;
     }
 
     private interface Opening {

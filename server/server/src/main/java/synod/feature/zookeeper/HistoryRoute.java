@@ -19,9 +19,9 @@ import synod.journal.DiskFile;
 import synod.kernel.Bytes;
 import synod.replica.LogReplay;
 import synod.replica.Node;
-import synod.replica.Replica;
 import synod.replica.Status;
 import synod.replica.log.UnusableStateException;
+import synod.replica.paxos.PaxosReplica;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiCaller;
 import synod.server.api.ApiException;
@@ -140,7 +140,7 @@ public final class HistoryRoute {
     public void answer(ApiCall call) {
         Node node = work.node();
         Bytes root = call.path();
-        if (!(node instanceof Replica)) {
+        if (!(node instanceof PaxosReplica)) {
             throw new ApiException(
                     ApiException.UNSUPPORTED,
                     "unsupported",

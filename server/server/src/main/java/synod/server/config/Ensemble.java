@@ -2,8 +2,8 @@ package synod.server.config;
 
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
 
 /**
  * The ensemble as this server's {@code zoo.cfg} describes it. After a change of the members, the log has another list.

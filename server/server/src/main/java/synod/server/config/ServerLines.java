@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 import synod.server.config.PropertiesText.Entry;
 
 /** Reader for the lines {@code server.N}, {@code group.N} and {@code weight.N}. {@link ServerLine} has their format. */

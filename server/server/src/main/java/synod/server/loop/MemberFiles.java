@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
-import synod.members.ServerList;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberSettings;
+import synod.replica.members.list.ServerList;
 import synod.server.files.DurableFile;
 
 /**

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.members.ServerList;
 import synod.replica.Capability;
 import synod.replica.Node;
-import synod.replica.Replica;
 import synod.replica.ServerReports;
 import synod.replica.Status;
 import synod.replica.log.ClientSide;
 import synod.replica.members.MemberChanges;
+import synod.replica.members.list.ServerList;
 import synod.replica.migration.Switcher;
+import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.disk.JournalGrowth;
 import synod.server.disk.JournalThread;
@@ -293,7 +293,7 @@ public final class NodeView {
 
     /** Adds the figures about the memory of the log, if the protocol has them. */
     public void putLogMemory(Map<String, Number> figures) {
-        if (replica() instanceof Replica paxos) {
+        if (replica() instanceof PaxosReplica paxos) {
             figures.put("synod_memory_log_bytes", paxos.log().memoryBytes());
             figures.put("synod_memory_log_limit_bytes", paxos.log().maxMemoryBytes());
             figures.put("synod_memory_log_waits_total", paxos.log().memoryWaits());

@@ -13,9 +13,9 @@ import synod.journal.OpenedJournal;
 import synod.replica.DiskReader;
 import synod.replica.NodeStorage;
 import synod.replica.migration.ProtocolEnd;
-import synod.replica.migration.ProtocolFiles;
+import synod.replica.migration.files.NextProtocol;
+import synod.replica.migration.files.ProtocolFiles;
 import synod.replica.snapshot.SnapshotTransfers;
-import synod.replica.transfer.NextProtocol;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.server.disk.FileDisk;
 

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.replica.wire.peer.PeerMessage;
 import synod.server.loop.notes.PeerProgress;
 import synod.server.peers.PeerEvents;
@@ -12,7 +12,7 @@ import synod.server.peers.PeerLinks;
 import synod.service.mirror.tasks.MirrorPort;
 
 /** Event loop of a node that uses Multi-Paxos. It adds the messages between the servers. */
-final class ReplicaLoop extends NodeLoop<Replica> implements PeerEvents {
+final class ReplicaLoop extends NodeLoop<PaxosReplica> implements PeerEvents {
     private final PeerProgress progress;
     private @Nullable PeerLinks peers;
     private long runs;
@@ -58,7 +58,7 @@ final class ReplicaLoop extends NodeLoop<Replica> implements PeerEvents {
 
     @Override
     public boolean isJoining(NodeId server) {
-        Replica node = current();
+        PaxosReplica node = current();
         return node != null
                 && node.membership().contains(server)
                 && node.lineOf(server) == null
@@ -73,7 +73,7 @@ final class ReplicaLoop extends NodeLoop<Replica> implements PeerEvents {
 
     @Override
     public void onPeerMessage(NodeId from, PeerMessage message) {
-        Replica node = node();
+        PaxosReplica node = node();
         if (node == null) {
             return;
         }
@@ -95,7 +95,7 @@ final class ReplicaLoop extends NodeLoop<Replica> implements PeerEvents {
 
     @Override
     void stop() {
-        take("stop", 0, Replica::onStop);
+        take("stop", 0, PaxosReplica::onStop);
         super.stop();
     }
 

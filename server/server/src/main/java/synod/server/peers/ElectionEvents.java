@@ -3,7 +3,7 @@ package synod.server.peers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 import synod.replica.wire.quorum.ElectionMessage;
 
 /** Receives what arrives at the election port, and knows the members. For the event loop only. */

@@ -22,7 +22,7 @@ import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 import synod.replica.wire.quorum.ElectionHello;
 import synod.replica.wire.quorum.ElectionMessage;
 import synod.replica.wire.quorum.NotificationCodec;

@@ -3,7 +3,7 @@ package synod.server.peers;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 
 /** Receives what arrives from the servers of a ZooKeeper ensemble. For the event loop only. */
 public interface QuorumEvents {

@@ -1,7 +1,7 @@
 package synod.server.peers;
 
 import synod.kernel.HostPort;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 
 /**
  * Settings of the connections between the servers of a ZooKeeper ensemble.

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import synod.kernel.HostPort;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerList;
 import synod.server.Features;
 import synod.server.config.ServerConfiguration;
 

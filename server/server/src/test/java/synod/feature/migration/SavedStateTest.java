@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.feature.backup.TreeDifference;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
-import synod.replica.transfer.ZooKeeperImport;
+import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.StoredZnode;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.replica.transfer.ZooKeeperImport;
+import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
 
 final class SeedCommandTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
-import synod.members.ServerLine;
+import synod.replica.members.list.ServerLine;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.testkit.Ports;

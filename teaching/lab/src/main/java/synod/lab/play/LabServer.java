@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.CloseReason;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.disk.SimDisk;
 import synod.sim.host.Machine;
 import synod.sim.host.Peers;
@@ -74,12 +74,12 @@ abstract class LabServer implements ServerOwner, Peers {
         server.start();
     }
 
-    final Replica replica() {
+    final PaxosReplica replica() {
         return Objects.requireNonNull(server.replica(), "the server is down");
     }
 
     /** Runs a turn with one input, and then the turns for the answers of the disk. */
-    final void run(long nanos, Consumer<Replica> input) {
+    final void run(long nanos, Consumer<PaxosReplica> input) {
         now = nanos;
         server.input(input);
         work.runUntil(0);

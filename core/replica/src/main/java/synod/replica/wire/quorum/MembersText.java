@@ -3,7 +3,7 @@ package synod.replica.wire.quorum;
 import java.nio.charset.StandardCharsets;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerList;
 import synod.zab.ZabMembers;
 
 /** Converts members to the text that ZooKeeper's servers exchange: the server lines, then the version in hexadecimal. */

@@ -5,7 +5,7 @@ import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.Turn;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerList;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;

@@ -9,8 +9,8 @@ import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.members.ServerList;
-import synod.replica.Replica;
+import synod.replica.members.list.ServerList;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
@@ -125,7 +125,7 @@ public final class MemberWorkload implements Workload {
     /** Returns the first members, or the present ones with the nodes that have to learn before they can return. */
     private static Membership next(World world, Membership first) {
         for (SimServer node : world.nodes()) {
-            Replica replica = node.replica();
+            PaxosReplica replica = node.replica();
             if (replica != null && node.id.equals(replica.status().leader())) {
                 Membership present = replica.membership();
                 List<NodeId> others = world.nodes().stream()
@@ -175,7 +175,7 @@ public final class MemberWorkload implements Workload {
     }
 
     private static boolean hasMembers(SimServer node, Membership members) {
-        Replica replica = node.replica();
+        PaxosReplica replica = node.replica();
         return replica != null
                 && replica.membership().equals(members)
                 && !replica.members().isBusy();

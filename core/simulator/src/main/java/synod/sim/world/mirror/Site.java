@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Note;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.MirrorState;
@@ -169,7 +169,7 @@ final class Site implements Workload {
     }
 
     @Override
-    public boolean needsSession(Replica replica, long owner) {
+    public boolean needsSession(PaxosReplica replica, long owner) {
         MirrorState whole = replica.mirrors().state().whole();
         if (!sites.checker.comparesStates) {
             return false;
@@ -185,7 +185,7 @@ final class Site implements Workload {
     }
 
     @Override
-    public void onTurn(SimServer node, Replica replica) {
+    public void onTurn(SimServer node, PaxosReplica replica) {
         server(node).onTurn();
         sites.checker.onTurn(server(node));
     }

@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import synod.journal.Disk;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.ShippingState;
 import synod.service.mirror.tasks.MirrorLink;
@@ -50,7 +50,7 @@ final class SiteServer implements MirrorPort {
         }
     }
 
-    Replica replica() {
+    PaxosReplica replica() {
         return Objects.requireNonNull(node.replica(), "the server is down");
     }
 

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.PathFilter;
 import synod.service.zookeeper.tree.TreeRows;
@@ -23,7 +23,7 @@ import synod.tree.Paths;
  * @param sessions the ids, ascending
  */
 record TreeView(SortedMap<String, ZnodeRow> znodes, List<Long> sessions) {
-    static TreeView of(Replica replica) {
+    static TreeView of(PaxosReplica replica) {
         TreeRows rows = replica.tree().rows();
         TreeMap<String, ZnodeRow> znodes = new TreeMap<>();
         for (Bytes path : rows.paths(Paths.ROOT)) {

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.ReplyBacklog;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.tasks.MirrorNote;
 import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientMemory;
@@ -144,7 +144,7 @@ public final class OverloadWorkload implements Workload {
     }
 
     @Override
-    public void onTurn(SimServer node, Replica replica) {
+    public void onTurn(SimServer node, PaxosReplica replica) {
         ClientMemory memory = replica.figures().memory();
         require(
                 node,

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
-import synod.replica.Replica;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.UpgradeSettings;
+import synod.replica.paxos.PaxosReplica;
 import synod.sim.host.SimServer;
 import synod.sim.host.ViolationException;
 import synod.sim.world.Workload;
@@ -67,7 +67,7 @@ public final class UpgradeWorkload implements Workload {
 
     /** The leader need not know the release of a node that has left the ensemble. */
     @Override
-    public void onTurn(SimServer node, Replica replica) {
+    public void onTurn(SimServer node, PaxosReplica replica) {
         if (world().workloads.changesMembers()) {
             startedAt.replaceAll((id, at) -> replica.membership().contains(id) ? at : world().now());
         }
@@ -95,7 +95,7 @@ public final class UpgradeWorkload implements Workload {
     /** An operator asks any node. */
     private void askToFinish(World world) {
         world.timeline().after(random.nextLong(20 * SECOND), () -> {
-            world.nodes().get(random.nextInt(world.nodes().size())).input(Replica::finishUpgrade);
+            world.nodes().get(random.nextInt(world.nodes().size())).input(PaxosReplica::finishUpgrade);
             askToFinish(world);
         });
     }
@@ -120,7 +120,7 @@ public final class UpgradeWorkload implements Workload {
     }
 
     private static boolean isUpgraded(SimServer node) {
-        Replica replica = node.replica();
+        PaxosReplica replica = node.replica();
         return replica != null && replica.featureLevel() == FeatureLevel.SECOND;
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.Lineage;
 import synod.service.mirror.state.PathRange;
@@ -121,7 +121,7 @@ final class MirrorApplyTest {
         pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(WHOLE, "/", 0, false), false));
         pair.sites.await("some chunks are copied", () -> pair.status().apply().copiedZnodes() > 10);
         SiteServer server = pair.mirror.leader();
-        server.node.input(Replica::onSnapshotWanted);
+        server.node.input(PaxosReplica::onSnapshotWanted);
         pair.sites.run(50 * MILLISECOND);
         pair.kill(server, 1);
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.members.ServerList;
+import synod.replica.members.list.ServerList;
 import synod.service.mirror.state.Lineage;
 import synod.service.mirror.state.PathFilter;
 import synod.service.mirror.state.PathRange;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.Bytes;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.MirrorControl;
 import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.tasks.MirrorSettings;
@@ -66,7 +66,7 @@ final class MirrorFuzzTest {
 
     private static void restartFromSnapshot(Site site) {
         SiteServer server = site.leader();
-        server.node.input(Replica::onSnapshotWanted);
+        server.node.input(PaxosReplica::onSnapshotWanted);
         site.sites.run(50 * MILLISECOND);
         server.node.crashHere();
         server.node.start();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.MalformedBytesException;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.ChangeEntry;
 import synod.service.mirror.state.Lineage;
@@ -112,7 +112,7 @@ final class MirrorHostileSourceTest {
 
     private static void restart(Site site) {
         SiteServer server = site.leader();
-        server.node.input(Replica::onSnapshotWanted);
+        server.node.input(PaxosReplica::onSnapshotWanted);
         site.sites.run(50 * MILLISECOND);
         TreeView before = view(site);
         server.node.crashHere();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import synod.replica.Replica;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.ChangeEntry;
 import synod.service.mirror.state.Lineage;
@@ -67,7 +67,7 @@ final class MirrorSourceTest {
         SitePair pair = new SitePair(1, 1, 1, MirrorSettings.DEFAULTS).follow(WHOLE);
         long from = pair.create("/a");
         SiteServer server = pair.source.leader();
-        server.node.input(Replica::onSnapshotWanted);
+        server.node.input(PaxosReplica::onSnapshotWanted);
         pair.sites.run(SECOND);
         for (int i = 0; i < 20; i++) {
             pair.set("/a", "v" + i);

@@ -1,9 +1,0 @@
-/**
- * The servers of an ensemble with their addresses, as {@code zoo.cfg} and {@code /zookeeper/config} list them.
- *
- * <p>{@link synod.members.ServerList} is the value that a change of the members writes to the log.
- */
-@NullMarked
-package synod.members;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,139 @@
+package synod.replica.members.list;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.HostPort;
+import synod.kernel.NodeId;
+
+/**
+ * One server of an ensemble: the line {@code server.N} of {@code zoo.cfg} and {@code /zookeeper/config}.
+ *
+ * <pre>
+ * server.N=host:peerPort:electionPort[:participant|observer][;[address:]clientPort]
+ * </pre>
+ *
+ * <p>An IPv6 address needs brackets.
+ *
+ * @param peerAddress the address for the other servers
+ * @param electionPort the port for the elections of ZAB; Multi-Paxos uses the port of {@code peerAddress}
+ * @param isObserver true if the server does not vote
+ * @param clientAddress the address for clients; null if the line has none
+ */
+public record ServerLine(
+        NodeId id,
+        HostPort peerAddress,
+        int electionPort,
+        boolean isObserver,
+        @Nullable HostPort clientAddress) {
+    private static final int MAX_PORT = 0xffff;
+
+    /**
+     * Reads the part of a line after the equals sign. ZooKeeper also accepts several addresses, separated by {@code |}; only
+     * the first one is used.
+     *
+     * @throws IllegalArgumentException if the text is something else; the message continues a sentence that names the line
+     */
+    public static ServerLine parse(NodeId id, String text) {
+        int semicolon = text.indexOf(';');
+        String peerPart = semicolon < 0 ? text : text.substring(0, semicolon);
+        int others = peerPart.indexOf('|');
+        List<String> parts = splitOutsideBrackets(others < 0 ? peerPart : peerPart.substring(0, others));
+        if (parts.size() < 3 || parts.size() > 4 || parts.get(0).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "must look like host:peerPort:electionPort[:participant|observer][;[address:]clientPort], not \""
+                            + text + "\"");
+        }
+        int peerPort = port(parts.get(1));
+        int electionPort = port(parts.get(2));
+        boolean isObserver = parts.size() == 4 && "observer".equalsIgnoreCase(parts.get(3));
+        if (parts.size() == 4 && !isObserver && !"participant".equalsIgnoreCase(parts.get(3))) {
+            throw new IllegalArgumentException("must end in participant or observer, not \"" + parts.get(3) + "\"");
+        }
+        return new ServerLine(
+                id,
+                new HostPort(parts.get(0), peerPort),
+                electionPort,
+                isObserver,
+                semicolon < 0 ? null : clientAddress(text.substring(semicolon + 1)));
+    }
+
+    private static HostPort clientAddress(String text) {
+        List<String> parts = splitOutsideBrackets(text);
+        if (parts.size() > 2) {
+            throw new IllegalArgumentException("has a client address that is not [address:]port: \"" + text + "\"");
+        }
+        int port = port(parts.get(parts.size() - 1));
+        String host = parts.size() == 2 ? parts.get(0) : "";
+        return new HostPort("0.0.0.0".equals(host) ? "" : host, port);
+    }
+
+    private static int port(String text) {
+        try {
+            int port = Integer.parseInt(text);
+            if (port >= 1 && port <= MAX_PORT) {
+                return port;
+            }
+        } catch (NumberFormatException e) {
+            // Reported below, like a number outside the range.
+        }
+        throw new IllegalArgumentException("has a port that is not from 1 to 65535: \"" + text + "\"");
+    }
+
+    /** Splits a text at colons, except inside the brackets of an IPv6 address, and removes the brackets. */
+    public static List<String> splitOutsideBrackets(String text) {
+        List<String> parts = new ArrayList<>();
+        StringBuilder part = new StringBuilder();
+        boolean isInside = false;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '[' || c == ']') {
+                isInside = c == '[';
+            } else if (c == ':' && !isInside) {
+                parts.add(part.toString().strip());
+                part.setLength(0);
+            } else {
+                part.append(c);
+            }
+        }
+        parts.add(part.toString().strip());
+        return parts;
+    }
+
+    /** Returns the address for elections, as ZooKeeper shows it. */
+    public HostPort electionAddress() {
+        return new HostPort(peerAddress.host(), electionPort);
+    }
+
+    /** Returns true if another file may mean this server by an election address. A server often lists itself as 0.0.0.0. */
+    public boolean mayBeAt(HostPort election) {
+        String host = peerAddress.host();
+        return electionPort == election.port()
+                && (host.equals(election.host())
+                        || host.equals("0.0.0.0")
+                        || election.host().equals("0.0.0.0"));
+    }
+
+    /** Returns true if a list has this server with other ports for servers. */
+    public boolean hasOtherPortsIn(ServerList list) {
+        ServerLine other = list.find(id);
+        return other != null && (other.electionPort != electionPort || other.peerAddress.port() != peerAddress.port());
+    }
+
+    /** Returns the same server as a voter or as an observer. */
+    public ServerLine withRole(boolean observes) {
+        return new ServerLine(id, peerAddress, electionPort, observes, clientAddress);
+    }
+
+    /** Returns the part of the line after the equals sign. It always has the role. */
+    public String value() {
+        String role = isObserver ? ":observer" : ":participant";
+        return peerAddress + ":" + electionPort + role + (clientAddress == null ? "" : ";" + clientAddress);
+    }
+
+    /** Returns the whole line. */
+    @Override
+    public String toString() {
+        return "server." + id.value() + "=" + value();
+    }
+}

@@ -1,0 +1,78 @@
+package synod.replica.migration.files;
+
+import java.util.List;
+import synod.journal.Journal;
+import synod.journal.JournalSettings;
+import synod.kernel.Member;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.multipaxos.NodeNumbers;
+import synod.multipaxos.Record;
+import synod.multipaxos.ReplicaIdentity;
+import synod.replica.migration.ProtocolEnd;
+import synod.replica.migration.SwitchRule;
+import synod.replica.paxos.JournalEntries;
+import synod.replica.snapshot.NewState;
+import synod.replica.wire.quorum.ProtocolSwitch;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.replica.zab.ZabData;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.snapshot.SnapshotStore;
+import synod.zab.Zxid;
+
+/** Writes the first files of a server after a switch of the protocol. */
+public final class NextProtocol {
+    private NextProtocol() {}
+
+    /**
+     * Replaces the closed files of a server. The call blocks.
+     *
+     * @param settings has a new random identity
+     * @throws synod.journal.DiskFailureException if a disk fails, or is full
+     */
+    public static void write(NodeId self, ProtocolEnd end, ProtocolFiles files, JournalSettings settings) {
+        ProtocolSwitch change = end.change();
+        ZooKeeperState last = end.state();
+        if (last != null && last.zxid() >= change.zxid()) {
+            throw SwitchRule.ZXIDS_GROW.broken("the state has the zxid " + Zxid.text(last.zxid()));
+        }
+        if (!end.isNamed()) {
+
+            files.replace(change, (journal, snapshots) -> {});
+            return;
+        }
+        ZooKeeperState first = last == null ? null : last.copyForSwitch(change.zxid());
+        files.replace(change, (journal, snapshots) -> {
+            if (change.to() == ServerProtocol.ZAB) {
+                long epoch = Zxid.epoch(change.zxid());
+                new ZabData(first, List.of(), epoch, epoch).write(journal, snapshots, settings);
+                return;
+            }
+            if (first != null) {
+                NewState.write(
+                        first, change.featureLevel(), change.members().membership(), SnapshotStore.open(snapshots));
+            }
+            try (Journal log =
+                    Journal.open(journal, settings, (position, entry) -> {}).journal()) {
+                log.append(JournalEntries.of(new Record.Identified(identity(self, change))));
+                log.fsync();
+            }
+        });
+        // Without the state, this server has only the word of another one. Its files then stay for the operator.
+        if (first != null) {
+            files.deleteOld(change);
+        }
+    }
+
+    /** The switch forms the ensemble, so the log does not wait for all voters as that of a new ensemble does. */
+    private static ReplicaIdentity identity(NodeId self, ProtocolSwitch change) {
+        Membership members = change.members().membership();
+        NodeNumbers voters = NodeNumbers.NONE;
+        for (Member voter : members.voters()) {
+            voters = voters.with(voter.id(), change.diskIds().of(voter.id()));
+        }
+        boolean isVoting = members.indexOf(self) >= 0;
+        return new ReplicaIdentity(
+                change.diskIds().of(self), List.of(), voters, members.quorums(), NodeNumbers.NONE, isVoting);
+    }
+}

@@ -1,0 +1,86 @@
+package synod.replica.paxos;
+
+import synod.kernel.FeatureLevel;
+import synod.kernel.NodeId;
+import synod.replica.ReplicaSettings;
+import synod.replica.log.LogApplier;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.PeerPort;
+import synod.replica.log.ReadBarrier;
+import synod.replica.log.ReadBarriers;
+import synod.replica.wire.peer.PeerMessage;
+
+/** Everything that a server needs a leader for: it repeats its open requests when it finds one, and releases the confirmed reads. */
+final class LeaderContact {
+    private final NodeId self;
+    private final long retransmitNanos;
+    private final PeerPort peers;
+    private final OrderedLog log;
+    private final LogApplier applier;
+    private final BatchRouter batches;
+    private final ReadBarriers barriers;
+    private final ServingState serving;
+    private final ReadBarrier.Receiver readable;
+    private final Runnable beginServing;
+
+    LeaderContact(
+            ReplicaSettings settings,
+            PeerPort peers,
+            OrderedLog log,
+            LogApplier applier,
+            BatchRouter batches,
+            ReadBarriers barriers,
+            ServingState serving,
+            ClientSides sides) {
+        this.self = settings.self();
+        this.retransmitNanos = settings.log().retransmitNanos();
+        this.peers = peers;
+        this.log = log;
+        this.applier = applier;
+        this.batches = batches;
+        this.barriers = barriers;
+        this.serving = serving;
+        this.readable = (service, waiter) -> sides.of(service).onReadable(waiter);
+        this.beginServing = () -> serving.begin(log.leader());
+    }
+
+    /** Answers the reads whose barriers the applied state has passed. Due after each input of the log. */
+    void releaseReads() {
+        barriers.release(readable, beginServing);
+    }
+
+    /** A leader is known, is reachable again, or asks: sends everything that may not have reached it. */
+    void onLeaderReachable(long now) {
+        // Clients of a new ensemble wait for its feature level, so that they find every operation that it has.
+        if (applier.featureLevel() != FeatureLevel.NONE && serving.onLeaderReachable()) {
+            barriers.open().opensService = true;
+        }
+        barriers.askAgain(now);
+        batches.sendAll();
+    }
+
+    /** Does something here if this server leads, and otherwise asks the leader for it. */
+    void toLeader(Runnable own, PeerMessage message) {
+        NodeId leader = log.leader();
+        if (batches.leads()) {
+            own.run();
+        } else if (leader != null && !leader.equals(self)) {
+            peers.send(leader, message);
+        }
+    }
+
+    /** Asks the leader how far the log is, if reads of this batch of inputs wait for that. */
+    void endOfBatch(long now) {
+        barriers.endOfBatch(now);
+    }
+
+    /** Asks again if the leader has not answered. */
+    void onTick(long now) {
+        barriers.onTick(now, retransmitNanos);
+    }
+
+    /** Returns when {@link #onTick} is due. */
+    long deadline() {
+        return barriers.deadline(retransmitNanos);
+    }
+}

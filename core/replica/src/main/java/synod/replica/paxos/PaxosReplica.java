@@ -1,0 +1,324 @@
+package synod.replica.paxos;
+
+import java.util.Set;
+import java.util.SortedMap;
+import synod.kernel.Bytes;
+import synod.kernel.LevelRange;
+import synod.kernel.Membership;
+import synod.kernel.NodeId;
+import synod.replica.Capability;
+import synod.replica.Node;
+import synod.replica.ReplicaStats;
+import synod.replica.ServerReports;
+import synod.replica.Status;
+import synod.replica.ZooKeeperFront;
+import synod.replica.log.ClientSide;
+import synod.replica.log.LogApplier;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.OutgoingBatches;
+import synod.replica.log.ServerStart;
+import synod.replica.members.MemberChanges;
+import synod.replica.migration.Switcher;
+import synod.replica.snapshot.SnapshotFetch;
+import synod.replica.snapshot.SnapshotSchedule;
+import synod.replica.wire.peer.PeerMessage;
+import synod.replica.wire.quorum.ElectionMessage;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.service.flow.Admission;
+import synod.service.mirror.tasks.MirrorTasks;
+
+/**
+ * One server with Multi-Paxos, without its threads, sockets and files. A batch of inputs begins with {@link #advance} and ends with {@link
+ * #endOfBatch}. Everything that leaves the server goes through {@link Ports}. Single-threaded.
+ *
+ * <p>Time is an input. {@link #endOfBatch} needs a time that was read after the inputs of its batch had arrived, because the
+ * replica checks at that time whether its lease is valid.
+ */
+public final class PaxosReplica implements Node {
+    private final NodeId self;
+    private final OrderedLog log;
+    private final LogApplier applier;
+    private final OutgoingBatches outgoing;
+    private final BatchRouter batches;
+    private final LeaderContact contact;
+    private final Proposer proposer;
+    private final ZooKeeperFront front;
+    private final ClientSides sides;
+    private final ServingState serving;
+    private final SnapshotSchedule snapshots;
+    private final SnapshotFetch fetch;
+    private final MemberChanges members;
+    private final ServerReports reports;
+    private final Divergence divergence;
+    private final Admission admission;
+    private final PeerRouter peers;
+    private long now;
+    private long wallMillis;
+
+    /** Called by {@link ReplicaStart#start}. */
+    PaxosReplica(ReplicaParts parts, ServerStart start) {
+        this.self = parts.self();
+        this.log = parts.log();
+        this.applier = parts.applier();
+        this.outgoing = parts.outgoing();
+        this.batches = parts.batches();
+        this.contact = parts.contact();
+        this.proposer = parts.proposer();
+        this.front = parts.front();
+        this.sides = parts.sides();
+        this.serving = parts.serving();
+        this.snapshots = parts.snapshots();
+        this.fetch = parts.fetch();
+        this.members = parts.members();
+        this.reports = parts.reports();
+        this.divergence = parts.divergence();
+        this.admission = front.admission();
+        this.peers = new PeerRouter(parts);
+        this.now = start.now();
+        this.wallMillis = start.wallMillis();
+        log.start(new LogDelivery(parts, () -> now));
+    }
+
+    @Override
+    public Set<Capability> capabilities() {
+        return Capability.of(ServerProtocol.PAXOS);
+    }
+
+    @Override
+    public ZooKeeperFront front() {
+        return front;
+    }
+
+    @Override
+    public void advance(long newNow, long newWallMillis) {
+        now = Math.max(now, newNow);
+        wallMillis = newWallMillis;
+        sides.advance(now, wallMillis);
+    }
+
+    /** A peer has sent a message. */
+    public void onPeerMessage(NodeId from, PeerMessage message) {
+        peers.onMessage(now, from, message);
+    }
+
+    /** A part of a long message of a peer has arrived. */
+    public void onPeerBytes(NodeId from) {
+        log.onReceiving(now, from);
+    }
+
+    /** There is a link to a peer, whose release supports these feature levels. {@link #accepts} is true for them. */
+    public void onLinkUp(NodeId peer, LevelRange supported) {
+        peers.onLinkUp(now, peer, supported);
+    }
+
+    /** The link to a peer was lost. */
+    public void onLinkDown(NodeId peer) {
+        peers.onLinkDown(now, peer);
+    }
+
+    @Override
+    public void onTick(long coin) {
+        log.onTick(now, coin);
+        contact.releaseReads();
+        contact.onTick(now);
+        fetch.onTick(now);
+        members.onTick(now);
+        if (serving.check(log, members.isRemoved(), now)) {
+            contact.onLeaderReachable(now);
+        }
+        sides.onTick(log.isLeaseValid(now));
+        batches.onTick(now);
+    }
+
+    @Override
+    public void onDurable(long position) {
+        log.onDurable(now, position);
+        contact.releaseReads();
+    }
+
+    @Override
+    public void onSnapshotWanted() {
+        snapshots.want();
+    }
+
+    @Override
+    public void onSnapshotBlockWritten() {
+        snapshots.onBlockWritten();
+    }
+
+    @Override
+    public void onSnapshotSaved(long slot) {
+        snapshots.onSaved(slot);
+        log.onSnapshotSaved(now, slot);
+        contact.releaseReads();
+    }
+
+    @Override
+    public void onSnapshotAbandoned() {
+        snapshots.onAbandoned(now);
+    }
+
+    /**
+     * A piece of a snapshot file was read for a peer.
+     *
+     * @param total the length of the file
+     * @param bytes the piece; empty if the snapshot is not kept any more
+     */
+    public void onSnapshotChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
+        peers.onSnapshotChunkRead(forPeer, slot, offset, total, bytes);
+    }
+
+    /**
+     * A piece of the snapshot that is being fetched was stored.
+     *
+     * @param nextOffset the offset of the next piece
+     * @param complete true if the snapshot is complete, checked, and the newest on this disk
+     */
+    public void onSnapshotChunkStored(long slot, long nextOffset, boolean complete) {
+        fetch.onStored(slot, nextOffset, complete, now);
+    }
+
+    @Override
+    public void endOfBatch(long freshNow) {
+        now = Math.max(now, freshNow);
+        sides.advance(now, wallMillis);
+        if (divergence.isFound()) {
+            return;
+        }
+        admission.release();
+        outgoing.seal(applier.appliedBatches(), batches::send);
+        contact.endOfBatch(now);
+        log.run(now);
+        contact.releaseReads();
+        proposer.endOfBatch(now, wallMillis, snapshots.isFull());
+        batches.endOfBatch(now);
+        snapshots.advance(now, admission.delaysSnapshots());
+        sides.endOfBatch();
+    }
+
+    @Override
+    public long deadline() {
+        long due = Math.min(Math.min(sides.deadline(), fetch.deadline()), members.deadline());
+        due = Math.min(due, Math.min(snapshots.deadline(now), serving.deadline(log)));
+        due = Math.min(due, Math.min(batches.deadline(), contact.deadline()));
+        return Math.min(due, Math.min(log.deadline(), proposer.deadline()));
+    }
+
+    @Override
+    public Membership membership() {
+        return log.membership();
+    }
+
+    /** Proposes other members, if this server leads. Every new voter must be an observer that has caught up. */
+    public void changeMembership(Membership membership) {
+        log.changeMembership(now, membership, false);
+    }
+
+    @Override
+    public Switcher switcher() {
+        return proposer.switcher();
+    }
+
+    @Override
+    public void onElectionMessage(NodeId from, ElectionMessage message) {
+        proposer.switcher().onElectionMessage(from, message);
+    }
+
+    @Override
+    public ServerReports reports() {
+        return reports;
+    }
+
+    @Override
+    public MemberChanges members() {
+        return members;
+    }
+
+    @Override
+    public void handOver() {
+        serving.handOver();
+        if (log.membership().voters().size() > 1) {
+            log.transfer(now, null);
+            contact.releaseReads();
+        }
+    }
+
+    @Override
+    public boolean isHandedOver() {
+        return serving.isHandingOver()
+                && (!log.isLeading() || log.membership().voters().size() == 1);
+    }
+
+    /** The server stops. The next start then needs no election to learn the slots that this server has applied. */
+    public void onStop() {
+        if (log.chosenUpTo() > 0) {
+            log.recordProgress();
+        }
+    }
+
+    /** Returns the log, for its figures. */
+    public OrderedLog log() {
+        return log;
+    }
+
+    @Override
+    public Status status() {
+        return Status.of(self, log, applier, front, serving.isServing(), serving.isReadOnly(), snapshots.isRunning());
+    }
+
+    @Override
+    public int featureLevel() {
+        return applier.featureLevel();
+    }
+
+    /** Returns true if a server that supports these feature levels can work with this one. A link to any other is refused. */
+    public boolean accepts(LevelRange supported) {
+        return supported.supports(applier.featureLevel());
+    }
+
+    @Override
+    public SortedMap<NodeId, LevelRange> linkedLevels() {
+        return proposer.levels().linked();
+    }
+
+    @Override
+    public void finishUpgrade() {
+        contact.toLeader(proposer.levels()::request, new PeerMessage.FinishUpgrade());
+    }
+
+    @Override
+    public ClientSide clientSide(int service) {
+        return (ClientSide) sides.of(service);
+    }
+
+    @Override
+    public MirrorTasks mirrors() {
+        return (MirrorTasks) sides.of(MirrorTasks.ID);
+    }
+
+    @Override
+    public void endOfTurn(long freshNow) {
+        admission.endOfTurn(freshNow);
+    }
+
+    @Override
+    public ReplicaStats figures() {
+        return new ReplicaStats(
+                front.state(), outgoing::hasPending, batches.proposals().sizes(), front.clients());
+    }
+
+    @Override
+    public long ensembleId() {
+        return log.ensembleId();
+    }
+
+    @Override
+    public long appliedSlot() {
+        return applier.appliedSlot();
+    }
+
+    /** Returns 64 bits that depend on everything applied so far. */
+    public long stateDigest() {
+        return applier.digest();
+    }
+}

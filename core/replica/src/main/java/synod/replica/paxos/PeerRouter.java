@@ -1,0 +1,105 @@
+package synod.replica.paxos;
+
+import synod.kernel.Bytes;
+import synod.kernel.LevelRange;
+import synod.kernel.NodeId;
+import synod.replica.ServerReports;
+import synod.replica.ZooKeeperFront;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.ReadBarriers;
+import synod.replica.members.MemberChanges;
+import synod.replica.migration.LogSwitcher;
+import synod.replica.snapshot.SnapshotFetch;
+import synod.replica.wire.peer.PeerMessage;
+
+/** Passes the messages of peers, and the changes of the links to them, to the parts of a replica that they concern. */
+final class PeerRouter {
+    private final Ports ports;
+    private final OrderedLog log;
+    private final BatchRouter batches;
+    private final ReadBarriers barriers;
+    private final LeaderContact contact;
+    private final ZooKeeperFront front;
+    private final SnapshotFetch fetch;
+    private final MemberChanges members;
+    private final ServerReports reports;
+    private final Divergence divergence;
+    private final LevelSchedule levels;
+    private final LogSwitcher switcher;
+
+    PeerRouter(ReplicaParts parts) {
+        this.ports = parts.ports();
+        this.log = parts.log();
+        this.batches = parts.batches();
+        this.barriers = parts.barriers();
+        this.contact = parts.contact();
+        this.front = parts.front();
+        this.fetch = parts.fetch();
+        this.members = parts.members();
+        this.reports = parts.reports();
+        this.divergence = parts.divergence();
+        this.levels = parts.proposer().levels();
+        this.switcher = parts.proposer().switcher();
+    }
+
+    void onMessage(long now, NodeId from, PeerMessage message) {
+        switch (message.kind()) {
+            case PAXOS -> {
+                log.onMessage(now, from, (PeerMessage.Paxos) message);
+                contact.releaseReads();
+            }
+            case SUBMIT -> batches.onSubmit(from, ((PeerMessage.Submit) message).requestBatch());
+            case SEND_AGAIN -> {
+                if (from.equals(log.leader())) {
+                    contact.onLeaderReachable(now);
+                }
+            }
+            case FINISH_UPGRADE -> levels.request();
+            case TOUCHES -> front.clients().onTouched(((PeerMessage.Touches) message).sessions());
+            case BARRIER -> barriers.onAsked(from, ((PeerMessage.Barrier) message).token());
+            case BARRIER_REPLY -> {
+                PeerMessage.BarrierReply reply = (PeerMessage.BarrierReply) message;
+                barriers.onAnswered(reply.token(), reply.slot());
+            }
+            case SERVER_REPORT -> reports.onReceived(now, from, (PeerMessage.ServerReport) message);
+            case SWITCH_REPORT -> switcher.onReport(from, (PeerMessage.SwitchReport) message);
+            case CHANGE_MEMBERS -> members.onQuestion(now, from, (PeerMessage.ChangeMembers) message);
+            case MEMBERS_ANSWER -> members.onAnswer(now, (PeerMessage.MembersAnswer) message);
+            case LISTED_SERVERS -> members.onListed(from, (PeerMessage.ListedServers) message);
+            case PROGRESS -> members.onProgress(now, from, (PeerMessage.Progress) message);
+            case TRANSFER -> log.transfer(now, ((PeerMessage.Transfer) message).to());
+            case LIMITS -> front.admission().onLimits(from, (PeerMessage.Limits) message);
+            case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);
+            case SNAPSHOT_REQUEST -> {
+                PeerMessage.SnapshotRequest request = (PeerMessage.SnapshotRequest) message;
+                ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
+            }
+            case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message);
+        }
+    }
+
+    void onLinkUp(long now, NodeId peer, LevelRange supported) {
+        levels.onLinkUp(peer, supported);
+        members.onLinkUp(peer);
+        log.onLink(now, peer, true);
+        contact.releaseReads();
+        if (peer.equals(log.leader())) {
+            contact.onLeaderReachable(now);
+        }
+    }
+
+    void onLinkDown(long now, NodeId peer) {
+        levels.onLinkDown(peer);
+        members.onLinkDown(peer);
+        switcher.onLinkDown(peer);
+        fetch.onLinkDown(peer);
+        log.onLink(now, peer, false);
+        contact.releaseReads();
+    }
+
+    /** Answers a request for a piece of a snapshot, which the disk has read now. */
+    void onSnapshotChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
+        boolean isGone = bytes.length() == 0;
+        ports.send(forPeer, new PeerMessage.SnapshotChunk(slot, isGone ? 0 : offset, isGone ? 0 : total, bytes));
+    }
+}

@@ -1,0 +1,264 @@
+package synod.replica.paxos;
+
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalRecord;
+import synod.journal.OpenedJournal;
+import synod.kernel.Bytes;
+import synod.kernel.NodeId;
+import synod.replica.DiskReader;
+import synod.replica.ReplicaNote;
+import synod.replica.ReplicaSettings;
+import synod.replica.ServerReports;
+import synod.replica.Services;
+import synod.replica.ZooKeeperFront;
+import synod.replica.log.CommandLog;
+import synod.replica.log.LogApplier;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.OutgoingBatches;
+import synod.replica.log.ReadBarriers;
+import synod.replica.log.ServerStart;
+import synod.replica.log.Service;
+import synod.replica.log.ServiceContext;
+import synod.replica.members.MemberChanges;
+import synod.replica.migration.LogSwitcher;
+import synod.replica.migration.WayBack;
+import synod.replica.snapshot.SnapshotFetch;
+import synod.replica.snapshot.SnapshotSchedule;
+import synod.replica.snapshot.StateLoader;
+import synod.replica.wire.peer.PeerMessage;
+import synod.service.flow.Admission;
+import synod.service.flow.FlowHost;
+import synod.service.mirror.tasks.MirrorPort;
+import synod.service.mirror.tasks.MirrorTasks;
+import synod.service.zookeeper.ReadMode;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.SessionSecrets;
+import synod.snapshot.SnapshotInfo;
+
+/**
+ * Restores a replica from its disk: from the newest good snapshot, if there is one, then from all records of the journal in
+ * order, then from the damage that the journal found. {@link synod.replica.NodeStorage#open} reads the disk in this order.
+ */
+public final class ReplicaStart implements DiskReader {
+    private final ReplicaSettings settings;
+    private final Services services;
+    private final StateLoader state;
+    private final PaxosLogLoader log;
+    private @Nullable WayBack wayBack;
+    private long waitedNanos;
+
+    /** Creates a start without data. */
+    public ReplicaStart(ReplicaSettings settings) {
+        this(settings, Services.all(settings.zookeeper()));
+    }
+
+    /**
+     * Creates a start without data.
+     *
+     * @param services without data; they belong to this start
+     */
+    public ReplicaStart(ReplicaSettings settings, Services services) {
+        this.settings = settings;
+        this.services = services;
+        this.state = new StateLoader(settings.upgrade().levels(), services.hosted());
+        this.log = new PaxosLogLoader(
+                settings.self(),
+                settings.membership(),
+                settings.paxos(),
+                settings.zookeeper().reads() != ReadMode.QUORUM);
+    }
+
+    /**
+     * Lets the first election begin without the usual wait. This is safe only for the first start of a disk that a switch
+     * names: after any earlier start, this server may have granted a lease.
+     */
+    public void skipFirstWait() {
+        waitedNanos = settings.paxos().electionTimeoutNanos();
+    }
+
+    /** Allows the replica to return to ZAB. */
+    public void allow(WayBack way) {
+        wayBack = way;
+    }
+
+    @Override
+    public void snapshot(SnapshotInfo info) {
+        state.begin(info);
+    }
+
+    @Override
+    public void abandonSnapshot() {
+        state.clear();
+    }
+
+    @Override
+    public void block(Bytes block) {
+        state.block(block);
+    }
+
+    @Override
+    public void record(long position, JournalRecord entry) {
+        log.record(position, entry, state.slot());
+    }
+
+    @Override
+    public void checkMembers() {
+        // With server lines, a server has a port for other members, whichever servers they list.
+        if (settings.members().listed().length() == 0
+                && settings.membership().observers().isEmpty()) {
+            log.refuseMissingVoters(state.membership());
+        }
+    }
+
+    /** Starts a simulated replica. Its passwords follow from the coin. */
+    public PaxosReplica start(OpenedJournal opened, Ports ports, long now, long wallMillis, long coin) {
+        return start(opened, ports, new ServerStart(settings.self(), now, wallMillis, coin));
+    }
+
+    /**
+     * Starts the replica.
+     *
+     * @param opened the journal and its damage
+     * @throws synod.replica.log.UnusableStateException if the data cannot be used and no other server can repair them
+     */
+    public PaxosReplica start(OpenedJournal opened, Ports ports, ServerStart start) {
+        LogApplier loaded = state.finish();
+        long seed = state.isSeed() ? loaded.identity() : 0;
+        if (state.isSeed()) {
+            services.zookeeper().shipping().onRestored(services.zookeeper().zxid());
+        }
+        PaxosLog paxos = log.start(
+                opened,
+                state.slot(),
+                state.hasSnapshot(),
+                state.membership(),
+                state.logState(),
+                seed,
+                ports,
+                ports,
+                ports::note,
+                start.now() - waitedNanos,
+                start.coin());
+        PaxosReplica replica = new PaxosReplica(new Wiring(ports, paxos, loaded, start).parts(opened.diskId()), start);
+        ZooKeeperState zookeeper = services.zookeeper();
+        if (state.isSeed() && zookeeper.isMigrating()) {
+            // A new ensemble has no way back to ZAB, so its sessions do not need the passwords of Apache ZooKeeper.
+            replica.switcher().finish(new SessionSecrets(start.key()).nextEnsembleKey());
+        }
+        ports.note(new ReplicaNote.Restored(
+                state.slot(),
+                log.lastSlot(),
+                zookeeper.zxid(),
+                zookeeper.tree().nodeCount(),
+                zookeeper.sessions().size()));
+        return replica;
+    }
+
+    /** Creates the parts of a replica around its log, and connects them. */
+    private final class Wiring {
+        private final NodeId self = settings.self();
+        private final ClientSides sides = new ClientSides();
+        private final Ports ports;
+        private final OrderedLog log;
+        private final LogApplier applier;
+        private final ServerStart start;
+        private final OutgoingBatches outgoing;
+        private final BatchRouter batches;
+        private final ReadBarriers barriers;
+
+        Wiring(Ports ports, OrderedLog log, LogApplier applier, ServerStart start) {
+            this.ports = ports;
+            this.log = log;
+            this.applier = applier;
+            this.start = start;
+            this.outgoing =
+                    new OutgoingBatches(self, start.coin(), settings.log().requestBatchBytes());
+            this.batches =
+                    new BatchRouter(self, settings.log(), ports, ports::note, log, outgoing, applier.appliedBatches());
+            this.barriers = new ReadBarriers(self, ports, log, applier::appliedSlot);
+        }
+
+        ReplicaParts parts(long diskId) {
+            ZooKeeperFront front = startServices();
+            ZooKeeperClients clients = front.clients();
+            ServingState serving =
+                    new ServingState(settings, clients, ports, ports::note, sides::onServing, start.now());
+            LeaderContact contact = new LeaderContact(settings, ports, log, applier, batches, barriers, serving, sides);
+            clients.reportTouched(
+                    heard -> contact.toLeader(() -> clients.onTouched(heard), new PeerMessage.Touches(heard)));
+            LevelSchedule levels = new LevelSchedule(self, settings.upgrade());
+            MemberChanges members = startMembers(levels);
+            clients.changeMembersWith(members);
+            LogSwitcher.Host host = new LogSwitcher.Host(
+                    front.state(),
+                    commandLog(Service.ZOOKEEPER),
+                    services::obstaclesToZab,
+                    () -> serving.isServing() && !members.isBusy());
+            LogSwitcher switcher = new LogSwitcher(self, diskId, wayBack, ports, log, applier, host);
+            return new ReplicaParts(
+                    self,
+                    ports,
+                    log,
+                    applier,
+                    outgoing,
+                    batches,
+                    barriers,
+                    contact,
+                    new Proposer(settings.log(), log, applier, levels, batches, switcher, contact::releaseReads),
+                    front,
+                    sides,
+                    serving,
+                    new SnapshotSchedule(
+                            settings.snapshots(), ports, ports::note, log, applier, front.state()::zxid, start.coin()),
+                    new SnapshotFetch(settings.snapshots(), ports, ports, ports::note),
+                    members,
+                    new ServerReports(self, ports, ports::note, log, clients),
+                    new Divergence(settings, ports, log, applier, serving));
+        }
+
+        /** Fills {@link #sides}, and returns the first of them. */
+        private ZooKeeperFront startServices() {
+            ZooKeeperClients clients = services.startZooKeeper(commandLog(Service.ZOOKEEPER), ports, start);
+            FlowHost host = new FlowHost(self, log, applier, outgoing, ports, ports);
+            Admission admission = new Admission(settings.flow(), clients, host, start.now());
+            sides.add(Service.ZOOKEEPER, admission);
+            services.startOthers(
+                    id -> new ServiceContext(
+                            start,
+                            commandLog(id),
+                            ports.clientsOf(id),
+                            clients.serviceCalls(),
+                            admission::cover,
+                            log::ensembleId,
+                            log::membership),
+                    sides::add);
+            MirrorPort mirrors = ports.mirrors();
+            if (mirrors != null) {
+                sides.add(
+                        MirrorTasks.ID,
+                        new MirrorTasks(
+                                services.commands(), clients, log, this::commandLog, mirrors, ports::note, start));
+            }
+            return new ZooKeeperFront(services.zookeeper(), clients, admission);
+        }
+
+        private MemberChanges startMembers(LevelSchedule levels) {
+            MemberChanges members = new MemberChanges(
+                    self,
+                    settings.members(),
+                    ports,
+                    log,
+                    levels.linked(),
+                    ports::note,
+                    settings.log().retransmitNanos(),
+                    start.now());
+            applier.restoreMembership(log.deliveredMembership(), members.version() == 0);
+            return members;
+        }
+
+        private CommandLog commandLog(int service) {
+            return new ServiceLog(service, outgoing, batches, barriers, applier);
+        }
+    }
+}

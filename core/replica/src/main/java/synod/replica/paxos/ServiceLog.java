@@ -1,0 +1,71 @@
+package synod.replica.paxos;
+
+import synod.kernel.ByteWriter;
+import synod.kernel.Turn;
+import synod.replica.log.CommandLog;
+import synod.replica.log.LogApplier;
+import synod.replica.log.OutgoingBatches;
+import synod.replica.log.ReadBarrier;
+import synod.replica.log.ReadBarriers;
+import synod.replica.log.Service;
+
+/** The way of one service's commands into this server's stream of request batches. */
+public final class ServiceLog implements CommandLog {
+    private final int service;
+    private final OutgoingBatches outgoing;
+    private final BatchRouter router;
+    private final ReadBarriers barriers;
+    private final LogApplier applier;
+    private int lengthAt;
+
+    /** @param service the id of the service */
+    public ServiceLog(
+            int service, OutgoingBatches outgoing, BatchRouter router, ReadBarriers barriers, LogApplier applier) {
+        this.service = service;
+        this.outgoing = outgoing;
+        this.router = router;
+        this.barriers = barriers;
+        this.applier = applier;
+    }
+
+    @Override
+    public ByteWriter begin() {
+        ByteWriter out = outgoing.open();
+        if (service != Service.ZOOKEEPER) {
+            out.writeByte(service);
+            lengthAt = out.reserveInt();
+        }
+        return out;
+    }
+
+    @Override
+    public void submit(long waiter) {
+        if (service != Service.ZOOKEEPER) {
+            ByteWriter out = outgoing.open();
+            out.setInt(lengthAt, out.length() - lengthAt - Integer.BYTES);
+        }
+        outgoing.added(waiter, applier.appliedBatches(), router::send);
+    }
+
+    @Override
+    public long waiter() {
+        return applier.waiter();
+    }
+
+    @Override
+    public long pendingBytes() {
+        return outgoing.pendingBytes();
+    }
+
+    @Override
+    public Turn turn() {
+        return applier;
+    }
+
+    @Override
+    public ReadBarrier awaitRead(long waiter) {
+        ReadBarrier barrier = barriers.open();
+        barrier.await(service, waiter);
+        return barrier;
+    }
+}

@@ -1,0 +1,211 @@
+package synod.replica.paxos;
+
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import synod.kernel.NodeId;
+import synod.kernel.Note;
+import synod.replica.ReplicaNote;
+import synod.replica.ReplicaSettings;
+import synod.replica.log.OrderedLog;
+import synod.replica.log.PeerPort;
+import synod.replica.log.ServingMode;
+import synod.service.zookeeper.SessionRules;
+import synod.service.zookeeper.clients.ZooKeeperClients;
+
+/**
+ * Decides which clients this server serves. It serves all when there is a leader and the state is as new as the ensemble's
+ * was when the leader was found. Without a leader it serves, after a while, clients that only read, if the operator allows
+ * it.
+ *
+ * <p>A server that has lost its leader takes no new clients. It closes a connection only when its session is in danger, because
+ * some applications give up their session with the connection. Only the time in which this server ran counts.
+ */
+final class ServingState {
+    /**
+     * A connection is closed after a quarter of its session timeout. The last ping that reached the leader can be another
+     * third older, and the client needs the rest to find another server.
+     */
+    private static final int SHARES_OF_TIMEOUT = 4;
+
+    private final ZooKeeperClients clients;
+    private final PeerPort peers;
+    private final Consumer<Note> notes;
+    private final Consumer<ServingMode> modes;
+    private final long leaderlessNanos;
+    private final long readOnlyNanos;
+    private final long unheardNanos;
+    private final long checkNanos;
+
+    private boolean serving;
+    private boolean isAsked;
+    private boolean isReadOnly;
+    private boolean isOver;
+    private boolean isRemoved;
+    private boolean isHandingOver;
+    private long checkedAtNanos;
+
+    /** The time without a leader. */
+    private long missedNanos;
+
+    /** True while this server only keeps the connections that it has, and the time since it last reached a leader. */
+    private boolean isDraining;
+
+    private long cutOffNanos;
+
+    /** @param modes receives each change of the clients that are served */
+    ServingState(
+            ReplicaSettings settings,
+            ZooKeeperClients clients,
+            PeerPort peers,
+            Consumer<Note> notes,
+            Consumer<ServingMode> modes,
+            long now) {
+        this.clients = clients;
+        this.peers = peers;
+        this.notes = notes;
+        this.modes = modes;
+        this.leaderlessNanos = settings.leaderlessNanos();
+        this.readOnlyNanos = settings.zookeeper().sessions().readOnlyNanos();
+        this.unheardNanos = settings.unheardNanos();
+        this.checkNanos = settings.paxos().electionTimeoutNanos() / 2;
+        this.checkedAtNanos = now;
+    }
+
+    boolean isServing() {
+        return serving;
+    }
+
+    boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    boolean isHandingOver() {
+        return isHandingOver;
+    }
+
+    /** Takes no new clients from now on, because this server is about to stop. */
+    void handOver() {
+        isHandingOver = true;
+        if (serving || isReadOnly) {
+            announce(ServingMode.CONNECTED);
+        }
+    }
+
+    private void announce(ServingMode mode) {
+        modes.accept(isHandingOver && mode != ServingMode.NONE ? ServingMode.CONNECTED : mode);
+    }
+
+    /** A leader was found. Returns true if it must be asked how far the log is before clients are served. */
+    boolean onLeaderReachable() {
+        missedNanos = 0;
+        boolean asks = !serving && !isAsked;
+        isAsked = isAsked || asks;
+        return asks;
+    }
+
+    /** The state is as new as the ensemble's was when this server found its leader. */
+    void begin(@Nullable NodeId leader) {
+        isAsked = false;
+        if (serving || leader == null || isOver || isRemoved) {
+            return;
+        }
+        isReadOnly = false;
+        isDraining = false;
+        serving = true;
+        announce(ServingMode.ALL);
+        notes.accept(new ReplicaNote.Serving(leader));
+    }
+
+    /**
+     * Time has passed.
+     *
+     * @param removed true if this server is no member any more. Its clients have to find another one
+     * @return true if this server is a member again and must ask the leader how far the log is
+     */
+    boolean check(OrderedLog log, boolean removed, long now) {
+        NodeId leader = log.leader();
+        boolean returns = isRemoved && !removed && leader != null;
+        if (removed && !isRemoved) {
+            notes.accept(new ReplicaNote.Removed());
+            serving = false;
+            isDraining = false;
+            isReadOnly = false;
+            announce(ServingMode.LEAVING);
+        }
+        isRemoved = removed;
+        // While the time counts, checks are due at short intervals. In a longer gap this server did not run.
+        long ranNanos = Math.min(now - checkedAtNanos, 2 * checkNanos);
+        checkedAtNanos = now;
+        if (!removed) {
+            checkLeader(log, leader, ranNanos);
+        }
+        return returns;
+    }
+
+    /** Returns when {@link #check} is due. */
+    long deadline(OrderedLog log) {
+        boolean awaitsReadOnly = !isReadOnly && !isOver && readOnlyNanos != SessionRules.NEVER;
+        boolean isCounting = isDraining || (log.leader() == null && (serving || awaitsReadOnly));
+        return isCounting && !isRemoved ? checkedAtNanos + checkNanos : Long.MAX_VALUE;
+    }
+
+    private void checkLeader(OrderedLog log, @Nullable NodeId leader, long ranNanos) {
+        missedNanos = leader == null ? missedNanos + ranNanos : 0;
+        cutOffNanos += ranNanos;
+        if (leader != null && log.unheardNanos() >= unheardNanos) {
+            // The leader learns neither of requests nor of living sessions.
+            notes.accept(new ReplicaNote.NotHeard(leader, log.unheardNanos()));
+            peers.relink(leader);
+            drain(log.unheardNanos());
+        }
+        if (serving && missedNanos >= leaderlessNanos) {
+            notes.accept(new ReplicaNote.NotServing(missedNanos));
+            drain(missedNanos);
+        }
+        boolean beginsReadOnly = !serving && !isReadOnly && !isOver && missedNanos >= readOnlyNanos;
+        if (isDraining && (beginsReadOnly || !clients.closeSessionsUpTo(SHARES_OF_TIMEOUT * cutOffNanos))) {
+            // Each client decides for itself whether it accepts a server that only reads, so it has to connect again.
+            stop();
+        }
+        if (beginsReadOnly) {
+            isReadOnly = true;
+            announce(ServingMode.READ_ONLY);
+            notes.accept(new ReplicaNote.ReadOnly(missedNanos));
+        }
+    }
+
+    /** Takes no new clients, because this server has not reached a leader for this time. */
+    private void drain(long nanos) {
+        if (serving) {
+            serving = false;
+            isDraining = true;
+            cutOffNanos = nanos;
+            announce(ServingMode.CONNECTED);
+        }
+    }
+
+    /**
+     * This server has to load a snapshot, which closes all connections. Until then it could answer no write, so its clients should find
+     * another server now. Returns true if it has served them, and must ask the leader again how far the log is.
+     */
+    boolean onFarBehind() {
+        boolean wasServing = serving;
+        if (serving) {
+            stop();
+        }
+        return wasServing;
+    }
+
+    private void stop() {
+        serving = false;
+        isDraining = false;
+        announce(ServingMode.NONE);
+    }
+
+    /** Serves no clients any more, because the state of this server is wrong. */
+    void end() {
+        isReadOnly = false;
+        isOver = true;
+        stop();
+    }
+}

@@ -1,0 +1,65 @@
+package synod.replica.snapshot;
+
+import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
+import synod.kernel.Membership;
+import synod.replica.log.AppliedBatches;
+import synod.replica.log.LogApplier;
+import synod.replica.log.StateMachines;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.snapshot.SnapshotInfo;
+import synod.snapshot.SnapshotStore;
+import synod.snapshot.Writer;
+
+/** Writes the snapshot with which a new ensemble begins. */
+public final class NewState {
+    /** The slot of the snapshot. Its log begins after it. */
+    private static final long SLOT = 1;
+
+    private static final int SLICE = 10_000;
+
+    private NewState() {}
+
+    /**
+     * Writes a snapshot of znodes and sessions that no ensemble had before.
+     *
+     * @return the description of the file
+     * @throws synod.journal.DiskFailureException if the disk fails, or is full
+     */
+    public static SnapshotInfo write(ZooKeeperState state, SnapshotStore to) {
+        return write(state, FeatureLevel.SUPPORTED.highest(), null, to);
+    }
+
+    /** @param members the members of the ensemble; null if it still has to be formed */
+    public static SnapshotInfo write(
+            ZooKeeperState state, int featureLevel, @Nullable Membership members, SnapshotStore to) {
+        // The other services begin with an empty state.
+        StateMachines machines = StateMachines.of(new ZooKeeperCommands(state));
+        LogApplier applier =
+                new LogApplier(machines, new AppliedBatches(), SLOT, 0, featureLevel, FeatureLevel.SUPPORTED);
+        return begin(applier, members, to).commit();
+    }
+
+    /**
+     * Writes a snapshot of all services of an ensemble that is lost.
+     *
+     * @return the description of the file
+     * @throws synod.journal.DiskFailureException if the disk fails, or is full
+     */
+    public static SnapshotInfo write(LogApplier applier, SnapshotStore to) {
+        return begin(applier, null, to).commit();
+    }
+
+    private static Writer begin(LogApplier applier, @Nullable Membership members, SnapshotStore to) {
+        Writer writer =
+                to.begin(SnapshotInfo.of(applier.appliedSlot(), 1, new SnapshotHeader(members, Bytes.EMPTY).encode()));
+        StateSnapshot snapshot = new StateSnapshot(applier);
+        boolean isComplete = false;
+        while (!isComplete) {
+            isComplete = snapshot.advance(SLICE, writer::write);
+        }
+        return writer;
+    }
+}

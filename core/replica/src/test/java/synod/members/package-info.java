@@ -1,4 +1,0 @@
-@NullMarked
-package synod.members;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package synod.replica.members.list;
+
+import org.jspecify.annotations.NullMarked;

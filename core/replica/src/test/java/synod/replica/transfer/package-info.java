@@ -1,4 +1,0 @@
-@NullMarked
-package synod.replica.transfer;
-
-import org.jspecify.annotations.NullMarked;
