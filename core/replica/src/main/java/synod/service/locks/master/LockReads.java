@@ -37,39 +37,36 @@ final class LockReads {
 
     /** Reads the fields of a request and returns the way to answer it. */
     Answer answer(LockOperation operation, ByteReader in) throws MalformedBytesException {
-        switch (operation) {
+        return switch (operation) {
             case READ, LIST -> {
                 int wishes = in.readByte();
                 Bytes path = in.readSized().compact();
                 if (!LockTable.isName(path)) {
-                    return (session, caller) -> answers.send(caller, LockStatus.BAD_NAME, 0);
+                    yield (session, caller) -> answers.send(caller, LockStatus.BAD_NAME, 0);
                 }
-                return operation == LockOperation.READ
+                yield operation == LockOperation.READ
                         ? (session, caller) -> answerRead(session, caller, path, wishes)
                         : (session, caller) -> answerList(session, caller, path, wishes);
             }
             case CHECK -> {
                 Sequencer sequencer = Sequencer.decode(in.readSized());
-                return (session, caller) ->
+                yield (session, caller) ->
                         answers.send(caller, LockStatus.OK, table.isValid(sequencer) ? 1 : 0, table.cell()::write);
             }
-            case KEYS -> {
-                return (session, caller) -> answers.send(caller, LockStatus.OK, 0, table.cell()::write);
-            }
-            case USAGE -> {
-                return this::answerUsage;
-            }
+            case KEYS -> (session, caller) -> answers.send(caller, LockStatus.OK, 0, table.cell()::write);
+            case USAGE -> this::answerUsage;
             case SEQUENCER -> {
                 long instance = in.readLong();
                 long handle = in.readLong();
-                return (session, caller) -> answerSequencer(session, caller, instance, handle);
+                yield (session, caller) -> answerSequencer(session, caller, instance, handle);
             }
             case LOCKS -> {
                 long after = in.readLong();
-                return (session, caller) -> answerLocks(session, caller, after);
+                yield (session, caller) -> answerLocks(session, caller, after);
             }
-            default -> throw new IllegalArgumentException(operation + " does not only read");
-        }
+            case OPEN_SESSION, KEEP_ALIVE, COMMAND, CLOSE_NODE, ACQUIRE ->
+                throw new IllegalArgumentException(operation + " does not only read");
+        };
     }
 
     private void answerSequencer(LockSession session, LockCaller caller, long instance, long handle) {
