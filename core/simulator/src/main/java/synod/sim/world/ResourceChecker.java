@@ -17,19 +17,20 @@ final class ResourceChecker {
     /** A node must load the journal that it finds, for example after the loss of its newest snapshot. */
     private final long bytesAtStart;
 
-    private final long spareBytes;
+    private final Workloads workloads;
     private long overdue;
     private int overdueTurns;
 
-    ResourceChecker(PaxosReplica replica, int longestValueBytes) {
-        this.spareBytes = Math.max(SPARE_BYTES, 2L * longestValueBytes);
+    ResourceChecker(PaxosReplica replica, Workloads workloads) {
+        this.workloads = workloads;
         this.bytesAtStart = replica.log().memoryBytes();
     }
 
     void onTurn(SimServer node, PaxosReplica replica, ReplyBacklog backlog) {
         OrderedLog log = replica.log();
 
-        if (log.memoryBytes() > Math.max(bytesAtStart, log.maxMemoryBytes()) + spareBytes) {
+        long excess = log.memoryBytes() - Math.max(bytesAtStart, log.maxMemoryBytes());
+        if (excess > SPARE_BYTES && excess > 2L * workloads.longestValueBytes()) {
             throw new ViolationException("the log of " + node + " occupies " + log.memoryBytes()
                     + " bytes, and its limit is " + log.maxMemoryBytes());
         }

@@ -19,13 +19,10 @@ public final class Workloads {
 
     private final List<Workload> all;
     private final boolean changesMembers;
-    private final int longestValueBytes;
 
     Workloads(List<? extends Workload> all) {
         this.all = List.copyOf(all);
         this.changesMembers = all.stream().anyMatch(Workload::changesMembers);
-        this.longestValueBytes =
-                all.stream().mapToInt(Workload::longestValueBytes).max().orElse(0);
     }
 
     /** Gives an event to each workload. */
@@ -45,7 +42,11 @@ public final class Workloads {
 
     /** Returns the length of the longest value of any workload. */
     public int longestValueBytes() {
-        return longestValueBytes;
+        int longest = 0;
+        for (Workload workload : all) {
+            longest = Math.max(longest, workload.longestValueBytes());
+        }
+        return longest;
     }
 
     /** Returns true if the ensemble begins with ZAB. */

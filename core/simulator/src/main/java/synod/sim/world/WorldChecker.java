@@ -112,7 +112,7 @@ public final class WorldChecker {
         PaxosReplica replica = node.replica();
         if (replica != null) {
             watched.applied = Math.min(watched.applied, replica.status().appliedSlot());
-            watched.resources = new ResourceChecker(replica, world.workloads.longestValueBytes());
+            watched.resources = new ResourceChecker(replica, world.workloads);
         }
     }
 

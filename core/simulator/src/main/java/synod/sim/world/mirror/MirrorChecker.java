@@ -38,6 +38,13 @@ final class MirrorChecker {
     private final TreeMap<String, Long> reached = new TreeMap<>();
     private final TreeSet<String> lossy = new TreeSet<>();
 
+    private int longestRegistryBytes;
+
+    /** Returns the length of the longest copy of an outcome registry that a source has sent. */
+    int longestRegistryBytes() {
+        return longestRegistryBytes;
+    }
+
     /** An operator has accepted that the promotion of a mirror loses writes. */
     void onLossAccepted(Site mirror) {
         lossy.add(mirror.name);
@@ -54,6 +61,10 @@ final class MirrorChecker {
 
     /** Checks that only chosen entries are shipped, and that all servers ship the same rows for a position. */
     void onSend(SiteServer server, MirrorMessage message) {
+        if (message instanceof MirrorMessage.Fenced fenced) {
+            longestRegistryBytes =
+                    Math.max(longestRegistryBytes, fenced.registry().length());
+        }
         if (comparesStates && message instanceof MirrorMessage.Batch sent) {
             server.site.world.checker(server.node).onReply(server.node, server.replica());
             if (server.tasks().position().isBefore(sent.batch().to())) {

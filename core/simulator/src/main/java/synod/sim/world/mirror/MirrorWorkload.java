@@ -131,7 +131,8 @@ public final class MirrorWorkload implements Workload {
     private void configure() {
         // Clients with both sites in their connect strings must reach the one that takes writes.
         MirrorConfig.Serve serve = switches ? MirrorConfig.Serve.READONLY : MirrorConfig.Serve.ALL;
-        ShippingCommand add = new ShippingCommand.Configure(source().config(filter, "/", 0, isSemiSync, serve), true);
+        // An earlier request can arrive after the next switch. It must not have the right to replace data.
+        ShippingCommand add = new ShippingCommand.Configure(source().config(filter, "/", 0, isSemiSync, serve), false);
         request(tasks -> tasks.submit(add, refusal -> onAnswer("add", refusal)));
     }
 

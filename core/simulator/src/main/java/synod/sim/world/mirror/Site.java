@@ -168,6 +168,12 @@ final class Site implements Workload {
         return server(node);
     }
 
+    /** A successor gets the outcome registry in one command. */
+    @Override
+    public int longestValueBytes() {
+        return sites.checker.longestRegistryBytes();
+    }
+
     @Override
     public boolean needsSession(PaxosReplica replica, long owner) {
         MirrorState whole = replica.mirrors().state().whole();
