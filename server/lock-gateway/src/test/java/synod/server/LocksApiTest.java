@@ -60,7 +60,8 @@ final class LocksApiTest {
             throw new AssertionError(line, cause);
         };
         return Server.start(
-                Features.parser().parse(text + lines, "test", new TreeMap<>(), DataFolder::readMyId),
+                Features.ALL.parser().parse(text + lines, "test", new TreeMap<>(), DataFolder::readMyId),
+                Features.ALL,
                 exit,
                 HostEnvironment.real());
     }

@@ -1,38 +1,69 @@
 package synod.server;
 
+import java.util.ArrayList;
 import java.util.List;
-import synod.feature.audit.AuditKeys;
-import synod.feature.backup.BackupKeys;
-import synod.feature.console.ConsoleKeys;
-import synod.feature.doctor.DoctorKeys;
-import synod.feature.flow.FlowKeys;
-import synod.feature.locks.LockKeys;
-import synod.feature.members.MemberKeys;
-import synod.feature.migration.MigrationKeys;
-import synod.feature.mirror.MirrorKeys;
+import java.util.stream.Stream;
+import synod.feature.Feature;
+import synod.feature.audit.AuditFeature;
+import synod.feature.backup.BackupFeature;
+import synod.feature.console.ConsoleFeature;
+import synod.feature.doctor.DoctorFeature;
+import synod.feature.flow.FlowFeature;
+import synod.feature.locks.LocksFeature;
+import synod.feature.members.MembersFeature;
+import synod.feature.migration.MigrationFeature;
+import synod.feature.mirror.MirrorFeature;
+import synod.feature.zookeeper.ZooKeeperFeature;
 import synod.server.config.KeyGroup;
 import synod.server.config.ZooConfig;
+import synod.server.metrics.Metric;
+import synod.server.metrics.MetricNames;
 
-/** The list of the features of a server. */
-public final class Features {
-    private Features() {}
+/** The features of a server. Its keys, routes and metrics are derived from this list. */
+public record Features(List<Feature> all) {
+    /** The features of a release. They open in this order, and close in the opposite one. */
+    public static final Features ALL = new Features(List.of(
+            new AuditFeature(),
+            new ZooKeeperFeature(),
+            new BackupFeature(),
+            new MembersFeature(),
+            new MigrationFeature(),
+            new FlowFeature(),
+            new MirrorFeature(),
+            new LocksFeature(),
+            new ConsoleFeature(),
+            new DoctorFeature()));
 
-    /** Returns the configuration keys of all features. */
-    public static List<KeyGroup<?>> keys() {
-        return List.of(
-                AuditKeys.GROUP,
-                BackupKeys.GROUP,
-                ConsoleKeys.GROUP,
-                DoctorKeys.GROUP,
-                FlowKeys.GROUP,
-                LockKeys.GROUP,
-                MemberKeys.GROUP,
-                MigrationKeys.GROUP,
-                MirrorKeys.GROUP);
+    public Features {
+        all = List.copyOf(all);
     }
 
-    /** Returns the reader for the configuration of a server with all features. */
-    public static ZooConfig parser() {
+    /** Returns a longer list. */
+    public Features with(Feature added) {
+        return new Features(Stream.concat(all.stream(), Stream.of(added)).toList());
+    }
+
+    /** Returns the keys of all features. The last group refuses those that the configured protocol cannot serve. */
+    public List<KeyGroup<?>> keys() {
+        List<KeyGroup<?>> groups = new ArrayList<>();
+        all.forEach(feature -> groups.add(feature.keys()));
+        groups.add(refusals().ofKeys());
+        return groups;
+    }
+
+    /** Returns a reader of configurations that knows the keys of all features. */
+    public ZooConfig parser() {
         return new ZooConfig(keys());
+    }
+
+    /** Returns all metrics of a server. */
+    List<Metric> metrics() {
+        return Stream.concat(MetricNames.all().stream(), all.stream().flatMap(feature -> feature.metrics().stream()))
+                .toList();
+    }
+
+    Refusals refusals() {
+        return new Refusals(
+                all.stream().flatMap(feature -> feature.needs().stream()).toList());
     }
 }

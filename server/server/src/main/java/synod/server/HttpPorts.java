@@ -1,161 +1,75 @@
 package synod.server;
 
+import io.netty.channel.ChannelHandler;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.feature.audit.AuditLog;
-import synod.feature.backup.BackupKeys;
-import synod.feature.backup.BackupSettings;
-import synod.feature.console.ApiRoutes;
-import synod.feature.console.ApiSources;
-import synod.feature.console.ConsoleKeys;
-import synod.feature.console.ServerPicture;
-import synod.feature.console.WebConsole;
-import synod.feature.doctor.DoctorRoute;
-import synod.feature.locks.LockKeys;
-import synod.feature.mirror.MirrorHost;
-import synod.feature.mirror.MirrorKeys;
-import synod.feature.mirror.MirrorRoutes;
-import synod.feature.zookeeper.AdminCommands;
-import synod.feature.zookeeper.LongListings;
-import synod.feature.zookeeper.ServerFourLetterData;
+import synod.feature.AdminPort;
+import synod.feature.FeatureContext;
+import synod.feature.OpenFeature;
 import synod.kernel.HostPort;
-import synod.kernel.MemoryShare;
+import synod.server.api.ApiCalls;
 import synod.server.api.MemberRelay;
 import synod.server.config.AdminSettings;
 import synod.server.config.MetricsSettings;
 import synod.server.config.ServerConfiguration;
-import synod.server.data.Upkeep;
-import synod.server.gateway.ClientGateway;
-import synod.server.gateway.GatewayReport;
 import synod.server.http.AdminCallers;
-import synod.server.http.AdminCommand;
 import synod.server.http.AdminPage;
 import synod.server.http.AdminServer;
 import synod.server.http.AdminTls;
-import synod.server.http.HiddenPaths;
+import synod.server.http.PageRoute;
+import synod.server.http.Route;
+import synod.server.http.RouteDescriptions;
+import synod.server.http.RouteRole;
 import synod.server.http.TokenFile;
 import synod.server.loop.NodeView;
 import synod.server.metrics.PauseMeter;
-import synod.server.net.ConnectionBudget;
 import synod.server.net.ConnectionBudget.Port;
 import synod.server.net.Sockets;
-import synod.server.process.Background;
 import synod.server.state.HealthPages;
-import synod.server.state.StatePublisher;
+import synod.server.state.Release;
 
 /**
  * HTTP ports of a server: the port for commands and pages, and ZooKeeper's separate port for metrics. They share one
- * thread, which does not use the event loop except for commands.
+ * thread, which does not use the event loop except for commands. The routes and most metrics come from the features.
  */
-// Ignore the future of the pause meter: its thread ends with it.
+// Ignore the futures of the regular tasks: they end with their thread.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HttpPorts implements AutoCloseable {
-    private static final String METRICS = "/metrics";
-    private static final int UNAUTHORIZED = 401;
     private static final int TOKEN_SECONDS = 2;
 
+    private final FeatureContext context;
+    private final List<OpenFeature> features;
+    private final TlsContexts tls;
     private final Sockets http;
-    private final StatePublisher state;
     private final TokenFile tokens;
     private final boolean isOpen;
-    private final MirrorHost mirrors;
-    private final TlsContexts tls;
-    private final ConnectionBudget connections;
     private final HealthPages health;
-    private final DoctorRoute doctor;
-    private final Background background;
-    private final ServerPicture picture;
-    private final ApiRoutes api;
     private final PauseMeter pauses = new PauseMeter();
+    private final @Nullable ApiCalls api;
     private final @Nullable AdminServer admin;
     private final @Nullable AdminServer metrics;
     private volatile int adminPort = -1;
     private volatile int metricsPort = -1;
 
-    private HttpPorts(
-            ServerConfiguration configuration,
-            NodeView node,
-            ClientGateway gateway,
-            ServerFourLetterData data,
-            Sockets sockets,
-            Background background,
-            TlsContexts tls,
-            @Nullable AuditLog audit,
-            Upkeep upkeep,
-            MirrorHost mirrors,
-            ConnectionBudget connections) {
-        this.connections = connections;
-        this.mirrors = mirrors;
-        this.background = background;
+    /** Creates the ports without opening them. */
+    HttpPorts(FeatureContext context, List<OpenFeature> features, Refusals refusals, TlsContexts tls) {
+        ServerConfiguration configuration = context.configuration();
+        this.context = context;
+        this.features = List.copyOf(features);
         this.tls = tls;
         this.tokens = new TokenFile(configuration.access().tokenFile());
         this.isOpen = configuration.access().isOpen();
         this.http = Sockets.open(configuration.transport(), "synod-http");
-        GatewayReport report = gateway.report(data);
-        this.state = new StatePublisher(sockets, node, report, configuration.rules());
-        this.health = new HealthPages(state::latest);
-        this.doctor = new DoctorRoute(configuration, report, connections, node, sockets.loop());
-        this.picture = new ServerPicture(
-                node,
-                gateway.times(),
-                upkeep,
-                mirrors,
-                health,
-                connections,
-                configuration.find(LockKeys.GROUP) != null,
-                http.loop());
-        this.api = api(configuration, node, gateway, data, sockets);
-        Map<String, AdminPage> pages = new HashMap<>(health.all());
-        pages.put(METRICS, metrics(node, gateway, upkeep, audit, true));
-        AdminCallers callers = new AdminCallers(
-                configuration.rules(),
-                configuration.access(),
-                node,
-                sockets,
-                tokens,
-                background,
-                audit == null ? (user, address, command, isAllowed) -> {} : audit::onCommand);
+        this.health = new HealthPages(context.state()::latest);
         AdminSettings commands = configuration.admin();
-        if (commands != null) {
-            AdminPage routes = (accept, authorization) -> RouteDescriptions.page(commands.root(), isOpen);
-            pages.put(RouteDescriptions.PATH, reading(routes));
-        }
-        this.admin = commands == null
-                ? null
-                : new AdminServer(
-                        http,
-                        commands,
-                        pages,
-                        sockets.loop(),
-                        Stream.of(
-                                        AdminCommands.of(
-                                                configuration,
-                                                node,
-                                                data,
-                                                report,
-                                                sockets,
-                                                callers,
-                                                listings(configuration, sockets)),
-                                        routes(configuration, node, sockets, callers),
-                                        api.all(callers::only))
-                                .flatMap(List::stream)
-                                .toList(),
-                        () -> node.clientEvents().isServing()
-                                || node.clientEvents().isReadOnly(),
-                        tls.admin(),
-                        connections.quota(Port.ADMIN),
-                        configuration.memory());
-        if (admin != null && commands != null && configuration.get(ConsoleKeys.GROUP)) {
-            WebConsole console = new WebConsole(tokens.path(), commands.root(), background);
-            admin.filterWith(console::newHandler);
-            http.loop().scheduleAtFixedRate(console::endExpiredLogins, 1, 1, TimeUnit.MINUTES);
-        }
+        this.api = commands == null ? null : api(commands);
+        this.admin = commands == null || api == null ? null : admin(commands, api, refusals);
         MetricsSettings more = configuration.metrics();
         this.metrics = more == null
                 ? null
@@ -163,26 +77,14 @@ final class HttpPorts implements AutoCloseable {
                         http,
                         more.address(),
                         "metricsProvider.httpPort",
-                        Map.of(METRICS, metrics(node, gateway, upkeep, audit, more.withJvm())),
-                        connections.quota(Port.METRICS),
+                        protect(List.of(metrics(more.withJvm()))),
+                        context.connections().quota(Port.METRICS),
                         configuration.memory());
     }
 
-    private LongListings listings(ServerConfiguration configuration, Sockets sockets) {
-        return new LongListings(
-                configuration.memory().bytes(MemoryShare.HTTP),
-                connections.quota(Port.ADMIN),
-                sockets.loop(),
-                http.loop());
-    }
-
-    private ApiRoutes api(
-            ServerConfiguration configuration,
-            NodeView node,
-            ClientGateway gateway,
-            ServerFourLetterData data,
-            Sockets sockets) {
-        IntFunction<@Nullable HostPort> members = id -> node.servers().servers().stream()
+    private ApiCalls api(AdminSettings settings) {
+        ServerConfiguration configuration = context.configuration();
+        IntFunction<@Nullable HostPort> members = id -> context.node().servers().servers().stream()
                 .filter(line -> line.id().value() == id)
                 .map(line -> new HostPort(
                         line.peerAddress().host(),
@@ -190,87 +92,63 @@ final class HttpPorts implements AutoCloseable {
                 .findFirst()
                 .orElse(null);
         AdminTls secure = tls.admin();
-        AdminSettings commands = configuration.admin();
-        BackupSettings backups = configuration.find(BackupKeys.GROUP);
-        ApiSources sources = new ApiSources(
+        MemberRelay relay = new MemberRelay(http, settings.address(), members, secure == null ? null : secure.tls());
+        return new ApiCalls(
+                context.node(), context.loop(), tokens, configuration.rules(), configuration.memory(), relay);
+    }
+
+    private AdminServer admin(AdminSettings settings, ApiCalls calls, Refusals refusals) {
+        List<Supplier<ChannelHandler>> filters = new ArrayList<>();
+        AdminPort port = new AdminPort(settings, http.loop(), tokens, health, calls, filters::add);
+        List<Route> routes = features.stream()
+                .flatMap(feature -> feature.routes(port).stream())
+                .toList();
+        List<PageRoute> pages = new ArrayList<>(health.all());
+        pages.add(metrics(true));
+        pages.add(
+                new RouteDescriptions(settings.root(), isOpen, Release.current().version(), pages, routes).route());
+        AdminServer server = new AdminServer(
+                http,
+                settings,
+                protect(pages),
+                commands(routes, refusals),
+                tls.admin(),
+                context.connections().quota(Port.ADMIN),
+                context.configuration().memory());
+        filters.forEach(server::filterWith);
+        return server;
+    }
+
+    private AdminServer.Commands commands(List<Route> routes, Refusals refusals) {
+        NodeView node = context.node();
+        AdminCallers callers = new AdminCallers(
+                context.configuration().rules(),
+                context.configuration().access(),
                 node,
-                sockets.loop(),
-                gateway,
-                data,
-                data.folder().journal(),
-                data.folder().snapshots(),
-                backups == null ? null : backups.folder(),
-                configuration.rules(),
-                configuration.gateway().maxFrameBytes(),
+                context.sockets(),
                 tokens,
-                ServerPicture.settings(configuration),
-                configuration.memory(),
-                mirrors.spareMemory());
-        return new ApiRoutes(
-                sources,
-                picture.feed(),
-                picture.series(),
-                new MemberRelay(
-                        http,
-                        commands == null ? new HostPort("", 0) : commands.address(),
-                        members,
-                        secure == null ? null : secure.tls()));
+                context.background(),
+                (user, address, command, isAllowed) ->
+                        features.forEach(feature -> feature.onCommand(user, address, command, isAllowed)));
+        return new AdminServer.Commands(
+                context.loop(),
+                routes.stream()
+                        .map(route -> route.command(callers, handler -> refusals.guard(route, handler, node::can)))
+                        .toList(),
+                () -> node.clientEvents().isServing() || node.clientEvents().isReadOnly());
     }
 
-    private List<AdminCommand> routes(
-            ServerConfiguration configuration, NodeView node, Sockets sockets, AdminCallers callers) {
-        HiddenPaths hidden = new HiddenPaths(configuration.get(MirrorKeys.GROUP).logins());
-        List<AdminCommand> commands =
-                new ArrayList<>(new MirrorRoutes(mirrors, node, sockets.loop(), tokens, configuration.rules())
-                        .all(status -> callers.reading(status, hidden.in(status)), callers::only));
-        commands.add(doctor.command(callers));
-        return commands;
+    private Map<String, AdminPage> protect(List<PageRoute> pages) {
+        return pages.stream().collect(Collectors.toMap(PageRoute::path, page -> page.protect(tokens, isOpen)));
     }
 
-    /** Returns a page that everyone may read, unless the configuration demands a token. It applies to both ports. */
-    private AdminPage reading(AdminPage page) {
-        return (accept, authorization) -> !isOpen && tokens.entryOf(authorization) == null
-                ? new AdminPage.Text(
-                        UNAUTHORIZED,
-                        "text/plain; charset=utf-8",
-                        "with synod.admin.open=health, this page needs a token (bin/synod token)\n")
-                : page.write(accept, authorization);
-    }
-
-    private AdminPage metrics(
-            NodeView node, ClientGateway gateway, Upkeep upkeep, @Nullable AuditLog audit, boolean withJvm) {
-        MetricsPage page = new MetricsPage(
-                node, state::latest, gateway.times(), upkeep, mirrors, tls, pauses, connections, audit, withJvm);
-        return reading((accept, authorization) -> page.write(accept, tokens.entryOf(authorization) != null));
-    }
-
-    /** Creates the ports without opening them; returns null if the configuration has none. */
-    static @Nullable HttpPorts of(
-            ServerConfiguration configuration,
-            NodeView node,
-            ClientGateway gateway,
-            ServerFourLetterData data,
-            Sockets sockets,
-            Background background,
-            TlsContexts tls,
-            @Nullable AuditLog audit,
-            Upkeep upkeep,
-            MirrorHost mirrors,
-            ConnectionBudget connections) {
-        return configuration.admin() == null && configuration.metrics() == null
-                ? null
-                : new HttpPorts(
-                        configuration,
-                        node,
-                        gateway,
-                        data,
-                        sockets,
-                        background,
-                        tls,
-                        audit,
-                        upkeep,
-                        mirrors,
-                        connections);
+    private PageRoute metrics(boolean withJvm) {
+        MetricsPage page = new MetricsPage(context, features, tls, pauses, withJvm);
+        return new PageRoute(
+                "/metrics",
+                RouteRole.OPEN,
+                "Returns the metrics for Prometheus",
+                (accept, authorization) -> page.write(accept, tokens.entryOf(authorization) != null));
     }
 
     /** Returns the port for commands; -1 if it is not open. */
@@ -290,12 +168,14 @@ final class HttpPorts implements AutoCloseable {
 
     /** Opens the ports. Not for an event loop. */
     void start() {
-        state.start(admin == null ? latest -> {} : picture::onState);
+        context.state().start();
         tokens.reload();
-        http.loop().scheduleAtFixedRate(mirrors::refresh, 0, 1, TimeUnit.SECONDS);
         http.loop()
                 .scheduleAtFixedRate(
-                        () -> background.execute(tokens::reload), TOKEN_SECONDS, TOKEN_SECONDS, TimeUnit.SECONDS);
+                        () -> context.background().execute(tokens::reload),
+                        TOKEN_SECONDS,
+                        TOKEN_SECONDS,
+                        TimeUnit.SECONDS);
         http.loop()
                 .scheduleAtFixedRate(
                         () -> pauses.tick(System.nanoTime()),
@@ -313,9 +193,10 @@ final class HttpPorts implements AutoCloseable {
     /** Closes the ports and all their connections. Not for an event loop. */
     @Override
     public void close() {
-        state.close();
-        doctor.close();
-        api.close();
+        context.state().close();
+        if (api != null) {
+            api.close();
+        }
         if (admin != null) {
             admin.close();
         }

@@ -76,7 +76,7 @@ public final class Main {
                     address -> !Sockets.resolve(address).isUnresolved(),
                     () -> pause(NAME_POLL_MILLIS));
             systemd.status("loading the data");
-            Server server = Server.start(configuration, new ProcessEnd(), environment);
+            Server server = Server.start(configuration, Features.ALL, new ProcessEnd(), environment);
             server.readServerLinesFrom(() -> serverLines(log, arguments));
             if (configuration.reconfig().isEnabled() && arguments.size() == 1) {
                 server.writeMembersTo(new DynamicConfigFiles(Path.of(arguments.get(0))), MEMBERS_POLL_MILLIS);
@@ -130,14 +130,17 @@ public final class Main {
     private static ServerConfiguration read(List<String> arguments) {
         SortedMap<String, String> properties = ZooConfig.systemProperties();
         if (arguments.isEmpty()) {
-            return Features.parser().parse(ZooConfig.ALONE, "built-in configuration", properties, DataFolder::readMyId);
+            return Features.ALL
+                    .parser()
+                    .parse(ZooConfig.ALONE, "built-in configuration", properties, DataFolder::readMyId);
         }
         if (arguments.size() > 1) {
-            return Features.parser().positional(arguments, properties);
+            return Features.ALL.parser().positional(arguments, properties);
         }
         Path file = Path.of(arguments.get(0));
         try {
-            return Features.parser()
+            return Features.ALL
+                    .parser()
                     .parse(PropertiesText.read(file), file.toString(), properties, DataFolder::readMyId);
         } catch (NoSuchFileException e) {
             throw new ConfigurationException("there is no file " + file.toAbsolutePath());

@@ -2,7 +2,6 @@ package synod.server;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -12,40 +11,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.feature.audit.AuditFile;
+import synod.feature.FeatureContext;
+import synod.feature.OpenFeature;
+import synod.feature.Overview;
 import synod.feature.audit.AuditKeys;
-import synod.feature.audit.AuditLog;
-import synod.feature.audit.AuditSettings;
-import synod.feature.backup.BackupKeys;
-import synod.feature.backup.BackupSchedule;
-import synod.feature.backup.BackupSettings;
 import synod.feature.flow.FlowKeys;
 import synod.feature.flow.FlowMode;
-import synod.feature.locks.LockKeys;
-import synod.feature.locks.LockSettings;
 import synod.feature.members.DynamicConfigFiles;
 import synod.feature.members.MemberKeys;
-import synod.feature.migration.FirstImport;
-import synod.feature.mirror.MirrorHost;
-import synod.feature.mirror.MirrorKeys;
+import synod.feature.migration.MigrationFeature;
 import synod.feature.zookeeper.ServerFourLetterData;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
-import synod.kernel.MemoryBudget;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.Status;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.ConfigurationException;
 import synod.server.config.Ensemble;
 import synod.server.config.MemoryKeys;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.Upkeep;
-import synod.server.data.Volume;
 import synod.server.gateway.ClientGateway;
+import synod.server.gateway.FourLetterData;
 import synod.server.gateway.OpenPorts;
 import synod.server.gateway.SaslPort;
-import synod.server.loop.LimitReason;
 import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeSettings;
 import synod.server.loop.NodeView;
@@ -61,14 +51,14 @@ import synod.server.security.ClientPortTls;
 import synod.server.security.SaslLogins;
 import synod.server.security.SaslSettings;
 import synod.server.state.Release;
+import synod.server.state.StatePublisher;
 import synod.service.zookeeper.ClientMemory;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.SaslMode;
-import synod.service.zookeeper.WriteLimit;
 
 /**
- * Running server: it creates and connects the data folder, the event loop, the node, the client port and the HTTP
- * server.
+ * Running server: it creates and connects the data folder, the event loop, the node, the client port, the features and
+ * the HTTP server.
  */
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("synod");
@@ -82,17 +72,18 @@ public final class Server implements AutoCloseable {
     private final NodeView node;
     private final ClientGateway gateway;
     private final @Nullable HttpPorts http;
-    private @Nullable LockPort locks;
+
     private final TlsContexts tls;
-    private final @Nullable AuditLog audit;
+
     private final Upkeep upkeep;
-    private final MirrorHost mirrors;
+    private final List<OpenFeature> features = new ArrayList<>();
     private final @Nullable SaslPort logins;
     private final OpenPorts ports;
     private volatile @Nullable DynamicConfigFiles memberFiles;
 
     private Server(
             ServerConfiguration configuration,
+            Features list,
             TlsContexts tls,
             @Nullable SaslLogins logins,
             DataFolder folder,
@@ -103,48 +94,38 @@ public final class Server implements AutoCloseable {
         this.tls = tls;
         this.logins = logins == null ? null : new SaslPort(logins, new Background("synod-sasl"));
         this.folder = folder;
-        ConnectionBudget connections = connections(configuration, tls);
+        ConnectionBudget connections = connections(configuration, list, tls);
         this.sockets = Sockets.open(configuration.transport());
         this.background = new Background();
         NodeSettings settings = NodeConfiguration.of(
                 configuration, folder, choices(configuration, mode(logins)), tls.peers(), environment);
         this.lifecycle = new NodeLifecycle(sockets, settings, fatalExit);
         this.node = lifecycle.view();
-        this.audit = audit(configuration.find(AuditKeys.GROUP), configuration.memory(), lifecycle);
         ServerFourLetterData data = new ServerFourLetterData(configuration, folder, node, background);
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
         gateway.use(connections.quota(Port.CLIENT));
         this.upkeep = new Upkeep(folder, node, sockets, background);
-        BackupSettings backups = configuration.find(BackupKeys.GROUP);
-        if (backups != null) {
-            upkeep.follow(new BackupSchedule(backups, node, sockets, upkeep.disks()));
-        }
-        this.mirrors = new MirrorHost(
-                configuration.get(MirrorKeys.GROUP),
-                folder.journal().resolve("..").normalize(),
-                configuration.transport(),
-                tls.ofServers(),
-                environment,
-                spareMemory());
-        lifecycle.connect(mirrors);
-        this.http = HttpPorts.of(
-                configuration, node, gateway, data, sockets, background, tls, audit, upkeep, mirrors, connections);
+        FeatureContext context = context(environment, data, connections, logins);
+        list.all().forEach(feature -> features.add(feature.open(context)));
+        this.http = configuration.admin() == null && configuration.metrics() == null
+                ? null
+                : new HttpPorts(context, features, list.refusals(), tls);
         boolean isStarted = false;
         try {
             // Open the HTTP ports first: probes need an answer while the server loads its data.
             if (http != null) {
                 http.start();
             }
-            locks = LockPort.open(configuration, tls, logins, lifecycle, sockets, connections);
+            for (OpenFeature feature : features) {
+                feature.start();
+            }
             lifecycle.start(gateway);
             this.ports = gateway.start();
             tls.watch(sockets, background);
             upkeep.start();
             isStarted = true;
-            if (audit != null) {
-                audit.onServer("serverStart", "success");
-            }
+            features.forEach(OpenFeature::onStarted);
         } finally {
             if (!isStarted) {
                 close();
@@ -152,9 +133,32 @@ public final class Server implements AutoCloseable {
         }
     }
 
+    private FeatureContext context(
+            HostEnvironment environment,
+            FourLetterData words,
+            ConnectionBudget connections,
+            @Nullable SaslLogins sasl) {
+        return new FeatureContext(
+                configuration,
+                environment,
+                lifecycle,
+                sockets,
+                background,
+                folder,
+                upkeep,
+                spareMemory(),
+                gateway,
+                words,
+                new StatePublisher(sockets, node, gateway.report(words), configuration.rules()),
+                new Overview(),
+                connections,
+                new FeatureContext.Security(tls.clients(), sasl, tls.ofServers()));
+    }
+
     /**
      * Starts a server.
      *
+     * @param configuration read by the parser of these features
      * @throws IOException if an address is in use
      * @throws DataFolderException if the data folder must not be used
      * @throws ConfigurationException if the servers cannot form an ensemble
@@ -165,7 +169,8 @@ public final class Server implements AutoCloseable {
      * @throws synod.replica.log.UnusableStateException if the stored state cannot be used
      * @throws synod.replica.log.OtherVotersException if this server is configured alone, and its folder belongs to an ensemble
      */
-    static Server start(ServerConfiguration configuration, FatalExit fatalExit, HostEnvironment environment)
+    public static Server start(
+            ServerConfiguration configuration, Features features, FatalExit fatalExit, HostEnvironment environment)
             throws IOException {
         // Check the configuration first, so that a wrong one does not leave a data folder behind.
         Ensemble ensemble = configuration.ensemble();
@@ -175,14 +180,8 @@ public final class Server implements AutoCloseable {
         MemoryKeys.checkFrames(configuration.memory(), configuration.gateway().maxFrameBytes());
         TlsContexts tls = TlsContexts.open(configuration);
         SaslLogins logins = logins(configuration.sasl());
-        FirstImport.run(configuration);
-        DataFolder folder = ensemble != null && configuration.protocol() == ServerProtocol.ZAB
-                ? ServerReplacement.open(configuration, ensemble)
-                : DataFolder.open(
-                        configuration.dataDirectory(),
-                        configuration.journalDirectory(),
-                        ensemble == null ? null : ensemble.self());
-        return new Server(configuration, tls, logins, folder, fatalExit, environment);
+        DataFolder folder = MigrationFeature.openFolder(configuration);
+        return new Server(configuration, features, tls, logins, folder, fatalExit, environment);
     }
 
     // Ignore the future: the task ends with the event loop.
@@ -200,8 +199,7 @@ public final class Server implements AutoCloseable {
         return spare;
     }
 
-    private static ConnectionBudget connections(ServerConfiguration configuration, TlsContexts tls) {
-        LockSettings locks = configuration.find(LockKeys.GROUP);
+    private static ConnectionBudget connections(ServerConfiguration configuration, Features features, TlsContexts tls) {
         Set<Port> ports = EnumSet.of(Port.CLIENT);
         if (configuration.admin() != null) {
             ports.add(Port.ADMIN);
@@ -209,27 +207,9 @@ public final class Server implements AutoCloseable {
         if (configuration.metrics() != null) {
             ports.add(Port.METRICS);
         }
-        if (locks != null) {
-            ports.addAll(locks.dns() == null ? Set.of(Port.LOCKS) : Set.of(Port.LOCKS, Port.DNS));
-        }
+        features.all().forEach(feature -> ports.addAll(feature.ports(configuration)));
         return new ConnectionBudget(
                 ConnectionBudget.maxFilesOfProcess(), configuration.memory(), ports, tls.admin() != null);
-    }
-
-    private static @Nullable AuditLog audit(@Nullable AuditSettings settings, MemoryBudget memory, NodeLifecycle node) {
-        if (settings == null) {
-            return null;
-        }
-        Path file = settings.file();
-        AuditLog audit = new AuditLog(
-                settings,
-                memory,
-                file == null
-                        ? System.out::println
-                        : new AuditFile(file, Volume.share(file, 8, AuditFile.MAX_TOTAL_BYTES) / AuditFile.FILES),
-                isFull -> node.view().limitWrites(LimitReason.AUDIT, isFull ? WriteLimit.ALL : WriteLimit.NONE));
-        node.auditTo(audit::onNote);
-        return audit;
     }
 
     /** Returns the SASL logins; null if clients cannot log in. */
@@ -258,6 +238,11 @@ public final class Server implements AutoCloseable {
         return ports.plain() == OpenPorts.NONE ? ports.secure() : ports.plain();
     }
 
+    /** Returns the admin port; -1 if it is not open. */
+    public int adminPort() {
+        return http == null ? -1 : http.adminPort();
+    }
+
     /** Returns the HTTP ports; null if the configuration has none. */
     @Nullable
     HttpPorts http() {
@@ -277,9 +262,7 @@ public final class Server implements AutoCloseable {
         if (secure != null) {
             places.add(new HostPort(secure.host(), ports.secure()) + " (TLS)");
         }
-        if (locks != null) {
-            places.add(locks.describe());
-        }
+        features.forEach(feature -> places.addAll(feature.listensAt()));
         return String.join(" and ", places);
     }
 
@@ -309,11 +292,13 @@ public final class Server implements AutoCloseable {
     /** Returns the content of {@code /zookeeper/config}; empty if it must not be written now. For the event loop only. */
     private String reliableMembers() {
         boolean isMember = node.membership().contains(node.self());
-        return DynamicConfigFiles.isReliable(node.protocol(), node.isServing(), isMember) ? node.membershipText() : "";
+        return DynamicConfigFiles.isReliable(node.can(Capability.STORED_MEMBERS), node.isServing(), isMember)
+                ? node.membershipText()
+                : "";
     }
 
     /** Returns true if clients are served now. */
-    boolean isServing() {
+    public boolean isServing() {
         return node.isServing();
     }
 
@@ -374,21 +359,18 @@ public final class Server implements AutoCloseable {
         if (http != null) {
             http.close();
         }
-        if (locks != null) {
-            locks.close();
-        }
+
         // Close these threads before the event loop, which their tasks report to.
-        mirrors.close();
+        for (int i = features.size() - 1; i >= 0; i--) {
+            features.get(i).close();
+        }
         if (logins != null) {
             logins.background().close();
         }
         background.closeAndWait();
         sockets.close();
         tls.close();
-        if (audit != null) {
-            audit.onServer("serverStop", "invoked");
-            audit.close();
-        }
+
         folder.close();
         log.debug("closed {}", configuration.dataDirectory());
     }

@@ -7,7 +7,7 @@ import synod.server.config.ServerConfiguration;
 import synod.server.gateway.SecurePort;
 import synod.server.http.AdminTls;
 import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.net.Sockets;
 import synod.server.peers.PeerSecurity;
 import synod.server.process.Background;
@@ -84,14 +84,14 @@ final class TlsContexts implements AutoCloseable {
     }
 
     /** Writes the remaining validity of the certificates. Any thread may call it. */
-    void write(MetricsText text) {
+    void write(MetricsSink text) {
         text.begin(MetricNames.of("synod_certificate_expiry_seconds"));
         write(text, "client", clients == null ? null : clients.tls());
         write(text, "quorum", peers == null ? null : peers.tls());
         write(text, "admin", admin == null ? null : admin.tls());
     }
 
-    private static void write(MetricsText text, String store, @Nullable Tls tls) {
+    private static void write(MetricsSink text, String store, @Nullable Tls tls) {
         if (tls != null) {
             text.sample("", (tls.expiryMillis() - System.currentTimeMillis()) / 1_000, "store", store);
         }

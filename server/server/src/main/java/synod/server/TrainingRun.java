@@ -59,9 +59,10 @@ public final class TrainingRun {
             String text = "dataDir=" + folder.toString().replace("\\", "\\\\")
                     + "\nclientPort=0\nclientPortAddress=127.0.0.1\n";
             ServerConfiguration configuration =
-                    Features.parser().parse(text, "training run", new TreeMap<>(), path -> null);
+                    Features.ALL.parser().parse(text, "training run", new TreeMap<>(), path -> null);
             for (int start = 0; start < STARTS; start++) {
-                try (Server server = Server.start(configuration, new ProcessEnd(), HostEnvironment.real())) {
+                try (Server server =
+                        Server.start(configuration, Features.ALL, new ProcessEnd(), HostEnvironment.real())) {
                     sendRequests(server.clientPort());
                 }
             }
@@ -82,8 +83,8 @@ public final class TrainingRun {
                 String text = "dataDir=" + folder.resolve(myid).toString().replace("\\", "\\\\")
                         + "\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n" + lines;
                 ServerConfiguration configuration =
-                        Features.parser().parse(text, "training run", new TreeMap<>(), path -> myid);
-                members.add(Server.start(configuration, new ProcessEnd(), HostEnvironment.real()));
+                        Features.ALL.parser().parse(text, "training run", new TreeMap<>(), path -> myid);
+                members.add(Server.start(configuration, Features.ALL, new ProcessEnd(), HostEnvironment.real()));
             }
             for (Server member : members) {
                 sendRequests(member.clientPort());

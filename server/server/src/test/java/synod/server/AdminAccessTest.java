@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import synod.server.gateway.Wire;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
+import synod.server.http.RouteDescriptions;
 import synod.server.http.TokenFile;
 
 /** Tests of the rights at the HTTP port, against a running server. */

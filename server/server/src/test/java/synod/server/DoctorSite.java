@@ -80,7 +80,7 @@ final class DoctorSite {
 
     /** Runs {@code doctor zoo.cfg} on the first machine. */
     DoctorReport local() {
-        return DoctorCommand.check(Features.parser(), first.text(), first.javaOptions, first.machine);
+        return DoctorCommand.check(Features.ALL.parser(), first.text(), first.javaOptions, first.machine);
     }
 
     /** Runs {@code doctor --ensemble}. */
@@ -89,7 +89,7 @@ final class DoctorSite {
         for (SiteServer server : servers) {
             Doctor.Examination result = Doctor.examine(
                     DoctorCommand.setup(
-                            Features.parser().parse(server.text(), "", new TreeMap<>(), DataFolder::readMyId),
+                            Features.ALL.parser().parse(server.text(), "", new TreeMap<>(), DataFolder::readMyId),
                             ServerList.EMPTY),
                     new ProcessState(
                             7,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +71,12 @@ final class HealthTest extends ServersTestCase {
     @Test
     void startOfTenMinutesIsNoHang() {
         PublishedState old = PublishedState.loading(System.nanoTime() - TimeUnit.MINUTES.toNanos(10));
-        AdminPage live = Objects.requireNonNull(new HealthPages(() -> old).all().get("/health/live"));
+        AdminPage live = new HealthPages(() -> old)
+                .all().stream()
+                        .filter(page -> page.path().equals("/health/live"))
+                        .findFirst()
+                        .orElseThrow()
+                        .page();
         assertThat(live.write(null, null).status()).isEqualTo(200);
     }
 

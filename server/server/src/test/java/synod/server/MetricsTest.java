@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import synod.client.tls.StoreType;
 import synod.server.gateway.Wire;
 import synod.server.metrics.Metric;
-import synod.server.metrics.MetricNames;
 import synod.server.security.SelfMade;
 
 /** Tests of {@code /metrics} against running servers. */
@@ -119,7 +118,7 @@ final class MetricsTest extends ServersTestCase {
         assertThat(backups()).as("item 65: all servers know of the backup").isPositive();
         assertThat(metrics)
                 .containsExactlyInAnyOrderElementsOf(
-                        MetricNames.all().stream().map(Metric::name).toList());
+                        Features.ALL.metrics().stream().map(Metric::name).toList());
         assertThat(samples)
                 .containsAll(used("deploy/prometheus/synod-rules.yaml", "(?m)^ *(?:expr:|and|or|/|>|sum|hist).*$"));
         assertThat(samples).containsAll(used("deploy/grafana/synod.json", "\"(?:expr|definition)\": \".*\""));
@@ -183,7 +182,7 @@ final class MetricsTest extends ServersTestCase {
     @Test
     void everyMetricIsInTheDocumentation() throws IOException {
         String page = read("docs/reference/metrics.md");
-        assertThat(MetricNames.all())
+        assertThat(Features.ALL.metrics())
                 .allSatisfy(metric -> assertThat(page)
                         .contains("| `" + metric.name() + "` | ")
                         .contains(" | " + metric.help() + " |"));

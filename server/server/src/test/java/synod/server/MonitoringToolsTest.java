@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.server.gateway.Wire;
+import synod.server.http.RouteDescriptions;
 import synod.testkit.FourLetters;
 
 /** Checks the answers of a server against the rules of tools that read them. */
@@ -117,7 +120,6 @@ final class MonitoringToolsTest extends ServersTestCase {
         return routes;
     }
 
-    /** Item 52: a new page or command needs a line in {@link RouteDescriptions}. */
     @Test
     void descriptionHasExactlyTheRoutesOfTheServer() throws IOException {
         Server server = alone("admin.commandURL=/do\n");
@@ -128,5 +130,15 @@ final class MonitoringToolsTest extends ServersTestCase {
                 .results()
                 .forEach(link -> paths.add(link.group(1)));
         assertThat(routes(server).keySet()).containsExactlyInAnyOrderElementsOf(paths);
+    }
+
+    @Test
+    void everyPathOfTheAdminPortIsInTheDocumentation() throws IOException {
+        String page = Files.readString(Path.of("../../docs/reference/http-api.md"));
+
+        assertThat(routes(alone("")).keySet())
+                .hasSizeGreaterThan(50)
+                .filteredOn(path -> !path.startsWith("/commands/") && !page.contains(path.replaceFirst("/$", "")))
+                .isEmpty();
     }
 }

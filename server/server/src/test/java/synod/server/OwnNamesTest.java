@@ -63,7 +63,7 @@ final class OwnNamesTest {
 
     @Test
     void returnsTheNamesOnWhichTheServerListens() {
-        ServerConfiguration read = Features.parser().parse("""
+        ServerConfiguration read = Features.ALL.parser().parse("""
                 dataDir=/d
                 server.0=zoo-0.example:2888:3888;zoo-0.example:2181
                 server.1=zoo-1.example:2888:3888;zoo-1.example:2181

@@ -27,7 +27,9 @@ final class ProtectionKeysTest {
             "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider";
 
     private static ServerConfiguration parse(String lines) {
-        return Features.parser().parse((THREE + lines).replace(';', '\n'), "zoo.cfg", new TreeMap<>(), folder -> "1");
+        return Features.ALL
+                .parser()
+                .parse((THREE + lines).replace(';', '\n'), "zoo.cfg", new TreeMap<>(), folder -> "1");
     }
 
     @ParameterizedTest

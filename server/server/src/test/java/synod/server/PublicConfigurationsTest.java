@@ -51,10 +51,11 @@ final class PublicConfigurationsTest {
     void serverStartsAndServesClients(String name) throws IOException {
         int clientPort = Ports.free();
         Path file = write(name, clientPort);
-        ServerConfiguration read = Features.parser()
+        ServerConfiguration read = Features.ALL
+                .parser()
                 .parse(PropertiesText.read(file), file.toString(), new TreeMap<>(), DataFolder::readMyId);
         Endings endings = new Endings();
-        try (Server server = Server.start(read, endings, HostEnvironment.real())) {
+        try (Server server = Server.start(read, Features.ALL, endings, HostEnvironment.real())) {
             assertThat(server.clientPort()).isEqualTo(clientPort);
             assertThat(FourLetters.ask(clientPort, "srvr")).containsAnyOf("Zxid: ", "not currently serving requests");
         }

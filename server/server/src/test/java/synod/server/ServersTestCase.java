@@ -54,8 +54,8 @@ public abstract class ServersTestCase {
     /** Starts a server with no other settings than these. */
     Server startExactly(String text, HostEnvironment environment) throws IOException {
         ServerConfiguration configuration =
-                Features.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
-        Server server = Server.start(configuration, endings, environment);
+                Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId);
+        Server server = Server.start(configuration, Features.ALL, endings, environment);
         servers.add(server);
         return server;
     }

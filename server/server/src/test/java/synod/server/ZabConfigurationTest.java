@@ -21,7 +21,7 @@ class ZabConfigurationTest {
 
     private static ServerConfiguration parse(String lines) {
         String text = "dataDir=/data\nclientPort=2181\nsynod.protocol=zab\n" + lines;
-        return Features.parser().parse(text, "zoo.cfg", new TreeMap<>(), folder -> "2");
+        return Features.ALL.parser().parse(text, "zoo.cfg", new TreeMap<>(), folder -> "2");
     }
 
     @Test

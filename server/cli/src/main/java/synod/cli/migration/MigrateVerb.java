@@ -20,7 +20,8 @@ import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
 import synod.feature.migration.RollingReplacement;
-import synod.server.ServerReplacement;
+import synod.feature.migration.ServerReplacement;
+import synod.server.Features;
 import synod.server.files.TransferException;
 
 /** Implements {@code synod migrate}, which moves a running ensemble from Apache ZooKeeper to Synod, and back. */
@@ -67,7 +68,10 @@ public final class MigrateVerb {
     }
 
     private RollingReplacement replacement(ConnectionOptions servers) {
-        return new RollingReplacement(new OptionsAccess(servers), ServerReplacement::check, out());
+        return new RollingReplacement(
+                new OptionsAccess(servers),
+                (config, id) -> ServerReplacement.check(Features.ALL.parser(), config, id),
+                out());
     }
 
     private int run(Action action) throws InterruptedException {
@@ -256,7 +260,8 @@ public final class MigrateVerb {
             mixinStandardHelpOptions = true)
     int export(@Parameters(paramLabel = "FILE", description = "The zoo.cfg of the server.") Path file)
             throws InterruptedException {
-        return run(() -> out().println("Wrote " + ServerReplacement.export(file) + ". Start Apache ZooKeeper now."));
+        return run(() -> out().println("Wrote " + ServerReplacement.export(Features.ALL.parser(), file)
+                + ". Start Apache ZooKeeper now."));
     }
 
     private static AdminClient leaderOf(List<SwitchOptions.Report> all) {

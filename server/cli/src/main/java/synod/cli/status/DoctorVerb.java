@@ -96,7 +96,7 @@ public final class DoctorVerb implements Callable<Integer> {
                 subjects.add(found == null ? "the built-in configuration (no zoo.cfg found)" : found.toString());
                 String options = System.getenv().getOrDefault("SYNOD_OPTS", "");
                 report = DoctorCommand.check(
-                        Features.parser(), found, List.of(options.split("\\s+", -1)), new LocalMachine());
+                        Features.ALL.parser(), found, List.of(options.split("\\s+", -1)), new LocalMachine());
             }
             if (!servers.isEmpty()) {
                 subjects.add(String.join(", ", servers));

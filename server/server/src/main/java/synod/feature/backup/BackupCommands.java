@@ -9,14 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.kernel.Bytes;
 import synod.replica.Status;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.AdminSettings;
 import synod.server.config.ServerConfiguration;
 import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCallers;
-import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminStream;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.loop.Backups;
 import synod.server.loop.NodeView;
 
@@ -41,19 +40,29 @@ public final class BackupCommands {
         this.node = node;
     }
 
-    public List<AdminCommand> all(AdminCallers callers) {
+    List<Route> all() {
         return List.of(
-                new AdminCommand(List.of("snapshot", "snap"), false, callers.ofRootOwners(this::snapshot)),
-                new AdminCommand(List.of("restore", "rest"), false, true, 0, callers.ofRootOwners(this::restore)));
+                Route.of(
+                                "snapshot streaming=false",
+                                RouteRole.ROOT_OWNER,
+                                "Takes a backup, and returns it unless streaming is false",
+                                this::snapshot)
+                        .aliases("snap"),
+                Route.of("restore", RouteRole.ROOT_OWNER, "Always returns 503: use synod seed", this::restore)
+                        .aliases("rest")
+                        .ignoresBody());
+    }
+
+    /** Refuses a request for a snapshot because of the protocol. As in ZooKeeper, only the log has the reason. */
+    static AdminAnswer unsupported() {
+        log.warn("refused a request for a snapshot: there are no backups with ZAB. Stop one server and copy"
+                + " its data folder, or run synod migrate switch first");
+        return AdminAnswer.ofStatus(UNAVAILABLE);
     }
 
     private void snapshot(AdminRequest request, Consumer<AdminAnswer> then) {
         AdminSettings settings = configuration.admin();
-        if (node.protocol() == ServerProtocol.ZAB) {
-            log.warn("refused a request for a snapshot: there are no backups with ZAB. Stop one server and copy"
-                    + " its data folder, or run synod migrate switch first");
-            then.accept(AdminAnswer.ofStatus(UNAVAILABLE));
-        } else if (settings == null || !settings.givesSnapshots()) {
+        if (settings == null || !settings.givesSnapshots()) {
             log.warn("refused a request for a snapshot: admin.snapshot.enabled is false");
             then.accept(AdminAnswer.ofStatus(UNAVAILABLE));
         } else if (!isDue(settings.snapshotIntervalMillis() * MILLISECOND)) {

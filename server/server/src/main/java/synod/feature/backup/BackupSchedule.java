@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.replica.Capability;
 import synod.replica.Status;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.data.DiskSpace;
 import synod.server.data.Upkeep;
 import synod.server.data.Volume;
@@ -91,7 +91,7 @@ public final class BackupSchedule implements Upkeep.Schedule {
                 && (status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE);
         boolean isDue = wallMillis - Math.max(lastMillis, knownMillis) >= settings.everyMillis();
         if (status != null && leads && isScanned && !isRunning && isDue && wallMillis >= notBeforeMillis) {
-            if (node.protocol() == ServerProtocol.ZAB) {
+            if (!node.can(Capability.SNAPSHOT_DOWNLOAD)) {
                 fail(wallMillis, "there are no backups with ZAB: run synod migrate switch");
                 return;
             }

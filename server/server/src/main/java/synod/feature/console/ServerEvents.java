@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.replica.Status;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
 import synod.server.data.DiskState;
 import synod.server.data.Upkeep;
+import synod.server.loop.NodeView;
 import synod.server.state.PublishedState;
 import synod.server.state.Release;
 
@@ -24,12 +24,14 @@ final class ServerEvents {
 
     private final EventFeed feed;
     private final Upkeep upkeep;
+    private final NodeView node;
     private final Map<String, Object> values = new HashMap<>();
     private @Nullable PublishedState before;
 
-    ServerEvents(EventFeed feed, Upkeep upkeep) {
+    ServerEvents(EventFeed feed, Upkeep upkeep, NodeView node) {
         this.feed = feed;
         this.upkeep = upkeep;
+        this.node = node;
         feed.add(
                 "start",
                 EventFeed.Level.INFO,
@@ -82,7 +84,7 @@ final class ServerEvents {
         if (changes("members", "", members)) {
             feed.add("members", EventFeed.Level.INFO, "The members are " + members + ".");
         }
-        String protocol = state.protocol() == ServerProtocol.ZAB ? "ZAB" : "Multi-Paxos";
+        String protocol = node.protocol().title();
         if (changes("protocol", protocol, protocol)) {
             feed.add("protocol", EventFeed.Level.INFO, "The protocol is " + protocol + " now.");
         }

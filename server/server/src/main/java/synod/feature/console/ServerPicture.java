@@ -2,14 +2,13 @@ package synod.feature.console;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.feature.members.MemberCommands;
-import synod.feature.mirror.MirrorHost;
+import synod.feature.AdminPort;
+import synod.feature.FeatureContext;
+import synod.feature.Overview;
 import synod.kernel.NodeId;
 import synod.replica.Status;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DiskState;
@@ -31,37 +30,26 @@ public final class ServerPicture {
     private final NodeView node;
     private final RequestTimes requests;
     private final Upkeep upkeep;
-    private final MirrorHost mirrors;
+    private final Overview overview;
     private final HealthPages health;
     private final ConnectionBudget connections;
-    private final boolean hasLocks;
+
     private final String release = Release.current().version();
-    private final MemberCommands members;
+
     private final long startedMillis = System.currentTimeMillis();
     private final FigureSeries series = new FigureSeries();
     private final EventFeed feed;
     private final ServerEvents events;
 
-    /** @param http runs a task on the thread of the HTTP server */
-    public ServerPicture(
-            NodeView node,
-            RequestTimes requests,
-            Upkeep upkeep,
-            MirrorHost mirrors,
-            HealthPages health,
-            ConnectionBudget connections,
-            boolean hasLocks,
-            Executor http) {
-        this.node = node;
-        this.requests = requests;
-        this.upkeep = upkeep;
-        this.mirrors = mirrors;
-        this.health = health;
-        this.connections = connections;
-        this.hasLocks = hasLocks;
-        this.members = new MemberCommands(node, release);
-        this.feed = new EventFeed(http, startedMillis);
-        this.events = new ServerEvents(feed, upkeep);
+    ServerPicture(FeatureContext context, AdminPort port) {
+        this.node = context.node();
+        this.requests = context.gateway().times();
+        this.upkeep = context.upkeep();
+        this.overview = context.overview();
+        this.health = port.health();
+        this.connections = context.connections();
+        this.feed = new EventFeed(port.thread(), startedMillis);
+        this.events = new ServerEvents(feed, upkeep, node);
     }
 
     public EventFeed feed() {
@@ -113,7 +101,7 @@ public final class ServerPicture {
                                 ? null
                                 : JsonObject.of("reason", problem.reason()).with("text", problem.text()))
                 .with("attention", attention(state, problem))
-                .with("members", state.protocol() == ServerProtocol.ZAB ? null : members.fields())
+                .with("members", overview.valueOf(Overview.Fact.MEMBERS))
                 .with("storage", storage)
                 .with("current", point(state, wallMillis, heapBytes)));
     }
@@ -127,7 +115,7 @@ public final class ServerPicture {
                 .with("waiting", admission == null ? 0 : admission.waitingRequests())
                 .with("connections", status == null ? 0 : status.connections())
                 .with("heapBytes", heapBytes)
-                .with("mirrorLagMillis", mirrors.lagMillis());
+                .with("mirrorLagMillis", overview.valueOf(Overview.Fact.MIRROR_LAG_MILLIS));
         return series.add(
                 wallMillis,
                 new FigureSeries.Reading(
@@ -145,7 +133,7 @@ public final class ServerPicture {
                 .with("release", release)
                 .with("protocol", JsonObject.word(node.protocol()))
                 .with("startedMillis", startedMillis)
-                .with("hasLocks", hasLocks)
+                .with("hasLocks", overview.valueOf(Overview.Fact.HAS_LOCKS))
                 .with("maxHeapBytes", Runtime.getRuntime().maxMemory())
                 .with(
                         "overloadStep",

@@ -14,7 +14,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.feature.doctor.ServerSetup.OwnPort;
-import synod.feature.migration.MigrationKeys;
 import synod.kernel.HostPort;
 import synod.replica.Capability;
 import synod.replica.members.list.ServerList;
@@ -194,7 +193,7 @@ public final class DoctorCommand {
     private static boolean refusesZooKeeperData(ServerConfiguration configuration) {
         Path data = configuration.dataDirectory();
         boolean usesIt = configuration.ensemble() == null
-                ? configuration.get(MigrationKeys.GROUP)
+                ? configuration.effective().contains("synod.import=auto")
                 : hasZooKeeperPeers(configuration);
         try {
             return !usesIt && DataFolder.isOfZooKeeperAlone(data) && !ApacheBlock.isIn(data);

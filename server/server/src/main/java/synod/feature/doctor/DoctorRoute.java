@@ -9,15 +9,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import synod.feature.AdminPort;
+import synod.feature.FeatureContext;
+import synod.feature.OpenFeature;
 import synod.replica.Node;
 import synod.replica.members.list.ServerList;
 import synod.server.config.AdminSettings;
 import synod.server.config.ServerConfiguration;
 import synod.server.gateway.GatewayReport;
 import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCallers;
-import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 import synod.server.net.ConnectionBudget;
 import synod.server.process.Background;
@@ -27,7 +30,7 @@ import synod.server.state.NearLimit;
  * Answers {@code GET /doctor} with the findings of this server. Callers share one run of the checks, so that they cannot
  * keep the server busy. For the event loop only.
  */
-public final class DoctorRoute implements AutoCloseable {
+public final class DoctorRoute implements OpenFeature {
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_WAITING = 64;
     private static final int UNAVAILABLE = 503;
@@ -46,21 +49,18 @@ public final class DoctorRoute implements AutoCloseable {
     private Doctor.@Nullable Examination latest;
     private long latestNanos;
 
-    public DoctorRoute(
-            ServerConfiguration configuration,
-            GatewayReport gateway,
-            ConnectionBudget connections,
-            NodeView node,
-            Executor loop) {
-        this.connections = connections;
-        this.node = node;
-        this.configuration = configuration;
-        this.gateway = gateway;
-        this.loop = loop;
+    DoctorRoute(FeatureContext context) {
+        this.connections = context.connections();
+        this.node = context.node();
+        this.configuration = context.configuration();
+        this.gateway = context.report();
+        this.loop = context.loop();
     }
 
-    public AdminCommand command(AdminCallers callers) {
-        return new AdminCommand(List.of("/doctor"), true, callers.reading(this::handle));
+    @Override
+    public List<Route> routes(AdminPort port) {
+        return List.of(Route.of("/doctor", RouteRole.OPEN, "Lists mistakes in the set-up of this server", this::handle)
+                .always());
     }
 
     private void handle(AdminRequest request, Consumer<AdminAnswer> then) {

@@ -14,11 +14,10 @@ import org.slf4j.LoggerFactory;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCallers;
-import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
-import synod.server.http.AdminRole;
 import synod.server.http.HiddenPaths;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 import synod.service.flow.Admission;
 import synod.service.flow.AdmissionStats;
@@ -43,10 +42,15 @@ public final class FlowCommands {
         this.rules = rules;
     }
 
-    public List<AdminCommand> all(AdminCallers callers) {
+    List<Route> all() {
         return List.of(
-                new AdminCommand(List.of("flow"), false, callers.reading(this::show, this::showToEveryone)),
-                new AdminCommand(List.of("flow_steps"), false, callers.only(AdminRole.OPERATOR, this::force)));
+                Route.of("flow", RouteRole.OPEN, "Returns the load and the use of limits", this::show)
+                        .withoutLogin(this::showToEveryone),
+                Route.of(
+                        "flow_steps at_least=0 at_most=3 seconds=1",
+                        RouteRole.OPERATOR,
+                        "Keeps the overload step within a range",
+                        this::force));
     }
 
     private void show(AdminRequest request, Consumer<AdminAnswer> then) {

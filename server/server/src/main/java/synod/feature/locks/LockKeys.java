@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.ConfigurationValues;
 import synod.server.config.Key;
 import synod.server.config.KeyGroup;
@@ -43,9 +42,6 @@ public final class LockKeys {
         if (port == null) {
             values.warnIfGiven(List.of(ADDRESS, CELL, DNS_PORT, SERVER_PORTS), "has no effect without " + PORT);
             return null;
-        }
-        if (basics.protocol() == ServerProtocol.ZAB) {
-            values.problem(port, "needs synod.protocol=paxos: ZAB has no lock service");
         }
         String cell = values.get(CELL).toLowerCase(Locale.ROOT);
         boolean hasDns = values.isGiven(DNS_PORT);

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import synod.kernel.Bytes;
-import synod.replica.paxos.PaxosReplica;
+import synod.replica.Capability;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiCaller;
 import synod.server.api.ApiException;
@@ -51,7 +51,7 @@ public final class LockRoute {
         List<JsonObject> locks = new ArrayList<>();
         work.start(call, node -> {
             LockTable table =
-                    node instanceof PaxosReplica replica ? LockService.table(replica.clientSide(LockService.ID)) : null;
+                    node.supports(Capability.SERVICES) ? LockService.table(node.clientSide(LockService.ID)) : null;
             Iterator<LockNode> rest = table == null
                     ? Collections.emptyIterator()
                     : table.nodesAfter(after[0]).iterator();

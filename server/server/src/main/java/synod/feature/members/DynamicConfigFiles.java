@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.client.text.TypedText;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.files.DurableFile;
 
 /**
@@ -36,9 +35,11 @@ public final class DynamicConfigFiles {
     /**
      * Returns true if a server may write the members of its {@code /zookeeper/config}. With ZAB, the next start takes the members
      * from the files. The znode is out of date until the server is in sync, and a server that joins needs its own line.
+     *
+     * @param areStored see {@link Capability#STORED_MEMBERS}
      */
-    public static boolean isReliable(ServerProtocol protocol, boolean isServing, boolean isMember) {
-        return protocol == ServerProtocol.PAXOS || (isServing && isMember);
+    public static boolean isReliable(boolean areStored, boolean isServing, boolean isMember) {
+        return areStored || (isServing && isMember);
     }
 
     /** Returns true if the files have these members, or need not have them. */

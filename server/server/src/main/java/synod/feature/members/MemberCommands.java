@@ -21,20 +21,16 @@ import synod.replica.members.list.InvalidServersException;
 import synod.replica.members.list.ServerEdit;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCallers;
-import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
-import synod.server.http.AdminRole;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 
 /** HTTP commands that list and change the members of the ensemble. {@code bin/synod member} uses them. */
 public final class MemberCommands {
-    private static final String NOT_POSSIBLE =
+    static final String NOT_POSSIBLE =
             "this server cannot change the members: it uses another protocol, or still loads its data";
-    private static final String ONLY_PAXOS =
-            "this ensemble uses ZAB: see its servers with synod status, and change them with reconfig";
 
     private final NodeView node;
     private final String release;
@@ -47,15 +43,22 @@ public final class MemberCommands {
         this.release = release;
     }
 
-    public List<AdminCommand> all(AdminCallers callers) {
+    List<Route> all() {
         return List.of(
-                new AdminCommand(List.of("members"), true, callers.reading(this::list)),
-                new AdminCommand(List.of("member_change"), true, callers.only(AdminRole.ADMIN, this::change)),
-                new AdminCommand(List.of("member_transfer"), true, callers.only(AdminRole.OPERATOR, this::transfer)));
+                Route.of("members", RouteRole.OPEN, "Lists the members and the open change", this::list)
+                        .always(),
+                Route.of(
+                                "member_change joining=server.4=127.0.0.1:2884:3884 leaving=3 version=0 seconds=60",
+                                RouteRole.ADMIN,
+                                "Changes the members",
+                                this::change)
+                        .always(),
+                Route.of("member_transfer to=1", RouteRole.OPERATOR, "Moves leadership to a voter", this::transfer)
+                        .always());
     }
 
     private void list(AdminRequest request, Consumer<AdminAnswer> then) {
-        then.accept(node.protocol() == ServerProtocol.ZAB ? AdminAnswer.failed(ONLY_PAXOS) : AdminAnswer.of(fields()));
+        then.accept(AdminAnswer.of(fields()));
     }
 
     /**
@@ -145,7 +148,7 @@ public final class MemberCommands {
         fields.put("change_seconds", open == null ? null : TimeUnit.NANOSECONDS.toSeconds(open.ageNanos()));
         fields.put("request", members != null && members.isBusy() ? "open" : outcome);
         List<Map<String, @Nullable Object>> servers = new ArrayList<>();
-        for (NodeId id : all()) {
+        for (NodeId id : known()) {
             servers.add(server(id, status, members));
         }
         fields.put("servers", servers);
@@ -153,7 +156,7 @@ public final class MemberCommands {
     }
 
     /** Returns the members, and the connected servers that are none. */
-    private NavigableSet<NodeId> all() {
+    private NavigableSet<NodeId> known() {
         Membership membership = node.membership();
         NavigableSet<NodeId> all = new TreeSet<>(membership.observers());
         membership.voters().stream().map(Member::id).forEach(all::add);

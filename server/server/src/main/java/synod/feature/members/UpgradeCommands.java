@@ -11,10 +11,9 @@ import synod.kernel.LevelRange;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCallers;
-import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
-import synod.server.http.AdminRole;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 
 /** HTTP commands for the end of a rolling upgrade: the feature level, and the request to raise it. */
@@ -25,10 +24,10 @@ public final class UpgradeCommands {
         this.node = node;
     }
 
-    public List<AdminCommand> all(AdminCallers callers) {
+    List<Route> all() {
         return List.of(
-                new AdminCommand(List.of("upgrade"), false, callers.reading(this::status)),
-                new AdminCommand(List.of("upgrade_finish"), false, callers.only(AdminRole.OPERATOR, this::finish)));
+                Route.of("upgrade", RouteRole.OPEN, "Returns the feature levels of the members", this::status),
+                Route.of("upgrade_finish", RouteRole.OPERATOR, "Raises the feature level", this::finish));
     }
 
     private void status(AdminRequest request, Consumer<AdminAnswer> then) {

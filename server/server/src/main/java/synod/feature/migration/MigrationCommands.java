@@ -17,10 +17,9 @@ import synod.replica.Node;
 import synod.replica.Status;
 import synod.server.config.ServerConfiguration;
 import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCallers;
-import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
-import synod.server.http.AdminRole;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 import synod.service.zookeeper.session.Sessions;
 
@@ -39,11 +38,26 @@ public final class MigrationCommands {
         this.node = node;
     }
 
-    public List<AdminCommand> all(AdminCallers callers) {
+    List<Route> all() {
         return List.of(
-                new AdminCommand(List.of("migration"), true, callers.reading(this::status)),
-                new AdminCommand(List.of("migration_switch"), true, callers.only(AdminRole.ADMIN, this::begin)),
-                new AdminCommand(List.of("migration_finish"), true, callers.only(AdminRole.ADMIN, this::finish)));
+                Route.of(
+                                "migration drop=locks",
+                                RouteRole.OPEN,
+                                "Returns the protocol and the obstacle to a switch",
+                                this::status)
+                        .always(),
+                Route.of(
+                                "migration_switch to=paxos drop=locks",
+                                RouteRole.ADMIN,
+                                "Switches the protocol to paxos or zab",
+                                this::begin)
+                        .always(),
+                Route.of(
+                                "migration_finish",
+                                RouteRole.ADMIN,
+                                "Ends a migration, and with it the way back",
+                                this::finish)
+                        .always());
     }
 
     private void status(AdminRequest request, Consumer<AdminAnswer> then) {

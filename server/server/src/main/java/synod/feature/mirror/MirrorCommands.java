@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.replica.paxos.PaxosReplica;
+import synod.replica.Node;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
 import synod.server.http.AdminCommand;
-import synod.server.http.AdminRole;
+import synod.server.http.HiddenPaths;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.loop.MirrorInputs;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorControl;
@@ -39,7 +39,7 @@ final class MirrorCommands {
 
     /** A command with checked arguments. It runs as an input of the replica. */
     private interface Action {
-        void run(PaxosReplica replica, Consumer<AdminAnswer> then);
+        void run(Node replica, Consumer<AdminAnswer> then);
     }
 
     private final Supplier<@Nullable MirrorInputs> inputs;
@@ -50,42 +50,68 @@ final class MirrorCommands {
         this.loop = loop;
     }
 
-    List<AdminCommand> all(
-            UnaryOperator<AdminCommand.Handler> reading,
-            BiFunction<AdminRole, AdminCommand.Handler, AdminCommand.Handler> only) {
-        UnaryOperator<AdminCommand.Handler> admin = handler -> only.apply(AdminRole.ADMIN, handler);
-        UnaryOperator<AdminCommand.Handler> operator = handler -> only.apply(AdminRole.OPERATOR, handler);
+    /** @param hidden removes the paths from the status for callers without a login */
+    List<Route> all(HiddenPaths hidden) {
+        AdminCommand.Handler status =
+                handler(arguments -> (replica, then) -> then.accept(AdminAnswer.of(MirrorFields.status(replica))));
         return List.of(
-                command(
-                        "mirrors",
-                        reading,
-                        MAX_SECONDS,
-                        arguments -> (replica, then) -> then.accept(AdminAnswer.of(MirrorFields.status(replica)))),
-                command("mirror_diff", operator, MAX_DIFF_SECONDS, MirrorCommands::diff),
-                command("mirror_log", operator, MAX_SECONDS, MirrorCommands::log),
-                command("mirror_add", admin, MAX_SECONDS, MirrorCommands::add),
-                command("mirror_control", admin, MAX_SECONDS, MirrorCommands::control),
-                command("mirror_repair", admin, MAX_SECONDS, MirrorCommands::repair),
-                command(
-                        "mirror_remove",
-                        admin,
-                        MAX_SECONDS,
-                        arguments -> submit(new ShippingCommand.Remove(arguments.text("name")))),
-                command(
-                        "mirror_forget",
-                        admin,
-                        MAX_SECONDS,
-                        arguments -> submit(new ShippingCommand.Forget(arguments.text("id")))),
-                command("mirror_fence", admin, MAX_SECONDS, MirrorCommands::fence),
-                command("mirror_promote", admin, MAX_SECONDS, MirrorCommands::promote));
+                Route.of("mirrors", RouteRole.OPEN, "Returns the state of the mirrors and of the change log", status)
+                        .withoutLogin(hidden.in(status)),
+                Route.of(
+                        "mirror_diff name=a path=/",
+                        RouteRole.OPERATOR,
+                        "Lists the znodes that differ from the source",
+                        handler(MAX_DIFF_SECONDS, MirrorCommands::diff)),
+                Route.of(
+                        "mirror_log name=a after=f3a9c1d0:0x5 path=/ since_millis=0",
+                        RouteRole.OPERATOR,
+                        "Returns a part of a relay log or of the change log",
+                        handler(MirrorCommands::log)),
+                Route.of(
+                        "mirror_add name=a from=db1:8080 zookeeper=false credentials=a include=/app"
+                                + " exclude=/app/tmp under=/a ephemerals=true sessions=true serve=all delay_millis=0"
+                                + " ack=false replace=false skip_delay=false",
+                        RouteRole.ADMIN,
+                        "Adds or changes a mirror; line breaks divide lists",
+                        handler(MirrorCommands::add)),
+                Route.of(
+                        "mirror_control name=a io=true apply=true before=f3a9c1d0:0x5 before_millis=1",
+                        RouteRole.ADMIN,
+                        "Starts and stops the tasks of a mirror",
+                        handler(MirrorCommands::control)),
+                Route.of(
+                        "mirror_repair name=a path=/ start_over=false skip_delay=false",
+                        RouteRole.ADMIN,
+                        "Copies a subtree of the source again",
+                        handler(MirrorCommands::repair)),
+                Route.of(
+                        "mirror_remove name=a",
+                        RouteRole.ADMIN,
+                        "Ends a mirror, and keeps its znodes",
+                        handler(arguments -> submit(new ShippingCommand.Remove(arguments.text("name"))))),
+                Route.of(
+                        "mirror_forget id=a@f3a9c1d0",
+                        RouteRole.ADMIN,
+                        "Stops keeping the change log for a mirror",
+                        handler(arguments -> submit(new ShippingCommand.Forget(arguments.text("id"))))),
+                Route.of(
+                        "mirror_fence end=true",
+                        RouteRole.ADMIN,
+                        "Makes this ensemble read-only, or ends all fences",
+                        handler(MirrorCommands::fence)),
+                Route.of(
+                        "mirror_promote name=a step=cancel position=f3a9c1d0:0x5",
+                        RouteRole.ADMIN,
+                        "Promotes a mirror: switch, drain, as_it_is or cancel",
+                        handler(MirrorCommands::promote)));
     }
 
-    private AdminCommand command(
-            String name,
-            UnaryOperator<AdminCommand.Handler> protection,
-            int seconds,
-            Function<AdminArguments, Action> parser) {
-        return new AdminCommand(List.of(name), true, protection.apply((request, then) -> {
+    private AdminCommand.Handler handler(Function<AdminArguments, Action> parser) {
+        return handler(MAX_SECONDS, parser);
+    }
+
+    private AdminCommand.Handler handler(int seconds, Function<AdminArguments, Action> parser) {
+        return (request, then) -> {
             MirrorInputs replica = inputs.get();
             try {
                 Action action = parser.apply(new AdminArguments(request.arguments()));
@@ -97,7 +123,7 @@ final class MirrorCommands {
             } catch (IllegalArgumentException e) {
                 then.accept(AdminAnswer.failed(String.valueOf(e.getMessage())));
             }
-        }));
+        };
     }
 
     /** Answers exactly once, also if the replica ends or has no leader. */
@@ -217,7 +243,7 @@ final class MirrorCommands {
         };
     }
 
-    private static Optional<MirrorStatus> find(PaxosReplica replica, String name) {
+    private static Optional<MirrorStatus> find(Node replica, String name) {
         return replica.mirrors().status().mirrors().stream()
                 .filter(mirror -> mirror.config().name().equals(name))
                 .findFirst();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
-import synod.replica.paxos.PaxosReplica;
+import synod.replica.Node;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorControl;
@@ -43,7 +43,7 @@ final class MirrorFields {
         return paths.stream().map(Paths::text).toList();
     }
 
-    static Map<String, @Nullable Object> status(PaxosReplica replica) {
+    static Map<String, @Nullable Object> status(Node replica) {
         ShippingStatus status = replica.mirrors().status();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("position", text(status.position()));

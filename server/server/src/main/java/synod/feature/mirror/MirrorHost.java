@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 import synod.journal.Disk;
 import synod.server.disk.FileDisk;
 import synod.server.loop.MirrorInputs;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.net.Sockets;
 import synod.server.process.HostEnvironment;
 import synod.server.process.SpareMemory;
@@ -22,6 +22,7 @@ import synod.server.security.Tls;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.tasks.MirrorLink;
 import synod.service.mirror.tasks.MirrorPort;
+import synod.service.mirror.tasks.MirrorPort.Folder;
 import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.ShippingStatus;
 
@@ -140,7 +141,7 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
     }
 
     /** Writes the metrics of the last {@link #refresh}. Any thread may call it. */
-    public void write(MetricsText text) {
+    public void write(MetricsSink text) {
         ShippingStatus last = status;
         if (last != null) {
             MirrorMetrics.write(text, last);

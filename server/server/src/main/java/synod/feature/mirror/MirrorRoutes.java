@@ -14,16 +14,15 @@ import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import synod.replica.paxos.PaxosReplica;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminArguments;
-import synod.server.http.AdminCommand;
 import synod.server.http.AdminRequest;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
+import synod.server.http.HiddenPaths;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.http.TokenFile;
 import synod.server.loop.MirrorInputs;
 import synod.server.loop.NodeView;
@@ -67,30 +66,30 @@ public final class MirrorRoutes {
         this.rules = rules;
     }
 
-    /**
-     * Returns all routes.
-     *
-     * @param reading protects a command that only reads figures
-     * @param only protects a command with a role
-     */
-    public List<AdminCommand> all(
-            UnaryOperator<AdminCommand.Handler> reading,
-            BiFunction<AdminRole, AdminCommand.Handler, AdminCommand.Handler> only) {
-        List<AdminCommand> all = new ArrayList<>(new MirrorCommands(this::inputs, loop).all(reading, only));
-        all.add(new AdminCommand(
-                List.of(LINK),
-                true,
-                only.apply(AdminRole.MIRROR, (request, then) -> then.accept(connection(request, this::acceptLink)))));
-        all.add(new AdminCommand(
-                List.of("/changes"),
-                true,
-                only.apply(AdminRole.VIEWER, (request, then) -> then.accept(changes(request)))));
-        return all;
+    /** Returns all routes. Each one answers also while clients are not served. */
+    List<Route> all(HiddenPaths hidden) {
+        List<Route> all = new ArrayList<>(new MirrorCommands(this::inputs, loop).all(hidden));
+        all.add(Route.of(
+                LINK,
+                RouteRole.MIRROR,
+                "Opens the WebSocket of a mirror",
+                (request, then) -> then.accept(connection(request, this::acceptLink))));
+        all.add(Route.of(
+                "/changes path=/app from=now format=jsonl values=true",
+                RouteRole.LOGIN,
+                "Streams the changes of a subtree",
+                (request, then) -> then.accept(changes(request))));
+        return all.stream().map(Route::always).toList();
+    }
+
+    /** Returns the answer to a caller who asks for a link or a stream while there is no log shipping. */
+    static AdminAnswer unavailable() {
+        return new AdminAnswer(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), Map.of(), UNAVAILABLE);
     }
 
     /** Returns the way to the replica; null if there is none. For the event loop only. */
     private @Nullable MirrorInputs inputs() {
-        return node.replica() instanceof PaxosReplica ? host.inputs() : null;
+        return node.replica() == null ? null : host.inputs();
     }
 
     private interface Opening {
@@ -101,7 +100,7 @@ public final class MirrorRoutes {
     private AdminAnswer connection(AdminRequest request, Opening opening) {
         MirrorInputs inputs = inputs();
         if (inputs == null) {
-            return new AdminAnswer(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), Map.of(), UNAVAILABLE);
+            return unavailable();
         }
         AdminTokens.Entry token = tokens.entryOf(request.authorization());
         return AdminAnswer.ofConnection((http, channel) -> {

@@ -1,21 +1,18 @@
 package synod.feature.zookeeper;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import synod.feature.backup.BackupCommands;
-import synod.feature.flow.FlowCommands;
-import synod.feature.members.MemberCommands;
-import synod.feature.members.UpgradeCommands;
-import synod.feature.migration.MigrationCommands;
+import synod.feature.FeatureContext;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.kernel.NodeId;
@@ -25,15 +22,15 @@ import synod.replica.members.list.ServerLine;
 import synod.server.config.Ensemble;
 import synod.server.config.KnownKeys;
 import synod.server.config.ServerConfiguration;
+import synod.server.gateway.FourLetterData;
 import synod.server.gateway.GatewayReport;
 import synod.server.gateway.OpenPorts;
 import synod.server.http.AdminAnswer;
-import synod.server.http.AdminCallers;
 import synod.server.http.AdminCommand;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
-import synod.server.net.Sockets;
-import synod.server.state.Release;
 import synod.service.zookeeper.commands.DigestHistory;
 import synod.service.zookeeper.watch.Watches;
 
@@ -46,85 +43,84 @@ public final class AdminCommands {
 
     private final ServerConfiguration configuration;
     private final NodeView node;
-    private final ServerFourLetterData data;
+    private final FourLetterData data;
     private final GatewayReport report;
-    private final Sockets sockets;
-    private final AdminCallers callers;
-    private final List<AdminCommand> commands = new ArrayList<>();
+    private final Executor loop;
 
-    private AdminCommands(
-            ServerConfiguration configuration,
-            NodeView node,
-            ServerFourLetterData data,
-            GatewayReport report,
-            Sockets sockets,
-            AdminCallers callers) {
-        this.callers = callers;
-        this.configuration = configuration;
-        this.node = node;
-        this.data = data;
-        this.report = report;
-        this.sockets = sockets;
+    AdminCommands(FeatureContext context) {
+        this.configuration = context.configuration();
+        this.node = context.node();
+        this.data = context.words();
+        this.report = context.report();
+        this.loop = context.loop();
     }
 
-    public static List<AdminCommand> of(
-            ServerConfiguration configuration,
-            NodeView node,
-            ServerFourLetterData data,
-            GatewayReport report,
-            Sockets sockets,
-            AdminCallers callers,
-            LongListings listings) {
-        AdminCommands all = new AdminCommands(configuration, node, data, report, sockets, callers);
-        all.ofClients(listings);
-        all.ofServer();
-        all.ofEnsemble();
-        all.ofMachine();
-        all.commands.addAll(new BackupCommands(configuration, node).all(callers));
-        all.commands.addAll(new MemberCommands(node, Release.current().version()).all(callers));
-        all.commands.addAll(new MigrationCommands(configuration, node).all(callers));
-        all.commands.addAll(new UpgradeCommands(node).all(callers));
-        all.commands.addAll(new FlowCommands(node, configuration.rules()).all(callers));
-        return all.commands;
+    List<Route> all(LongListings listings) {
+        return Stream.of(ofClients(listings), ofServer(), ofEnsemble(), ofMachine())
+                .flatMap(List::stream)
+                .toList();
     }
 
-    /** Adds a command that works only while clients are served. */
-    private void quick(String names, Supplier<Map<String, ? extends @Nullable Object>> fields) {
-        add(names, false, (request, then) -> then.accept(AdminAnswer.of(fields.get())));
+    /** Returns a command for everyone, as in ZooKeeper. */
+    private static Route open(String usage, String description, AdminCommand.Handler handler) {
+        return Route.of(usage, RouteRole.OPEN, description, handler);
     }
 
-    /** Adds a command that always works. */
-    private void always(String names, Supplier<Map<String, ? extends @Nullable Object>> fields) {
-        add(names, true, (request, then) -> then.accept(AdminAnswer.of(fields.get())));
+    private static AdminCommand.Handler fields(Supplier<Map<String, ? extends @Nullable Object>> fields) {
+        return (request, then) -> then.accept(AdminAnswer.of(fields.get()));
     }
 
-    /** Adds a command that has no fields in its answer. */
-    private void action(String names, Runnable action) {
-        quick(names, () -> {
+    /** Returns a handler whose answer has no fields. */
+    private static AdminCommand.Handler action(Runnable action) {
+        return fields(() -> {
             action.run();
             return Map.of();
         });
     }
 
-    private void add(String names, boolean isAlways, AdminCommand.Handler handler) {
-        commands.add(new AdminCommand(Arrays.asList(names.split(" ", -1)), isAlways, callers.reading(handler)));
+    private AdminCommand.Handler inBackground(Supplier<Map<String, Object>> fields) {
+        return (request, then) -> data.background().execute(() -> {
+            AdminAnswer answer = AdminAnswer.of(fields.get());
+            loop.execute(() -> then.accept(answer));
+        });
     }
 
-    private void ofClients(LongListings listings) {
-        add(
-                "connections cons",
-                false,
-                listings.of(() -> connections() * CONNECTION_BYTES, () -> report.connections(false)));
-        action("connection_stat_reset crst", report::resetConnections);
-        add("dump", false, listings.of(this::dumpBytes, this::dump));
-        add("stats stat", false, listings.of(() -> connections() * BRIEF_CONNECTION_BYTES, () -> {
-            Map<String, @Nullable Object> fields = new LinkedHashMap<>(report.server());
-            fields.putAll(report.connections(true));
-            return fields;
-        }));
-        add("watches wchc", false, listings.of(() -> watchBytes(ENTRY_BYTES), report::watchesBySession));
-        add("watches_by_path wchp", false, listings.of(() -> watchBytes(2 * ENTRY_BYTES), report::watchesByPath));
-        quick("watch_summary wchs", report::watchSummary);
+    private List<Route> ofClients(LongListings listings) {
+        return List.of(
+                open(
+                                "connections",
+                                "Lists the client connections",
+                                listings.of(() -> connections() * CONNECTION_BYTES, () -> report.connections(false)))
+                        .aliases("cons"),
+                open(
+                                "connection_stat_reset",
+                                "Resets the counters of all connections",
+                                action(report::resetConnections))
+                        .aliases("crst"),
+                open("dump", "Lists the sessions and their ephemeral znodes", listings.of(this::dumpBytes, this::dump)),
+                open(
+                                "stats",
+                                "Returns the counters of the server and its connections",
+                                listings.of(() -> connections() * BRIEF_CONNECTION_BYTES, this::stats))
+                        .aliases("stat"),
+                open(
+                                "watches",
+                                "Lists the watches by session",
+                                listings.of(() -> watchBytes(ENTRY_BYTES), report::watchesBySession))
+                        .aliases("wchc"),
+                open(
+                                "watches_by_path",
+                                "Lists the watches by path",
+                                listings.of(() -> watchBytes(2 * ENTRY_BYTES), report::watchesByPath))
+                        .aliases("wchp"),
+                open("watch_summary", "Counts the watches", fields(report::watchSummary))
+                        .aliases("wchs"));
+    }
+
+    private Map<String, @Nullable Object> stats() {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>(report.server());
+        fields.putAll(report.connections(true));
+        return fields;
     }
 
     private long connections() {
@@ -155,52 +151,78 @@ public final class AdminCommands {
         return sum;
     }
 
-    private void ofServer() {
-        quick("configuration conf config", this::configuration);
-        quick("server_stats srvr", report::server);
-        action("stat_reset srst", report::resetServer);
-        always("monitor mntr", report::metrics);
-        quick("hash", this::hash);
-        always("last_snapshot lsnp", this::lastSnapshot);
-        always(
-                "initial_configuration icfg",
-                () -> Map.of("initial_configuration", String.join("\n", configuration.effective()) + "\n"));
-        quick("is_read_only isro", () -> Map.of("read_only", node.clientEvents().isReadOnly()));
-        // Without a quorum the answer is an error, unlike that of the four-letter command. Tools use it to detect a
-        // server that is not serving.
-        quick("ruok", Map::of);
-        always("get_trace_mask gtmk", this::traceMask);
-        add(
-                "set_trace_mask stmk",
-                true,
-                (request, then) -> then.accept(setTraceMask(request.arguments().get("traceMask"))));
+    private List<Route> ofServer() {
+        String settings = String.join("\n", configuration.effective()) + "\n";
+        return List.of(
+                open("configuration", "Returns the main settings", fields(this::configuration))
+                        .aliases("conf", "config"),
+                open("server_stats", "Returns the counters of the server", fields(report::server))
+                        .aliases("srvr"),
+                open("stat_reset", "Resets the counters of the server", action(report::resetServer))
+                        .aliases("srst"),
+                open("monitor", "Returns the metrics of mntr", fields(report::metrics))
+                        .aliases("mntr")
+                        .always(),
+                open("hash", "Lists digests of recent states", fields(this::hash)),
+                open("last_snapshot", "Returns the zxid and the time of the last snapshot", fields(this::lastSnapshot))
+                        .aliases("lsnp")
+                        .always(),
+                open(
+                                "initial_configuration",
+                                "Returns all settings, without secrets",
+                                fields(() -> Map.of("initial_configuration", settings)))
+                        .aliases("icfg")
+                        .always(),
+                open(
+                                "is_read_only",
+                                "Returns true if the server serves only read-only clients",
+                                fields(() ->
+                                        Map.of("read_only", node.clientEvents().isReadOnly())))
+                        .aliases("isro"),
+                // Without a quorum the answer is an error, unlike that of the four-letter command. Tools use it to
+                // detect a server that is not serving.
+                open("ruok", "Returns an error if the server serves no clients", fields(Map::of)),
+                open("get_trace_mask", "Returns the trace mask", fields(this::traceMask))
+                        .aliases("gtmk")
+                        .always(),
+                open(
+                                "set_trace_mask traceMask=306",
+                                "Sets the trace mask",
+                                (request, then) -> then.accept(
+                                        setTraceMask(request.arguments().get("traceMask"))))
+                        .aliases("stmk")
+                        .always());
     }
 
-    private void ofEnsemble() {
-        add("leader lead", false, (request, then) -> then.accept(leader()));
-        quick("observers obsr", this::observers);
-        action("observer_connection_stat_reset orst", () -> {});
-        quick("voting_view", this::votingView);
-        always("zabstate", this::state);
+    private List<Route> ofEnsemble() {
+        return List.of(
+                open("leader", "Names the leader", (request, then) -> then.accept(leader()))
+                        .aliases("lead"),
+                open("observers", "Lists the observers", fields(this::observers))
+                        .aliases("obsr"),
+                open("observer_connection_stat_reset", "Has no effect; exists for scripts", fields(Map::of))
+                        .aliases("orst"),
+                open("voting_view", "Lists the voters", fields(this::votingView)),
+                open("zabstate", "Returns the phase of the server in the terms of ZooKeeper", fields(this::state))
+                        .always());
     }
 
-    private void ofMachine() {
-        add(
-                "dirs",
-                true,
-                (request, then) -> data.background().execute(() -> {
-                    long[] sizes = data.directorySizes();
-                    AdminAnswer answer = AdminAnswer.of(sizes(sizes));
-                    sockets.loop().execute(() -> then.accept(answer));
-                }));
-        add(
-                "environment env envi",
-                true,
-                (request, then) -> data.background().execute(() -> {
-                    AdminAnswer answer = AdminAnswer.of(environment(data.environment()));
-                    sockets.loop().execute(() -> then.accept(answer));
-                }));
-        always("system_properties sysp", AdminCommands::systemProperties);
+    private List<Route> ofMachine() {
+        return List.of(
+                open("dirs", "Returns the sizes of the data folders", inBackground(() -> sizes(data.directorySizes())))
+                        .always(),
+                open(
+                                "environment",
+                                "Describes Java and the machine",
+                                inBackground(() -> environment(data.environment())))
+                        .aliases("env", "envi")
+                        .always(),
+                open(
+                                "system_properties",
+                                "Returns the properties of Java, without secrets",
+                                fields(AdminCommands::systemProperties))
+                        .aliases("sysp")
+                        .always());
     }
 
     private static Map<String, Object> sizes(long[] sizes) {

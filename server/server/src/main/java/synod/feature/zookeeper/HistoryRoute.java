@@ -21,7 +21,6 @@ import synod.replica.LogReplay;
 import synod.replica.Node;
 import synod.replica.Status;
 import synod.replica.log.UnusableStateException;
-import synod.replica.paxos.PaxosReplica;
 import synod.server.api.ApiCall;
 import synod.server.api.ApiCaller;
 import synod.server.api.ApiException;
@@ -140,12 +139,6 @@ public final class HistoryRoute {
     public void answer(ApiCall call) {
         Node node = work.node();
         Bytes root = call.path();
-        if (!(node instanceof PaxosReplica)) {
-            throw new ApiException(
-                    ApiException.UNSUPPORTED,
-                    "unsupported",
-                    "this ensemble uses ZAB, which has no history: see the audit log");
-        }
         if (call.caller().firstHidden(node.tree(), root, root) != null
                 || !call.caller().isAdmitted()) {
             throw ApiException.of(ErrorCode.NO_AUTH, root);

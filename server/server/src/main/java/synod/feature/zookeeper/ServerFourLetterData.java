@@ -385,8 +385,4 @@ public final class ServerFourLetterData implements FourLetterData {
     public Executor background() {
         return background;
     }
-
-    public DataFolder folder() {
-        return folder;
-    }
 }

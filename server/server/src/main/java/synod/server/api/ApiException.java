@@ -82,7 +82,7 @@ public final class ApiException extends RuntimeException {
                 "the server refused the write to " + path + ": " + code.replace('_', ' '));
     }
 
-    AdminAnswer answer() {
+    public AdminAnswer answer() {
         return new AdminAnswer(status, Map.of("code", code), getMessage());
     }
 }

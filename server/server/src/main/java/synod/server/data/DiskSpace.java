@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.server.api.JsonObject;
 import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.process.Background;
 
 /** Space of the disks that hold the data. A background thread measures it, because a sick disk may not answer. */
@@ -120,7 +120,7 @@ public final class DiskSpace {
     }
 
     /** Writes the metrics. */
-    public void write(MetricsText text) {
+    public void write(MetricsSink text) {
         text.begin(MetricNames.of("synod_disk_free_bytes"));
         forEach((name, volume) -> text.sample("", volume.free(), "folder", name));
         text.begin(MetricNames.of("synod_disk_size_bytes"));

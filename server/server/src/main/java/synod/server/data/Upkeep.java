@@ -5,13 +5,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.replica.Capability;
 import synod.replica.Node;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.api.JsonObject;
 import synod.server.loop.LimitReason;
 import synod.server.loop.NodeView;
 import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.service.zookeeper.ClientMemory;
@@ -123,7 +123,7 @@ public final class Upkeep implements AutoCloseable {
     private void reportToOthers() {
         lastBackupMillis = node.report(isShort(), backups == null ? 0 : backups.lastMillis());
         // Servers with ZAB exchange no reports, so each one decides for its own clients.
-        boolean refuses = isShort() && node.protocol() == ServerProtocol.ZAB;
+        boolean refuses = isShort() && !node.can(Capability.DISK_REPORTS);
         if (refuses != isRefusing) {
             isRefusing = refuses;
             node.limitWrites(LimitReason.DISK, refuses ? WriteLimit.GROWTH : WriteLimit.NONE);
@@ -180,21 +180,12 @@ public final class Upkeep implements AutoCloseable {
     }
 
     /** Writes the metrics. Any thread may call it. */
-    public void write(MetricsText text) {
+    public void write(MetricsSink text) {
         disks.write(text);
         text.begin(MetricNames.of("synod_disk_state"));
         DiskState now = state;
         for (DiskState each : DiskState.values()) {
             text.sample("", each == now ? 1 : 0, "state", each.name().toLowerCase(java.util.Locale.ROOT));
-        }
-        Schedule schedule = backups;
-        if (schedule != null) {
-            text.begin(MetricNames.of("synod_backup_failures_total"));
-            text.sample("", schedule.failures());
-            if (lastBackupMillis > 0) {
-                text.begin(MetricNames.of("synod_backup_last_success_seconds"));
-                text.sample("", lastBackupMillis / 1000);
-            }
         }
     }
 

@@ -20,7 +20,7 @@ import synod.service.zookeeper.tree.Tree;
 /**
  * Authorization of HTTP commands. A caller logs in with the header {@code Authorization}: {@code Bearer} and a token, or a
  * ZooKeeper scheme and its credentials. A token has a role, and the super user is an administrator. Other identities count only
- * for {@link #ofRootOwners}, because any client can make itself the owner of an open root. For the event loop only.
+ * for {@link RouteRole#ROOT_OWNER}, because any client can make itself the owner of an open root. For the event loop only.
  */
 // Ignore the future of a delayed check: the caller gets no answer if the loop ends.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -81,33 +81,34 @@ public final class AdminCallers {
         this.listener = listener;
     }
 
-    /** Returns a handler that checks the role of each caller first. */
-    public AdminCommand.Handler only(AdminRole needed, AdminCommand.Handler handler) {
-        return guarded(new Need(needed, false), handler);
+    /**
+     * Returns a handler that checks each caller first.
+     *
+     * @param reduced answers the callers of an open route who have no valid login; null if they get the full answer
+     */
+    AdminCommand.Handler protect(RouteRole role, AdminCommand.Handler handler, AdminCommand.@Nullable Handler reduced) {
+        return switch (role) {
+            case NONE -> handler;
+            case OPEN -> access.isOpen() ? open(handler, reduced) : only(AdminRole.VIEWER, handler);
+            case LOGIN -> only(AdminRole.VIEWER, handler);
+            case MIRROR -> only(AdminRole.MIRROR, handler);
+            case OPERATOR -> only(AdminRole.OPERATOR, handler);
+            case ROOT_OWNER -> guarded(new Need(AdminRole.OPERATOR, true), handler);
+            case ADMIN -> only(AdminRole.ADMIN, handler);
+        };
     }
 
-    /** Returns a handler for operators, and for the callers that ZooKeeper accepts: those with all permissions on the root. */
-    public AdminCommand.Handler ofRootOwners(AdminCommand.Handler handler) {
-        return guarded(new Need(AdminRole.OPERATOR, true), handler);
+    private AdminCommand.Handler only(AdminRole needed, AdminCommand.Handler handler) {
+        return guarded(new Need(needed, false), handler);
     }
 
     private AdminCommand.Handler guarded(Need needed, AdminCommand.Handler handler) {
         return (request, then) -> check(request, needed, then, () -> handler.handle(request, then));
     }
 
-    /** Returns a handler for a command of ZooKeeper that everyone may use, unless the configuration forbids it. */
-    public AdminCommand.Handler reading(AdminCommand.Handler handler) {
-        return access.isOpen() ? handler : only(AdminRole.VIEWER, handler);
-    }
-
-    /**
-     * Returns a handler for a reading command whose answer has protected names.
-     *
-     * @param reduced answers without these names, to callers without a valid login
-     */
-    public AdminCommand.Handler reading(AdminCommand.Handler full, AdminCommand.Handler reduced) {
-        if (!access.isOpen()) {
-            return only(AdminRole.VIEWER, full);
+    private AdminCommand.Handler open(AdminCommand.Handler full, AdminCommand.@Nullable Handler reduced) {
+        if (reduced == null) {
+            return full;
         }
         Need viewer = new Need(AdminRole.VIEWER, false);
         return (request, then) -> {

@@ -43,6 +43,14 @@ public final class AdminServer implements AutoCloseable {
      */
     private static final int MAX_SECONDS = 60;
 
+    /**
+     * The commands of a port.
+     *
+     * @param owner runs a task on the event loop, which runs the commands
+     * @param isServing returns true if clients are served now; called on the event loop
+     */
+    public record Commands(Executor owner, List<AdminCommand> all, BooleanSupplier isServing) {}
+
     private final Sockets sockets;
     private final HostPort address;
     private final long idleMillis;
@@ -58,9 +66,6 @@ public final class AdminServer implements AutoCloseable {
      *
      * @param sockets the thread of the HTTP server
      * @param pages the pages by path
-     * @param owner runs a task on the event loop
-     * @param commands the commands, which run on the event loop
-     * @param isServing returns true if clients are served now; called on the event loop
      * @param tls null for connections without TLS only
      * @param quota the connections that the port may have
      */
@@ -68,9 +73,7 @@ public final class AdminServer implements AutoCloseable {
             Sockets sockets,
             AdminSettings settings,
             Map<String, AdminPage> pages,
-            Executor owner,
-            List<AdminCommand> commands,
-            BooleanSupplier isServing,
+            Commands commands,
             @Nullable AdminTls tls,
             PortQuota quota,
             MemoryBudget memory) {
@@ -79,7 +82,7 @@ public final class AdminServer implements AutoCloseable {
         this.address = settings.address();
         this.idleMillis = settings.idleMillis();
         this.portKey = "admin.serverPort";
-        this.routes = new Routes(pages, settings.root(), owner, commands, isServing);
+        this.routes = new Routes(pages, settings.root(), commands.owner, commands.all, commands.isServing);
         this.connections = new HttpConnections(quota, tls != null, memory, routes.maxBodyBytes());
     }
 

@@ -1,7 +1,7 @@
 package synod.server.loop;
 
 import java.util.function.Consumer;
-import synod.replica.paxos.PaxosReplica;
+import synod.replica.Node;
 import synod.service.mirror.tasks.MirrorPort;
 
 /** The way from other threads to the tasks of mirrors in one run of a replica. */
@@ -13,5 +13,5 @@ public interface MirrorInputs {
     }
 
     /** Runs an input on the event loop, after all earlier ones. Drops it if that replica has ended. Any thread may call it. */
-    void take(Consumer<PaxosReplica> input);
+    void take(Consumer<Node> input);
 }

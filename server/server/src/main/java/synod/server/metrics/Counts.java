@@ -35,7 +35,7 @@ public final class Counts {
     }
 
     /** Writes the metric with all its samples. */
-    public void write(MetricsText text) {
+    public void write(MetricsSink text) {
         text.begin(metric);
         cells.forEach((value, cell) -> text.sample("", cell.getOpaque(), label, value.toLowerCase(Locale.ROOT)));
     }

@@ -64,7 +64,7 @@ public final class Histogram {
      *
      * @param labels names and values in turn
      */
-    public void write(MetricsText text, String... labels) {
+    public void write(MetricsSink text, String... labels) {
         String[] all = new String[labels.length + 2];
         System.arraycopy(labels, 0, all, 0, labels.length);
         all[labels.length] = "le";

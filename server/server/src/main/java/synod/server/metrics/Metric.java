@@ -35,4 +35,9 @@ public record Metric(String name, Type type, String help) {
             return format == MetricsText.Format.OPEN_METRICS ? inOpenMetrics : inPrometheus;
         }
     }
+
+    /** Returns a metric of Synod: a counter if its name ends in {@code _total}, and a gauge otherwise. */
+    public static Metric of(String name, String help) {
+        return new Metric(name, name.endsWith("_total") ? Type.COUNTER : Type.GAUGE, help);
+    }
 }

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Table of all metrics. A test compares it with the documentation and with a running server. */
+/** Table of the metrics that belong to no single feature. A test compares it with the documentation and with a running server. */
 public final class MetricNames {
     private static final Map<String, Metric> ALL = new LinkedHashMap<>();
 
@@ -16,11 +16,8 @@ public final class MetricNames {
         zookeeperSummaries();
         ofJava();
         ofServer();
-        ofMembers();
         ofTraffic();
-        ofFlow();
         ofDisk();
-        ofMirrors();
     }
 
     private MetricNames() {}
@@ -191,21 +188,11 @@ public final class MetricNames {
         own("role", "1 for the present role of the server, 0 for the others");
         own("ready", "1 if the server serves all clients");
         own("voting", "1 if the server votes");
-        own("failures_tolerated", "Number of further voters that may fail now; only on the leader");
         own("leader_changes_total", "Elections that this server has seen");
-        own("peer_linked", "1 if there is a connection to this server");
-        own("peer_behind_slots", "Slots that a connected server lacks, as of its last report");
-        own("peer_behind_seconds", "Age of the oldest slot that a connected server lacks");
         own("certificate_expiry_seconds", "Time until the first certificate of a key store expires");
         own("chosen_slot", "Position in the log up to which everything is chosen");
         own("applied_slot", "Position in the log up to which everything is applied");
         own("feature_level", "Feature level of the ensemble");
-    }
-
-    private static void ofMembers() {
-        own("configuration_version", "Slot of the last change of the members; 0 before the first");
-        own("membership_change_age_seconds", "Age of the open change of the members; 0 without one");
-        own("member_list_differs", "1 if the server has edited server lines that are not in force");
     }
 
     private static void ofTraffic() {
@@ -242,35 +229,8 @@ public final class MetricNames {
         own("connections_closed_total", "Closed client connections with a session");
     }
 
-    private static void ofFlow() {
-        own("overload_step", "Overload step of the server; 0 is normal");
-        own("load", "Measures of the load; 1 is the limit of the server");
-        own("requests_waiting", "Requests that wait because the server is busy or a limit is reached");
-        own("sessions_waiting", "Clients that wait for a session because many connect at once");
-        own("requests_delayed_total", "Requests that had to wait for a later turn of the event loop");
-        own("requests_rejected_total", "Requests refused because the server is busy or a limit is reached");
-        own("waiting_closed_total", "Connections closed because their requests waited too long");
-        own("write_window", "Maximum number of writes of this server in the log");
-        own("limit_requests_total", "Requests to which a limit applies");
-        own("limit_exceeded_total", "Requests above a limit");
-    }
-
-    private static void ofMirrors() {
-        own("change_log_bytes", "Length of the change log; 0 without mirrors and readers of changes");
-        own("change_log_links", "Servers of mirrors and readers of changes that are connected to this server");
-        own("semi_sync_degraded", "1 while answers do not wait for a semi-synchronous mirror, because it is late");
-        own("source_fences", "Pauses and fences that keep this ensemble from taking writes");
-        own("mirror_lag_seconds", "Age of the oldest change that a mirror has not applied, without the wanted delay");
-        own("mirror_lag_entries", "Known changes of the source that a mirror has not applied");
-        own("mirror_relay_bytes", "Length of the relay log of a mirror");
-        own("mirror_failed", "1 if a mirror has stopped after a failure, or if its source refuses it");
-    }
-
     private static void ofDisk() {
         gauge("synod_disk_state", "1 for the present state of the disks, 0 for the others");
-        gauge("synod_backup_last_success_seconds", "Time of the last scheduled backup, in seconds since 1970");
-        add(Metric.Type.COUNTER, "synod_backup_failures_total", "Failed scheduled backups");
-        add(Metric.Type.COUNTER, "synod_audit_dropped_total", "Lines of the audit log that were lost");
         add(Metric.Type.HISTOGRAM, "synod_journal_fsync_seconds", "Time to write the journal to disk");
         own("journal_records_total", "Journal records written to disk");
         own(

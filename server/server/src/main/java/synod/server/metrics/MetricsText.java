@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Writer for the text formats of Prometheus. Start a metric with {@link #begin}, then add its samples. The names are the
  * same in both formats.
  */
-public final class MetricsText {
+public final class MetricsText implements MetricsSink {
     /** Text formats. */
     public enum Format {
         /** Prometheus text format 0.0.4. */
@@ -59,15 +59,28 @@ public final class MetricsText {
     }
 
     private final Format format;
+    private final boolean showsNames;
     private final StringBuilder out = new StringBuilder(32 * 1024);
     private final Set<String> begun = new HashSet<>();
     private String name = "";
 
+    /** Creates a text for everyone. */
     public MetricsText(Format format) {
-        this.format = format;
+        this(format, false);
     }
 
-    /** Starts a metric. All its samples must follow before the next metric. */
+    /** @param showsNames see {@link #showsNames} */
+    public MetricsText(Format format, boolean showsNames) {
+        this.format = format;
+        this.showsNames = showsNames;
+    }
+
+    @Override
+    public boolean showsNames() {
+        return showsNames;
+    }
+
+    @Override
     public void begin(Metric metric) {
         name = metric.name();
         if (!begun.add(name)) {
@@ -80,12 +93,7 @@ public final class MetricsText {
         out.append('\n');
     }
 
-    /**
-     * Adds a sample of the current metric.
-     *
-     * @param suffix the end of the sample's name, for example {@code _count}; empty for none
-     * @param labels names and values in turn
-     */
+    @Override
     public void sample(String suffix, double value, String... labels) {
         start(suffix, labels);
         if (value == Double.POSITIVE_INFINITY) {
@@ -98,7 +106,7 @@ public final class MetricsText {
         out.append('\n');
     }
 
-    /** Adds a sample with a whole number. */
+    @Override
     public void sample(String suffix, long value, String... labels) {
         start(suffix, labels);
         out.append(value).append('\n');

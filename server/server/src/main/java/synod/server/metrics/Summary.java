@@ -122,7 +122,7 @@ public final class Summary {
      * @param now monotonic nanoseconds
      * @param shares the quantiles in ascending order, between 0 and 1
      */
-    public void write(MetricsText text, double unit, long now, List<Double> shares) {
+    public void write(MetricsSink text, double unit, long now, List<Double> shares) {
         double[] values = quantiles(now, shares);
         for (int i = 0; i < values.length; i++) {
             text.sample("", values[i] / unit, "quantile", MetricsText.number(shares.get(i)));

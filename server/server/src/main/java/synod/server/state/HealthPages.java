@@ -1,12 +1,15 @@
 package synod.server.state;
 
-import java.util.Map;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import synod.replica.Capability;
 import synod.replica.Status;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.http.AdminPage;
+import synod.server.http.PageRoute;
+import synod.server.http.RouteRole;
 import synod.server.loop.notes.PeerProgress;
 
 /**
@@ -38,14 +41,23 @@ public final class HealthPages {
         isStopping = true;
     }
 
-    /** Returns the pages by path. */
-    public Map<String, AdminPage> all() {
-        return Map.of(
-                "/health/live", (accept, authorization) -> page(live(state.get())),
-                "/health/ready", (accept, authorization) -> page(ready(state.get())),
-                "/ready", (accept, authorization) -> page(ready(state.get())),
-                "/health/started", (accept, authorization) -> page(state.get().status() == null ? LOADING : null),
-                "/health/quorum", (accept, authorization) -> page(quorum(state.get())));
+    /** Returns the pages. */
+    public List<PageRoute> all() {
+        return List.of(
+                check("/health/live", "Checks that the process works", HealthPages::live),
+                check("/health/ready", "Checks that the server serves all clients", this::ready),
+                check("/ready", "Checks that the server serves all clients", this::ready),
+                check("/health/started", "Checks that the server has loaded its data", HealthPages::started),
+                check("/health/quorum", "Checks that the ensemble has a leader", HealthPages::quorum));
+    }
+
+    private PageRoute check(String path, String description, Function<PublishedState, @Nullable Problem> problem) {
+        return new PageRoute(
+                path, RouteRole.NONE, description, (accept, authorization) -> page(problem.apply(state.get())));
+    }
+
+    private static @Nullable Problem started(PublishedState latest) {
+        return latest.status() == null ? LOADING : null;
     }
 
     private static AdminPage.Text page(@Nullable Problem problem) {
@@ -101,7 +113,7 @@ public final class HealthPages {
         boolean leads = status.role() == Status.Role.LEADER || status.role() == Status.Role.STANDALONE;
         // A leader gives up only after a timeout, but closed connections show the loss at once.
         // With ZAB, these are the connections for elections, which a leader does not need.
-        boolean isCutOff = latest.protocol() == ServerProtocol.PAXOS
+        boolean isCutOff = latest.capabilities().contains(Capability.PEER_PROGRESS)
                 && latest.servers().groups().isEmpty()
                 && 2 * latest.silentVoters().size() >= status.voters();
         if (leads ? status.serving() && !isCutOff : status.leader() != null && !status.readOnly()) {

@@ -3,8 +3,6 @@ package synod.server.state;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.replica.members.MemberChanges;
-import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
 
 /**
  * State of the membership at one moment, for metrics and health checks.
@@ -26,15 +24,5 @@ public record MemberFigures(long version, long changeNanos, boolean hasNewFile, 
         MemberChanges.OpenChange open = members.openChange(System.nanoTime());
         return new MemberFigures(
                 members.version(), open == null ? 0 : open.ageNanos(), members.hasNewFile(self), members.isRemoved());
-    }
-
-    /** Writes the metrics. */
-    public void write(MetricsText text) {
-        text.begin(MetricNames.of("synod_configuration_version"));
-        text.sample("", version);
-        text.begin(MetricNames.of("synod_membership_change_age_seconds"));
-        text.sample("", changeNanos / 1e9);
-        text.begin(MetricNames.of("synod_member_list_differs"));
-        text.sample("", hasNewFile ? 1 : 0);
     }
 }

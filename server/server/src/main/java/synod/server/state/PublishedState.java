@@ -2,12 +2,13 @@ package synod.server.state;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
+import synod.replica.Capability;
 import synod.replica.Status;
 import synod.replica.members.list.ServerList;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.loop.notes.PeerProgress;
 import synod.service.flow.AdmissionStats;
 import synod.service.flow.LimitNames;
@@ -18,7 +19,7 @@ import synod.service.flow.LimitNames;
  *
  * @param nanos the moment, in monotonic nanoseconds
  * @param status the status of the replica; null while the data is loaded
- * @param protocol the protocol between the servers; null before the first publication
+ * @param capabilities the capabilities of the protocol; none before the first publication
  * @param figures the metrics of {@code mntr} without their prefix
  * @param featureLevel the feature level of the ensemble; 0 if it has none yet
  * @param servers the members with their addresses
@@ -33,7 +34,7 @@ import synod.service.flow.LimitNames;
 public record PublishedState(
         long nanos,
         @Nullable Status status,
-        @Nullable ServerProtocol protocol,
+        Set<Capability> capabilities,
         Map<String, Object> figures,
         int featureLevel,
         ServerList servers,
@@ -49,7 +50,7 @@ public record PublishedState(
         return new PublishedState(
                 nanos,
                 null,
-                null,
+                Set.of(),
                 Map.of(),
                 FeatureLevel.NONE,
                 ServerList.EMPTY,

@@ -10,13 +10,11 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.NodeId;
 import synod.replica.Capability;
 import synod.replica.Node;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.gateway.GatewayReport;
 import synod.server.loop.NodeView;
 import synod.server.net.Sockets;
 import synod.service.flow.Admission;
 import synod.service.flow.LimitNames;
-import synod.service.flow.load.LoadSignal;
 import synod.service.zookeeper.ClientRules;
 
 /** Task of the event loop that publishes the state of the server every second, for the threads that report it. */
@@ -27,7 +25,7 @@ public final class StatePublisher implements AutoCloseable {
     private final NodeView node;
     private final GatewayReport report;
     private final ClientRules rules;
-    private final HeapMeter heap = new HeapMeter();
+    private final List<Consumer<PublishedState>> receivers = new ArrayList<>();
     private volatile PublishedState latest = PublishedState.loading(System.nanoTime());
     private @Nullable ScheduledFuture<?> task;
 
@@ -38,15 +36,16 @@ public final class StatePublisher implements AutoCloseable {
         this.report = report;
     }
 
-    /**
-     * Starts the task. Not for the event loop.
-     *
-     * @param receiver gets each new state, on the event loop
-     */
-    public void start(Consumer<PublishedState> receiver) {
+    /** Adds a receiver of each new state, which runs on the event loop. Call it before {@link #start}. */
+    public void onEach(Consumer<PublishedState> receiver) {
+        receivers.add(receiver);
+    }
+
+    /** Starts the task. Not for the event loop. */
+    public void start() {
         Runnable turn = () -> {
             publish();
-            receiver.accept(latest);
+            receivers.forEach(receiver -> receiver.accept(latest));
         };
         task = sockets.loop().scheduleAtFixedRate(turn, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -56,14 +55,10 @@ public final class StatePublisher implements AutoCloseable {
         List<NodeId> linked = new ArrayList<>();
         node.forEachLinkedPeer(linked::add);
         Admission admission = replica != null && replica.supports(Capability.FLOW_CONTROL) ? replica.admission() : null;
-        if (admission != null) {
-            admission.onHostLoad(LoadSignal.MEMORY, report.requestMemory());
-            admission.onHostLoad(LoadSignal.HEAP, heap.load());
-        }
         latest = new PublishedState(
                 System.nanoTime(),
                 node.status(),
-                node.protocol(),
+                node.capabilities(),
                 report.quickMetrics(),
                 replica == null ? FeatureLevel.NONE : replica.featureLevel(),
                 node.servers(),
@@ -72,7 +67,7 @@ public final class StatePublisher implements AutoCloseable {
                         node.self()),
                 linked,
                 node.disconnectedVoters(),
-                node.protocol() == ServerProtocol.PAXOS ? node.stats().peers().lags(System.nanoTime()) : List.of(),
+                node.can(Capability.PEER_PROGRESS) ? node.stats().peers().lags(System.nanoTime()) : List.of(),
                 admission == null ? null : admission.stats(),
                 replica == null ? LimitNames.NONE : LimitNames.ofEveryone(replica.tree(), rules),
                 node.lastSnapshot().wallMillis());

@@ -18,7 +18,9 @@ final class LockSettingsTest {
     private static final String TLS = " ssl.keyStore.location=/k.p12 ssl.trustStore.location=/t.p12";
 
     private static ServerConfiguration parse(String lines) {
-        return Features.parser().parse((LOCKS + lines).replace(' ', '\n'), "zoo.cfg", new TreeMap<>(), folder -> "1");
+        return Features.ALL
+                .parser()
+                .parse((LOCKS + lines).replace(' ', '\n'), "zoo.cfg", new TreeMap<>(), folder -> "1");
     }
 
     @ParameterizedTest

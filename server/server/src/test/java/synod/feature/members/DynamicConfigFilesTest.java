@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.Features;
 import synod.server.config.ServerConfiguration;
 
@@ -48,7 +47,7 @@ class DynamicConfigFilesTest {
                 .containsExactly("clientPort=2181", "dataDir=/d", "dynamicConfigFile=" + dynamic);
         assertThat(Files.readString(folder.resolve("zoo.cfg.bak"))).contains("server.2=b:1:2");
         ServerConfiguration read =
-                Features.parser().parse(Files.readString(file), "zoo.cfg", new TreeMap<>(), data -> "1");
+                Features.ALL.parser().parse(Files.readString(file), "zoo.cfg", new TreeMap<>(), data -> "1");
         assertThat(Objects.requireNonNull(read.ensemble()).list().text()).isEqualTo(LINES);
 
         files.write("server.1=a:1:2:participant\nversion=2000000ff");
@@ -92,15 +91,13 @@ class DynamicConfigFilesTest {
 
     @Test
     void withZabOnlyAMemberInSyncWrites() {
-        assertThat(DynamicConfigFiles.isReliable(ServerProtocol.ZAB, true, true))
-                .isTrue();
-        assertThat(DynamicConfigFiles.isReliable(ServerProtocol.ZAB, false, true))
+        assertThat(DynamicConfigFiles.isReliable(false, true, true)).isTrue();
+        assertThat(DynamicConfigFiles.isReliable(false, false, true))
                 .as("not in sync")
                 .isFalse();
-        assertThat(DynamicConfigFiles.isReliable(ServerProtocol.ZAB, true, false))
+        assertThat(DynamicConfigFiles.isReliable(false, true, false))
                 .as("not added yet")
                 .isFalse();
-        assertThat(DynamicConfigFiles.isReliable(ServerProtocol.PAXOS, false, false))
-                .isTrue();
+        assertThat(DynamicConfigFiles.isReliable(true, false, false)).isTrue();
     }
 }

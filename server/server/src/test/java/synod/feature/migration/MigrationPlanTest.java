@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.client.Servers;
-import synod.server.ServerReplacement;
+import synod.server.Features;
 
 /** Tests which ensembles {@code synod migrate} accepts, and the order of its steps. */
 class MigrationPlanTest {
@@ -33,7 +33,11 @@ class MigrationPlanTest {
 
     @Test
     void observersGoFirstAndTheLeaderLast() {
-        MigrationPlan plan = new MigrationPlan(servers(APACHE), MEMBERS, List.of(), ServerReplacement::check);
+        MigrationPlan plan = new MigrationPlan(
+                servers(APACHE),
+                MEMBERS,
+                List.of(),
+                (config, id) -> ServerReplacement.check(Features.ALL.parser(), config, id));
 
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.steps(false)).extracting(plan::numberOf).containsExactly(260, 2, 1);
@@ -44,7 +48,12 @@ class MigrationPlanTest {
     @ParameterizedTest
     @ValueSource(strings = {"3.4.14-abc", "3.8.4-abc", "3.10.0-abc", ""})
     void otherReleasesAreRefused(String version) {
-        assertThat(new MigrationPlan(servers(version), MEMBERS, List.of(), ServerReplacement::check).problems())
+        assertThat(new MigrationPlan(
+                                servers(version),
+                                MEMBERS,
+                                List.of(),
+                                (config, id) -> ServerReplacement.check(Features.ALL.parser(), config, id))
+                        .problems())
                 .singleElement()
                 .asString()
                 .contains("Upgrade to 3.9.5");
@@ -52,7 +61,11 @@ class MigrationPlanTest {
 
     @Test
     void releaseThatLosesDataGetsAWarning() {
-        MigrationPlan plan = new MigrationPlan(servers("3.9.3-abc"), MEMBERS, List.of(), ServerReplacement::check);
+        MigrationPlan plan = new MigrationPlan(
+                servers("3.9.3-abc"),
+                MEMBERS,
+                List.of(),
+                (config, id) -> ServerReplacement.check(Features.ALL.parser(), config, id));
 
         assertThat(plan.problems()).isEmpty();
         assertThat(plan.warnings()).anyMatch(line -> line.contains("3.9.3, whose leaders can lose data"));
@@ -60,7 +73,11 @@ class MigrationPlanTest {
 
     @Test
     void everyMemberMustBeNamed() {
-        assertThat(new MigrationPlan(servers(APACHE).subList(0, 3), MEMBERS, List.of(), ServerReplacement::check)
+        assertThat(new MigrationPlan(
+                                servers(APACHE).subList(0, 3),
+                                MEMBERS,
+                                List.of(),
+                                (config, id) -> ServerReplacement.check(Features.ALL.parser(), config, id))
                         .problems())
                 .singleElement()
                 .asString()
@@ -74,7 +91,12 @@ class MigrationPlanTest {
                 "clientPort=2181\ndataDir=" + folder + "\n" + MEMBERS + "quorum.auth.enableSasl=true\n"
                         + "quorum.auth.learnerRequireSasl=true\nquorum.auth.serverRequireSasl=true\n");
 
-        assertThat(new MigrationPlan(servers(APACHE), MEMBERS, List.of(file), ServerReplacement::check).problems())
+        assertThat(new MigrationPlan(
+                                servers(APACHE),
+                                MEMBERS,
+                                List.of(file),
+                                (config, id) -> ServerReplacement.check(Features.ALL.parser(), config, id))
+                        .problems())
                 .isEmpty();
     }
 
@@ -88,7 +110,12 @@ class MigrationPlanTest {
         Path file = Files.writeString(
                 folder.resolve("zoo.cfg"), "clientPort=2181\ndataDir=" + folder + "\n" + MEMBERS + line);
 
-        assertThat(new MigrationPlan(servers(APACHE), MEMBERS, List.of(file), ServerReplacement::check).problems())
+        assertThat(new MigrationPlan(
+                                servers(APACHE),
+                                MEMBERS,
+                                List.of(file),
+                                (config, id) -> ServerReplacement.check(Features.ALL.parser(), config, id))
+                        .problems())
                 .singleElement()
                 .asString()
                 .contains(advice);

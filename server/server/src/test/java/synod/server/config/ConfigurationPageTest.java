@@ -18,7 +18,7 @@ final class ConfigurationPageTest {
 
     private record Row(String fallback, String meaning) {}
 
-    private final KnownKeys known = Features.parser().knownKeys();
+    private final KnownKeys known = Features.ALL.parser().knownKeys();
     private final String page;
     private final Map<String, Row> rows = new TreeMap<>();
 

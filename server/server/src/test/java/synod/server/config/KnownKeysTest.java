@@ -50,14 +50,14 @@ public final class KnownKeysTest {
 
     private static ServerConfiguration parse(String text) {
         SortedMap<String, String> none = new TreeMap<>();
-        return Features.parser().parse(text, "zoo.cfg", none, folder -> "1");
+        return Features.ALL.parser().parse(text, "zoo.cfg", none, folder -> "1");
     }
 
     @ParameterizedTest
     @MethodSource("keys")
     void keyHasAnEffectOrCausesAMessage(String line) {
         String key = line.substring(0, line.indexOf('='));
-        assertThat(Features.parser().knownKeys().contains(key))
+        assertThat(Features.ALL.parser().knownKeys().contains(key))
                 .as("known key %s", key)
                 .isTrue();
         List<String> outcomes =
@@ -112,7 +112,7 @@ public final class KnownKeysTest {
                 "zookeeper.largeRequestThreshold", "1000",
                 "zookeeper.throttled_op_wait_time", "50",
                 "zookeeper.connection_throttle_tokens", "9"));
-        ServerConfiguration read = Features.parser().parse(ALONE, "zoo.cfg", properties, folder -> null);
+        ServerConfiguration read = Features.ALL.parser().parse(ALONE, "zoo.cfg", properties, folder -> null);
         assertThat(read.gateway().throttle().largeRequestBytes()).isEqualTo(1000);
         assertThat(read.gateway().throttle().lateMillis()).isEqualTo(50);
         assertThat(read.gateway().throttle().connects().tokens()).isEqualTo(9);

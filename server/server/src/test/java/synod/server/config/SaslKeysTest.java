@@ -28,7 +28,7 @@ final class SaslKeysTest {
 
     private static ServerConfiguration parse(String text, Map<String, String> properties) {
         SortedMap<String, String> sorted = new TreeMap<>(properties);
-        return Features.parser().parse(ALONE + text, "zoo.cfg", sorted, folder -> "1");
+        return Features.ALL.parser().parse(ALONE + text, "zoo.cfg", sorted, folder -> "1");
     }
 
     private static Bytes utf8(String text) {

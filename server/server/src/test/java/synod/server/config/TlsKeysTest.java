@@ -36,7 +36,7 @@ final class TlsKeysTest {
     private static final String QUORUM_STORES = STORES.replace("ssl.", "ssl.quorum.");
 
     private static ServerConfiguration parse(String text) {
-        return Features.parser().parse(text, "zoo.cfg", new TreeMap<>(), folder -> "1");
+        return Features.ALL.parser().parse(text, "zoo.cfg", new TreeMap<>(), folder -> "1");
     }
 
     private static TlsSettings clients(String text) {

@@ -85,7 +85,7 @@ final class ZooConfigFuzzTest {
             String text = mutated();
             String myid = random.nextInt(8) == 0 ? text.substring(0, random.nextInt(8)) : "1";
             try {
-                assertThat(Features.parser().parse(text, "zoo.cfg", new TreeMap<>(), folder -> myid))
+                assertThat(Features.ALL.parser().parse(text, "zoo.cfg", new TreeMap<>(), folder -> myid))
                         .isNotNull();
                 read++;
             } catch (ConfigurationException problem) {

@@ -38,7 +38,8 @@ final class ZooConfigTest {
     }
 
     private static ServerConfiguration parse(String text, Map<String, String> properties, String myid) {
-        return Features.parser()
+        return Features.ALL
+                .parser()
                 .parse(text, "zoo.cfg", new TreeMap<>(properties), folder -> myid.isEmpty() ? null : myid);
     }
 
@@ -411,13 +412,13 @@ final class ZooConfigTest {
     @Test
     void positionalArgumentsStartAServerAlone() {
         SortedMap<String, String> none = new TreeMap<>();
-        ServerConfiguration read = Features.parser().positional(List.of("2182", "/d", "1000", "9"), none);
+        ServerConfiguration read = Features.ALL.parser().positional(List.of("2182", "/d", "1000", "9"), none);
         assertThat(read.gateway().address()).isEqualTo(new HostPort("", 2182));
         assertThat(read.gateway().maxConnectionsPerAddress()).isEqualTo(9);
         assertThat(read.timing().tickMillis()).isEqualTo(1000);
-        assertThatThrownBy(() -> Features.parser().positional(List.of("x", "/d"), none))
+        assertThatThrownBy(() -> Features.ALL.parser().positional(List.of("x", "/d"), none))
                 .hasMessageContaining("command line: argument 1: clientPort");
-        assertThatThrownBy(() -> Features.parser().positional(List.of("1"), none))
+        assertThatThrownBy(() -> Features.ALL.parser().positional(List.of("1"), none))
                 .hasMessageContaining("port dataDir");
     }
 

@@ -113,9 +113,7 @@ final class AdminServerTest {
                 sockets,
                 settings,
                 Map.of("/health", (accept, login) -> new AdminPage.Text(200, "text/plain", "ok")),
-                sockets.loop(),
-                commands,
-                () -> isServing,
+                new AdminServer.Commands(sockets.loop(), commands, () -> isServing),
                 null,
                 quota,
                 MEMORY);
@@ -377,7 +375,13 @@ final class AdminServerTest {
             AdminSettings settings =
                     new AdminSettings(new HostPort("127.0.0.1", taken.getLocalPort()), "/commands", 1_000);
             try (AdminServer without = new AdminServer(
-                    sockets, settings, Map.of(), sockets.loop(), List.of(), () -> true, null, quota, MEMORY)) {
+                    sockets,
+                    settings,
+                    Map.of(),
+                    new AdminServer.Commands(sockets.loop(), List.of(), () -> true),
+                    null,
+                    quota,
+                    MEMORY)) {
                 assertThat(without.start()).isEqualTo(-1);
             }
         }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import synod.server.metrics.Histogram;
 import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.metrics.Summary;
 
 /**
@@ -54,7 +54,7 @@ public final class RequestTimes {
      *
      * @param now monotonic nanoseconds
      */
-    public void write(MetricsText text, long now) {
+    public void write(MetricsSink text, long now) {
         text.begin(MetricNames.of("readlatency"));
         reads.write(text, MILLISECOND, now, Summary.ADVANCED);
         text.begin(MetricNames.of("updatelatency"));

@@ -1,4 +1,4 @@
-package synod.server.state;
+package synod.feature.flow;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

@@ -1,23 +1,17 @@
-package synod.server;
+package synod.feature.locks;
 
 import java.io.IOException;
 import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import synod.feature.locks.CellView;
-import synod.feature.locks.DnsResponder;
-import synod.feature.locks.LockKeys;
-import synod.feature.locks.LockSettings;
+import synod.feature.FeatureContext;
 import synod.server.config.ConfigurationException;
 import synod.server.config.ServerConfiguration;
 import synod.server.gateway.ServiceGateway;
-import synod.server.loop.NodeLifecycle;
 import synod.server.loop.NodeView;
 import synod.server.net.ConnectionBudget;
 import synod.server.net.ConnectionBudget.Port;
-import synod.server.net.Sockets;
 import synod.server.process.Background;
-import synod.server.security.SaslLogins;
 import synod.service.locks.master.LockService;
 
 /** The port of the lock service. Its gateway is in a library of its own, which a server without this port does not load. */
@@ -34,29 +28,18 @@ final class LockPort implements AutoCloseable {
     }
 
     /**
-     * Opens the port, before the node starts. Returns null if the configuration has none.
+     * Opens the port, before the node starts.
      *
      * @throws IOException if the address is in use
      * @throws ConfigurationException if the library with the gateway is missing
      */
-    static @Nullable LockPort open(
-            ServerConfiguration configuration,
-            TlsContexts tls,
-            @Nullable SaslLogins sasl,
-            NodeLifecycle node,
-            Sockets sockets,
-            ConnectionBudget connections)
-            throws IOException {
-        LockSettings settings = configuration.find(LockKeys.GROUP);
-        if (settings == null) {
-            return null;
-        }
+    static LockPort open(LockSettings settings, FeatureContext context) throws IOException {
         for (ServiceGateway gateway : ServiceLoader.load(ServiceGateway.class)) {
             if (gateway.service() == LockService.ID) {
-                node.connect(LockService.ID, gateway);
+                context.host().connect(LockService.ID, gateway);
                 LockPort port = new LockPort(gateway);
                 try {
-                    port.start(configuration, settings, tls, sasl, node.view(), sockets, connections);
+                    port.start(settings, context);
                 } catch (IOException e) {
                     port.close();
                     throw e;
@@ -69,21 +52,16 @@ final class LockPort implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The task ends with the event loop.
-    private void start(
-            ServerConfiguration configuration,
-            LockSettings settings,
-            TlsContexts tls,
-            @Nullable SaslLogins sasl,
-            NodeView node,
-            Sockets sockets,
-            ConnectionBudget connections)
-            throws IOException {
+    private void start(LockSettings settings, FeatureContext context) throws IOException {
+        ServerConfiguration configuration = context.configuration();
+        ConnectionBudget connections = context.connections();
+        NodeView node = context.node();
         CellView view = new CellView(settings, node, lookups);
         number = gateway.open(
                 new ServiceGateway.Settings(
                         settings.address(),
-                        tls.clients(),
-                        sasl,
+                        context.security().clients(),
+                        context.security().logins(),
                         configuration.transport(),
                         configuration.rules(),
                         settings.cell(),
@@ -91,7 +69,7 @@ final class LockPort implements AutoCloseable {
                         connections.quota(Port.LOCKS),
                         configuration.memory()),
                 node);
-        sockets.loop().scheduleWithFixedDelay(() -> view.refresh(number), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        context.loop().scheduleWithFixedDelay(() -> view.refresh(number), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
         if (settings.dns() != null) {
             dns = new DnsResponder(settings.dns(), settings.cell(), view::servers, connections.quota(Port.DNS));
         }

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.migration;
 
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -10,7 +10,6 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.feature.migration.VoterFolder;
 import synod.journal.DiskFailureException;
 import synod.journal.UnusableFormatException;
 import synod.kernel.HostPort;
@@ -49,22 +48,24 @@ public final class ServerReplacement {
     /**
      * Checks that Synod can use a configuration of Apache ZooKeeper with {@code synod.protocol=zab}. Nothing is changed.
      *
+     * @param parser knows the keys of all features
      * @param server the number of the server, for a file whose {@code myid} is on another machine
      * @return the warnings
      */
-    public static List<String> check(Path file, NodeId server) throws TransferException {
-        return read(file, Integer.toString(server.value())).warnings();
+    public static List<String> check(ZooConfig parser, Path file, NodeId server) throws TransferException {
+        return read(parser, file, Integer.toString(server.value())).warnings();
     }
 
-    private static ServerConfiguration read(Path file, @Nullable String assumedId) throws TransferException {
+    private static ServerConfiguration read(ZooConfig parser, Path file, @Nullable String assumedId)
+            throws TransferException {
         try {
             String text = PropertiesText.read(file);
             // The other properties belong to this command, and a server would refuse them.
             SortedMap<String, String> properties = ZooConfig.systemProperties();
             properties.keySet().removeIf(name -> name.startsWith("synod."));
             boolean hasProtocol = text.lines().anyMatch(line -> line.strip().matches("synod\\.protocol\\s*=\\s*zab"));
-            return Features.parser()
-                    .parse(hasProtocol ? text : text + "\nsynod.protocol=zab", file.toString(), properties, folder -> {
+            return parser.parse(
+                    hasProtocol ? text : text + "\nsynod.protocol=zab", file.toString(), properties, folder -> {
                         String myid = DataFolder.readMyId(folder);
                         return myid == null ? assumedId : myid;
                     });
@@ -140,11 +141,12 @@ public final class ServerReplacement {
     /**
      * Gives the data of a stopped server to Apache ZooKeeper, in the same folders.
      *
+     * @param parser knows the keys of all features
      * @param file the configuration of the server
      * @return a description of the data
      */
-    public static String export(Path file) throws TransferException {
-        ServerConfiguration configuration = read(file, null);
+    public static String export(ZooConfig parser, Path file) throws TransferException {
+        ServerConfiguration configuration = read(parser, file, null);
         Ensemble ensemble = Objects.requireNonNull(configuration.ensemble());
         VoterFolder apache = new VoterFolder(configuration.dataDirectory(), configuration.journalDirectory());
         if (!apache.isBlocked()) {

@@ -1,0 +1,129 @@
+package synod.cli.counter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import synod.cli.Main;
+import synod.cli.Verb;
+import synod.cli.Verbs;
+import synod.cli.admin.AdminOptions;
+import synod.replica.Services;
+import synod.server.Features;
+import synod.server.Server;
+import synod.server.config.ServerConfiguration;
+import synod.server.process.HostEnvironment;
+
+/** A new service needs one line in each of three lists. The test gives the longer lists to a real server and command line. */
+@Timeout(120)
+final class CounterFeatureTest {
+    private static final HostEnvironment SERVICES = HostEnvironment.real()
+            .withServices(settings -> Services.all(settings).with(new SumService()));
+    private static final Features FEATURES = Features.ALL.with(new CounterFeature());
+    private static final List<Verb> VERBS = withVerb(Verb.of("plus", Verb.Group.SERVERS, PlusVerb.class));
+
+    @Command(name = "plus", description = "Adds one step to the counter.")
+    static final class PlusVerb implements Callable<Integer> {
+        @Mixin
+        private AdminOptions admin = new AdminOptions();
+
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public Integer call() throws InterruptedException {
+            spec.commandLine().getOut().print(admin.client().run("counter_add").number("sum"));
+            return 0;
+        }
+    }
+
+    @TempDir
+    Path folder;
+
+    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
+
+    private static List<Verb> withVerb(Verb added) {
+        return Stream.concat(Verbs.ALL.stream(), Stream.of(added)).toList();
+    }
+
+    private ServerConfiguration read(String more) {
+        String text = """
+                clientPort=0
+                clientPortAddress=127.0.0.1
+                admin.serverPort=0
+                admin.serverAddress=127.0.0.1
+                DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=
+                """;
+        return FEATURES.parser().parse(text + "dataDir=" + folder + "\n" + more, "test", new TreeMap<>(), data -> null);
+    }
+
+    private Server start(String more) throws IOException {
+        Server server = Server.start(read(more), FEATURES, (code, line, cause) -> fatalErrors.add(line), SERVICES);
+        while (!server.isServing() && fatalErrors.isEmpty()) {
+            Thread.onSpinWait();
+        }
+        return server;
+    }
+
+    private String plus(Server server) throws IOException {
+        Path login = Files.writeString(folder.resolve("login"), "digest:super:test\n");
+        StringWriter out = new StringWriter();
+        int code = Main.line(VERBS)
+                .setOut(new PrintWriter(out))
+                .execute("plus", "--admin", "127.0.0.1:" + server.adminPort(), "--auth-file", login.toString());
+        assertThat(code).isZero();
+        return out.toString();
+    }
+
+    private static HttpResponse<String> get(Server server, String path) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + server.adminPort() + path);
+        return HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    void serviceGetsKeyRouteMetricAndVerb() throws Exception {
+        try (Server server = start("synod.counter.step=5")) {
+            assertThat(plus(server)).isEqualTo("5");
+            assertThat(plus(server)).isEqualTo("10");
+
+            assertThat(get(server, "/commands/counter_add").statusCode()).isEqualTo(401);
+            assertThat(get(server, "/metrics").body())
+                    .contains("# TYPE synod_counter_added_total counter\nsynod_counter_added_total 10\n");
+            assertThat(get(server, "/api/v1/openapi.json").body())
+                    .containsPattern("/commands/counter_add\"[^}]*Adds one step[^}]*\"x-role\" : \"operator\"");
+            assertThat(get(server, "/commands/initial_configuration").body()).contains("synod.counter.step=5");
+        }
+        try (Server server = start("")) {
+            assertThat(plus(server)).as("the log has kept the sum").isEqualTo("11");
+        }
+        assertThat(fatalErrors).isEmpty();
+    }
+
+    @Test
+    void keyIsCheckedLikeTheOthers() {
+        assertThatThrownBy(() -> read("synod.counter.step=0"))
+                .hasMessageContaining("synod.counter.step must be from 1");
+        assertThatThrownBy(() -> read("synod.counter.stp=2")).hasMessageContaining("did you mean synod.counter.step?");
+    }
+}

@@ -1,0 +1,108 @@
+package synod.feature.locks;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import synod.feature.AdminPort;
+import synod.feature.Feature;
+import synod.feature.FeatureContext;
+import synod.feature.Need;
+import synod.feature.OpenFeature;
+import synod.feature.Overview;
+import synod.replica.Capability;
+import synod.server.config.KeyGroup;
+import synod.server.config.PropertiesText;
+import synod.server.config.ServerConfiguration;
+import synod.server.http.Route;
+import synod.server.http.RouteRole;
+import synod.server.net.ConnectionBudget;
+
+/** The lock service: its port, its DNS responder, and the lists of locks and guards. */
+public final class LocksFeature implements Feature {
+    private static final String PORT = "synod.locks.port";
+
+    @Override
+    public KeyGroup<?> keys() {
+        return LockKeys.GROUP;
+    }
+
+    @Override
+    public List<Need> needs() {
+        return List.of(
+                ofPort(entry -> PORT + " does not work with synod.protocol=zab: ZooKeeper's protocol has no locks"),
+                ofPort(entry -> entry.origin() + ": " + PORT + " needs synod.protocol=paxos: ZAB has no lock service"));
+    }
+
+    private static Need ofPort(Function<PropertiesText.Entry, String> problem) {
+        return new Need.OfKey(Capability.SERVICES, PORT, number -> true, problem);
+    }
+
+    @Override
+    public Set<ConnectionBudget.Port> ports(ServerConfiguration configuration) {
+        LockSettings settings = configuration.find(LockKeys.GROUP);
+        if (settings == null) {
+            return Set.of();
+        }
+        return settings.dns() == null
+                ? Set.of(ConnectionBudget.Port.LOCKS)
+                : Set.of(ConnectionBudget.Port.LOCKS, ConnectionBudget.Port.DNS);
+    }
+
+    @Override
+    public OpenFeature open(FeatureContext context) {
+        LockSettings settings = context.configuration().find(LockKeys.GROUP);
+        context.overview().offer(Overview.Fact.HAS_LOCKS, () -> settings != null);
+        return new Open(context, settings);
+    }
+
+    private static final class Open implements OpenFeature {
+        private final FeatureContext context;
+        private final @Nullable LockSettings settings;
+        private @Nullable LockPort lockPort;
+
+        /** @param settings null if this server has no lock port */
+        Open(FeatureContext context, @Nullable LockSettings settings) {
+            this.context = context;
+            this.settings = settings;
+        }
+
+        @Override
+        public List<Route> routes(AdminPort port) {
+            LockRoute locks = new LockRoute(port.api().work());
+            return List.of(
+                    Route.of(
+                                    "/api/v1/locks after=0 limit=200",
+                                    RouteRole.LOGIN,
+                                    "Lists the locks in use",
+                                    port.api().handler(locks::answer))
+                            .always(),
+                    Route.of(
+                                    "/api/v1/guards limit=200",
+                                    RouteRole.LOGIN,
+                                    "Lists the guarded subtrees with their locks",
+                                    port.api().handler(locks::guards))
+                            .always());
+        }
+
+        @Override
+        public void start() throws IOException {
+            if (settings != null) {
+                lockPort = LockPort.open(settings, context);
+            }
+        }
+
+        @Override
+        public List<String> listensAt() {
+            return lockPort == null ? List.of() : List.of(lockPort.describe());
+        }
+
+        @Override
+        public void close() {
+            if (lockPort != null) {
+                lockPort.close();
+            }
+        }
+    }
+}

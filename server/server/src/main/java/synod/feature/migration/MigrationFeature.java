@@ -1,0 +1,47 @@
+package synod.feature.migration;
+
+import java.util.List;
+import synod.feature.AdminPort;
+import synod.feature.Feature;
+import synod.feature.FeatureContext;
+import synod.feature.OpenFeature;
+import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.config.Ensemble;
+import synod.server.config.KeyGroup;
+import synod.server.config.ServerConfiguration;
+import synod.server.data.DataFolder;
+import synod.server.http.Route;
+
+/** The move from Apache ZooKeeper and back: its data folders, and the switch of the protocol. */
+public final class MigrationFeature implements Feature {
+    /**
+     * Opens the data folder of a server. If the configuration asks for it, this first takes over the data of Apache ZooKeeper.
+     *
+     * @throws DataFolderException if the folder must not be used
+     */
+    public static DataFolder openFolder(ServerConfiguration configuration) {
+        FirstImport.run(configuration);
+        Ensemble ensemble = configuration.ensemble();
+        return ensemble != null && configuration.protocol() == ServerProtocol.ZAB
+                ? ServerReplacement.open(configuration, ensemble)
+                : DataFolder.open(
+                        configuration.dataDirectory(),
+                        configuration.journalDirectory(),
+                        ensemble == null ? null : ensemble.self());
+    }
+
+    @Override
+    public KeyGroup<?> keys() {
+        return MigrationKeys.GROUP;
+    }
+
+    @Override
+    public OpenFeature open(FeatureContext context) {
+        return new OpenFeature() {
+            @Override
+            public List<Route> routes(AdminPort port) {
+                return new MigrationCommands(context.configuration(), context.node()).all();
+            }
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package synod.feature.mirror;
+
+import java.util.List;
+import synod.feature.AdminPort;
+import synod.feature.Feature;
+import synod.feature.FeatureContext;
+import synod.feature.Need;
+import synod.feature.OpenFeature;
+import synod.feature.Overview;
+import synod.replica.Capability;
+import synod.server.config.KeyGroup;
+import synod.server.config.ServerConfiguration;
+import synod.server.http.AdminAnswer;
+import synod.server.http.HiddenPaths;
+import synod.server.http.Route;
+import synod.server.metrics.Metric;
+import synod.server.metrics.MetricsSink;
+
+/** Log shipping: the files and links of mirrors, the change stream, and the commands for operators. */
+public final class MirrorFeature implements Feature {
+    @Override
+    public KeyGroup<?> keys() {
+        return MirrorKeys.GROUP;
+    }
+
+    @Override
+    public List<Need> needs() {
+        return List.of(
+                new Need.OfRoutes(
+                        Capability.MIRRORS, List.of(MirrorRoutes.LINK, "/changes"), MirrorRoutes::unavailable),
+                new Need.OfRoutes(
+                        Capability.MIRRORS,
+                        List.of("mirrors", "mirror_*"),
+                        () -> AdminAnswer.failed(MirrorRoutes.UNAVAILABLE)));
+    }
+
+    @Override
+    public List<Metric> metrics() {
+        return MirrorMetrics.ALL;
+    }
+
+    @Override
+    public OpenFeature open(FeatureContext context) {
+        MirrorHost host = new MirrorHost(
+                context.configuration().get(MirrorKeys.GROUP),
+                context.folder().journal().resolve("..").normalize(),
+                context.configuration().transport(),
+                context.security().servers(),
+                context.environment(),
+                context.spare());
+        context.host().connect(host);
+        context.state().onEach(latest -> host.refresh());
+        context.overview().offer(Overview.Fact.MIRROR_LAG_MILLIS, host::lagMillis);
+        return new Open(context, host);
+    }
+
+    private record Open(FeatureContext context, MirrorHost host) implements OpenFeature {
+        @Override
+        public List<Route> routes(AdminPort port) {
+            ServerConfiguration configuration = context.configuration();
+            return new MirrorRoutes(host, context.node(), context.loop(), port.tokens(), configuration.rules())
+                    .all(new HiddenPaths(configuration.get(MirrorKeys.GROUP).logins()));
+        }
+
+        @Override
+        public void metrics(MetricsSink sink) {
+            host.write(sink);
+        }
+
+        @Override
+        public void close() {
+            host.close();
+        }
+    }
+}

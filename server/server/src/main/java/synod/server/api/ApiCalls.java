@@ -1,0 +1,99 @@
+package synod.server.api;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import synod.kernel.MemoryBudget;
+import synod.kernel.MemoryShare;
+import synod.server.http.AdminAnswer;
+import synod.server.http.AdminCommand;
+import synod.server.http.AdminConnection;
+import synod.server.http.AdminTokens;
+import synod.server.http.TokenFile;
+import synod.server.loop.NodeView;
+import synod.service.zookeeper.ClientRules;
+
+/** The logins, threads and limits that the routes below {@code /api/v1} share. For the event loop only. */
+public final class ApiCalls implements AutoCloseable {
+    private static final int MIN_PAGES = 4;
+    private static final int WAITING_LOOKUPS = 16;
+
+    private final NodeView node;
+    private final ScheduledExecutorService loop;
+    private final TokenFile tokens;
+    private final ClientRules rules;
+    private final MemberRelay relay;
+    private final int pages;
+    private final SlicedWork work;
+    private final List<SideThread> threads = new ArrayList<>();
+    private final SideThread lookups;
+    private final LastingAnswers lasting = new LastingAnswers();
+
+    /** Creates the parts. Threads start with their first task. */
+    public ApiCalls(
+            NodeView node,
+            ScheduledExecutorService loop,
+            TokenFile tokens,
+            ClientRules rules,
+            MemoryBudget memory,
+            MemberRelay relay) {
+        this.node = node;
+        this.loop = loop;
+        this.tokens = tokens;
+        this.rules = rules;
+        this.relay = relay;
+        // The bodies of requests have the other half.
+        this.pages = (int) Math.max(MIN_PAGES, memory.bytes(MemoryShare.HTTP) / 2 / SlicedWork.PAGE_BYTES);
+        this.work = new SlicedWork(loop, node::replica, pages);
+        this.lookups = thread("synod-member-lookups", WAITING_LOOKUPS);
+    }
+
+    /** Returns the number of pages of an answer that the heap may hold at a time. */
+    public int pages() {
+        return pages;
+    }
+
+    /** Returns the runner of long reads. */
+    public SlicedWork work() {
+        return work;
+    }
+
+    /** Returns a new thread, which ends with this object. Call it before the port opens. */
+    public SideThread thread(String name, int maxWaiting) {
+        SideThread thread = new SideThread(name, loop, maxWaiting);
+        threads.add(thread);
+        return thread;
+    }
+
+    /** Returns the handler for a route of this server. */
+    public AdminCommand.Handler handler(Consumer<ApiCall> route) {
+        return (request, then) -> ApiCall.attempt(then, () -> {
+            AdminTokens.Entry token = tokens.entryOf(request.authorization());
+            route.accept(new ApiCall(request, ApiCaller.of(request, token, rules), then));
+        });
+    }
+
+    /** Returns the handler for a route whose argument {@code member} chooses the server that answers. */
+    public AdminCommand.Handler ofMember(Consumer<ApiCall> route) {
+        return handler(call -> {
+            int self = node.self().value();
+            int member = call.arguments().number("member", self, 0, Integer.MAX_VALUE);
+            if (member == self) {
+                route.accept(call);
+            } else {
+                relay.pass(call, member, lookups, lasting);
+            }
+        });
+    }
+
+    /** Returns an answer that gives the connection to an owner, or refuses it if there are too many. */
+    public AdminAnswer lasting(AdminConnection owner) {
+        return lasting.of(owner);
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(SideThread::close);
+    }
+}
