@@ -9,7 +9,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import synod.server.DetachCommand;
+import synod.feature.migration.DetachCommand;
 import synod.server.files.FolderOwner;
 
 /** Implements {@code synod detach}, which turns a stopped voter into a single server. */

@@ -1,4 +1,4 @@
-package synod.server;
+package synod.feature.migration;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
