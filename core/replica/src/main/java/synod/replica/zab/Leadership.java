@@ -166,8 +166,9 @@ final class Leadership {
         }
     }
 
-    long openBytes() {
-        return openBytes;
+    /** Returns the memory of the open proposals without the last one, which may exceed the limit. */
+    long earlierOpenBytes() {
+        return open.isEmpty() ? 0 : openBytes - open.getLast();
     }
 
     /** Handles the waiting requests while there is room for proposals. */

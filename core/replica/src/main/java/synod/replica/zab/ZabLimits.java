@@ -165,7 +165,7 @@ final class ZabLimits {
         require("retained transactions", core.get().deliveredBytes(ZabLimits::cost), memory.retainedBytes());
         require("socket buffers", learners.highest(LearnerOutbox::unsentBytes), memory.socketBytes());
         if (leadership != null) {
-            require("open proposals", leadership.openBytes(), memory.openBytes() + 2 * itemBytes);
+            require("open proposals", leadership.earlierOpenBytes(), memory.openBytes());
             // The commits of the open proposals, answers and pings still follow when the backlog is full.
             long late = 2 * (memory.openBytes() + itemBytes);
             require("backlog", learners.highest(LearnerOutbox::excessBytes), late);

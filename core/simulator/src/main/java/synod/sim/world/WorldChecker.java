@@ -88,7 +88,9 @@ public final class WorldChecker {
     /** Time of the election of each current leader. */
     private final TreeMap<NodeId, Long> electedAt = new TreeMap<>();
 
-    WorldChecker(World world) {
+    /** @param firstSlot the slot of the snapshot with which all nodes begin, or 0 */
+    WorldChecker(World world, long firstSlot) {
+        this.quorumCheckedTo = firstSlot;
         this.world = world;
         world.nodes().forEach(node -> nodes.add(new Watched(node.id)));
     }

@@ -29,6 +29,9 @@ import synod.sim.host.ViolationException;
 final class WorldOwner implements ServerOwner {
     private static final JournalSettings LARGE_JOURNAL = new JournalSettings(1 << 20, 1 << 16, 1 << 22, 1);
 
+    /** The log after a switch begins with a snapshot of this slot, which the other protocol has committed. */
+    private static final long SLOT_OF_SWITCH = 1;
+
     private final World world;
     private final UnaryOperator<ZooKeeperSettings> service;
 
@@ -42,7 +45,7 @@ final class WorldOwner implements ServerOwner {
     }
 
     WorldChecker checker(SimServer node) {
-        return checkers.computeIfAbsent(node.lastSwitch(), zxid -> new WorldChecker(world));
+        return checkers.computeIfAbsent(node.lastSwitch(), zxid -> new WorldChecker(world, zxid == 0 ? 0 : SLOT_OF_SWITCH));
     }
 
     @Override
@@ -106,7 +109,12 @@ final class WorldOwner implements ServerOwner {
 
     @Override
     public void onRefused(SimServer node, String why) {
-        world.workloads.onRefused(node, why);
+        if (node.mayLoseDisk() && why.contains("Move the data folder away")) {
+            count("unusable data at start");
+            reformat(node);
+        } else {
+            world.workloads.onRefused(node, why);
+        }
         world.planRestart(node);
     }
 

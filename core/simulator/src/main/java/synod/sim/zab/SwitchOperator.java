@@ -141,7 +141,7 @@ public final class SwitchOperator {
         for (SimServer server : servers) {
             if (server.usesZab()) {
                 server.toNode(node -> node.switcher().begin(Set.of()));
-            } else if (haveAllSwitched && server.isLeading()) {
+            } else if (haveAllSwitched && server.isServing()) {
                 byte[] key = new byte[Sessions.PASSWORD_SIZE];
                 random.nextBytes(key);
                 server.toNode(node -> node.switcher().finish(Bytes.wrap(key)));

@@ -1,5 +1,6 @@
 package synod.sim.world.all;
 
+import synod.sim.world.migration.SwitchWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,6 +54,7 @@ public final class CombinedWorld {
 
     private static Workload create(WorkloadKind kind, Set<WorkloadKind> kinds, long seed, @Nullable Workload mirror) {
         return switch (kind) {
+            case SWITCH -> new SwitchWorkload(seed);
             case KEYS -> new KeyWorkload();
             case WATCHES -> new WatchWorkload(true);
             case MEMBERS -> new MemberWorkload(seed);

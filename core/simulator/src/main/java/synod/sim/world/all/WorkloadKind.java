@@ -7,6 +7,8 @@ import java.util.SplittableRandom;
 
 /** The workloads among which a seed chooses. After the faults they finish in this order, so the operators come first. */
 public enum WorkloadKind {
+    /** A migration from ZAB, with switches in both directions. */
+    SWITCH(5),
     /** Linearizable reads and writes of shared znodes. */
     KEYS(2),
     /** A persistent watch on the whole tree. */
@@ -46,6 +48,10 @@ public enum WorkloadKind {
             if (new SplittableRandom(mixed + kind.name().hashCode()).nextInt(kind.oneIn) == 0) {
                 kinds.add(kind);
             }
+        }
+        if (kinds.contains(UPGRADE)) {
+            // A node with ZAB always reports the feature levels of the present release.
+            kinds.remove(SWITCH);
         }
         return kinds;
     }

@@ -280,7 +280,7 @@ public final class LockConnection implements SimConnection {
         Status status = server.status();
         long epoch = status == null ? 0 : status.zxid() >>> Integer.SIZE;
         // The zxid of a mirror does not tell this number, also after its promotion. Nor does one that ZAB has begun.
-        return !server.hasMirrorPort() && server.lastSwitch() == 0 ? epoch : 0;
+        return !server.hasMirrorPort() && !server.usesZab() && server.lastSwitch() == 0 ? epoch : 0;
     }
 
     /** Checks a reply at the moment at which the server sends it. */

@@ -82,7 +82,7 @@ public final class MemberWorkload implements Workload {
                 }
             }
         }
-        return new Membership(voters, observers, new MajorityQuorums(voters.size()));
+        return world.withAddresses(new Membership(voters, observers, new MajorityQuorums(voters.size())));
     }
 
     private static void propose(World world, Membership membership) {
@@ -134,7 +134,7 @@ public final class MemberWorkload implements Workload {
                         .toList();
                 return present.observers().size() == others.size()
                         ? first
-                        : new Membership(present.voters(), others, present.quorums());
+                        : world.withAddresses(new Membership(present.voters(), others, present.quorums()));
             }
         }
         return first;

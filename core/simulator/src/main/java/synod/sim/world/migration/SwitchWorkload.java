@@ -86,7 +86,7 @@ public final class SwitchWorkload implements Workload {
     }
 
     private void operate(World world, SwitchOperator switcher) {
-        world.timeline().after(random.nextLong(100 * MILLISECOND, 400 * MILLISECOND), () -> {
+        world.timeline().after(random.nextLong(100 * MILLISECOND, 200 * MILLISECOND), () -> {
             if (world.now() < finishAt) {
                 switcher.act();
             } else if (switcher.isFinished()) {

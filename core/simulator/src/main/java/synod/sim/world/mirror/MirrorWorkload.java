@@ -181,7 +181,7 @@ public final class MirrorWorkload implements Workload {
         isSemiSync = false;
         await(world, "the mirror is asynchronous", this::isAsynchronous);
         Position wanted = source().servers().stream()
-                .filter(server -> server.node.isUp())
+                .filter(SiteServer::hasTasks)
                 .map(server -> server.tasks().position())
                 .max(Comparator.comparingLong(Position::zxid))
                 .orElseThrow();
@@ -198,7 +198,7 @@ public final class MirrorWorkload implements Workload {
             return false;
         }
         return source().servers().stream()
-                .allMatch(server -> server.node.isUp()
+                .allMatch(server -> server.hasTasks()
                         && server.tasks().acknowledgement() != ShippingStatus.Acknowledgement.SEMI_SYNC);
     }
 

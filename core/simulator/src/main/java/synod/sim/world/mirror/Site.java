@@ -78,7 +78,7 @@ final class Site implements Workload {
     @Nullable
     SiteServer newest() {
         return servers.stream()
-                .filter(server -> server.node.isUp())
+                .filter(SiteServer::hasTasks)
                 .max(Comparator.<SiteServer>comparingLong(
                                 server -> server.replica().appliedSlot())
                         .thenComparing(server -> server.node.isLeading()))
@@ -135,7 +135,7 @@ final class Site implements Workload {
         SiteServer origin = source.newest();
         return origin != null
                 && newest() != null
-                && servers.stream().filter(server -> server.node.isUp()).allMatch(server -> {
+                && servers.stream().filter(SiteServer::hasTasks).allMatch(server -> {
                     MirrorState mirror = server.state().mirrors().get(source.name);
                     return mirror != null
                             && mirror.copy() == null
@@ -159,7 +159,7 @@ final class Site implements Workload {
     String describe() {
         return servers.stream()
                 .map(server -> "\n" + server + ": "
-                        + (server.node.isUp() ? server.tasks().status() : "down"))
+                        + (server.hasTasks() ? server.tasks().status() : "down"))
                 .collect(Collectors.joining());
     }
 

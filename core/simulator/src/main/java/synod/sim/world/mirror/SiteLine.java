@@ -52,7 +52,7 @@ final class SiteLine {
         near.receiver = receiver;
         ends.add(near);
         ends.add(far);
-        if (source.node.isUp()) {
+        if (source.hasTasks()) {
             near.carry(() -> far.receiver = source.tasks().accept(far));
         } else {
             far.close("connection refused");

@@ -54,6 +54,11 @@ final class SiteServer implements MirrorPort {
         return Objects.requireNonNull(node.replica(), "the server is down");
     }
 
+    /** Returns false while the process is down or uses ZAB. */
+    boolean hasTasks() {
+        return node.replica() != null;
+    }
+
     MirrorTasks tasks() {
         return replica().mirrors();
     }

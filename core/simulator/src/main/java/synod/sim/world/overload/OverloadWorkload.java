@@ -1,5 +1,6 @@
 package synod.sim.world.overload;
 
+import java.util.List;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +42,10 @@ public final class OverloadWorkload implements Workload {
 
     private final Map<NodeId, ClientLimits> limits = new TreeMap<>();
     private final Map<NodeId, SlowSockets> sockets = new TreeMap<>();
-    private final Map<Long, Long> dataBytesAtSlot = new HashMap<>();
+
+    /** The key is the switch that has begun a log, and a slot of that log. */
+    private final Map<List<Long>, Long> dataBytesAtSlot = new HashMap<>();
+
     private @Nullable World world;
     private int extraBytes;
     private boolean hasAddedMemory;
@@ -163,7 +167,7 @@ public final class OverloadWorkload implements Workload {
                 memory.data().bytes(),
                 Math.max(StateMemory.forData(extraBytes + MAX_STATE_BYTES), unlimitedBytes) + writeBytes);
         Long others =
-                dataBytesAtSlot.putIfAbsent(replica.appliedSlot(), memory.data().bytes());
+                dataBytesAtSlot.putIfAbsent(List.of(node.lastSwitch(), replica.appliedSlot()), memory.data().bytes());
         if (others != null && others != memory.data().bytes()) {
             throw new ViolationException(node + " counts " + memory.data().bytes() + " bytes of data at slot "
                     + replica.appliedSlot() + ", and another server " + others);
