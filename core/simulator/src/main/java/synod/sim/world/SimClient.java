@@ -78,6 +78,11 @@ public final class SimClient implements SimConnection {
         servers = others;
     }
 
+    /** Returns true if a read after a sync may be old. As in ZooKeeper, a leader with ZAB answers a sync without its quorum. */
+    public boolean maySyncBeOld() {
+        return server != null && server.usesZab();
+    }
+
     /** Returns true if all reads are known to be linearizable, not only those after a sync. */
     public boolean areReadsLinearizable() {
         return world.areReadsLinearizable() && world.nodes().contains(server);

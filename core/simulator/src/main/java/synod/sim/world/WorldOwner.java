@@ -45,7 +45,8 @@ final class WorldOwner implements ServerOwner {
     }
 
     WorldChecker checker(SimServer node) {
-        return checkers.computeIfAbsent(node.lastSwitch(), zxid -> new WorldChecker(world, zxid == 0 ? 0 : SLOT_OF_SWITCH));
+        return checkers.computeIfAbsent(
+                node.lastSwitch(), zxid -> new WorldChecker(world, zxid == 0 ? 0 : SLOT_OF_SWITCH));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package synod.sim.world.all;
 
-import synod.sim.world.migration.SwitchWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +13,7 @@ import synod.sim.world.WorldResult;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.locks.LockWorkload;
 import synod.sim.world.members.MemberWorkload;
+import synod.sim.world.migration.SwitchWorkload;
 import synod.sim.world.mirror.MirrorWorkload;
 import synod.sim.world.outcomes.RegistryWorkload;
 import synod.sim.world.overload.OverloadWorkload;

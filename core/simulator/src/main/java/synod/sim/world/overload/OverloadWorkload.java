@@ -1,7 +1,7 @@
 package synod.sim.world.overload;
 
-import java.util.List;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -166,8 +166,8 @@ public final class OverloadWorkload implements Workload {
                 "data",
                 memory.data().bytes(),
                 Math.max(StateMemory.forData(extraBytes + MAX_STATE_BYTES), unlimitedBytes) + writeBytes);
-        Long others =
-                dataBytesAtSlot.putIfAbsent(List.of(node.lastSwitch(), replica.appliedSlot()), memory.data().bytes());
+        Long others = dataBytesAtSlot.putIfAbsent(
+                List.of(node.lastSwitch(), replica.appliedSlot()), memory.data().bytes());
         if (others != null && others != memory.data().bytes()) {
             throw new ViolationException(node + " counts " + memory.data().bytes() + " bytes of data at slot "
                     + replica.appliedSlot() + ", and another server " + others);

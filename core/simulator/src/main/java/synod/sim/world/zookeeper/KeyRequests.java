@@ -59,11 +59,18 @@ final class KeyRequests {
     }
 
     void get(String key) {
+        boolean mayBeOld = client.maySyncBeOld();
         int entry = history.ask(client.session(), new Operation.Get(key));
         if (!client.areReadsLinearizable() || random.nextBoolean()) {
             client.send(new ClientRequest.Sync(SimRequests.bytes(key)), ReplyHandler.NONE);
         }
         client.send(new ClientRequest.GetData(SimRequests.bytes(key), random.nextBoolean()), new Recorded(entry) {
+            @Override
+            Answer answer(ReplyDecoder reply) throws MalformedBytesException {
+                Answer answer = super.answer(reply);
+                return mayBeOld ? new Answer.Unknown() : answer;
+            }
+
             @Override
             Answer success(ReplyDecoder reply) throws MalformedBytesException {
                 String data = reply.readString();
@@ -89,7 +96,7 @@ final class KeyRequests {
             history.answer(entry, answer(reply));
         }
 
-        private Answer answer(ReplyDecoder reply) throws MalformedBytesException {
+        Answer answer(ReplyDecoder reply) throws MalformedBytesException {
             if (reply.error() == 0) {
                 return success(reply);
             }

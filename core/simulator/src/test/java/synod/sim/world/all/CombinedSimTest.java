@@ -24,6 +24,7 @@ final class CombinedSimTest {
     /** Returns an event that shows that a workload has done its work. */
     private static String evidence(WorkloadKind kind) {
         return switch (kind) {
+            case SWITCH -> "switch to PAXOS";
             case KEYS -> "history of keys checked";
             case WATCHES -> "watch event";
             case MEMBERS -> "member change requested";
