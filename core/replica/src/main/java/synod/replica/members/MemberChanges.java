@@ -74,9 +74,6 @@ public final class MemberChanges {
     /** A change that has begun on any server and has not ended. */
     public record OpenChange(long ageNanos, Awaited awaited) {}
 
-    /** A rolling restart with edited files should not take longer than this. */
-    private static final long RESTARTS_NANOS = 600_000_000_000L;
-
     /** The number of pauses after which the leader tries again to follow the files. */
     private static final int RETRY_PAUSES = 20;
 
@@ -89,7 +86,7 @@ public final class MemberChanges {
     private final long pauseNanos;
     private final ListedServers listed = new ListedServers();
     private final TreeMap<NodeId, Report> reports = new TreeMap<>();
-    private final long startedAt;
+    private final FileNotes fileNotes;
     private final long versionAtStart;
     private @Nullable MemberRequest request;
     private long askAt;
@@ -100,7 +97,6 @@ public final class MemberChanges {
     private long reviewAt;
     private long strayingSince = Long.MAX_VALUE;
     private long refusedFileUntil;
-    private @Nullable MembersNote lastFileNote;
 
     /**
      * @param linked the connected servers; changes with the connections
@@ -122,7 +118,7 @@ public final class MemberChanges {
         this.linked = linked;
         this.notes = notes;
         this.pauseNanos = pauseNanos;
-        this.startedAt = now;
+        this.fileNotes = new FileNotes(notes, now);
         this.versionAtStart = newestVersion();
         this.reviewAt = now;
         this.changedAt = now;
@@ -445,23 +441,16 @@ public final class MemberChanges {
                 here.stream().filter(voter -> !own.equals(listed.of(voter))).toList();
         if (!settings.followsFiles()) {
             if (isFileNew()) {
-                noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.NOT_FOLLOWED));
+                fileNotes.add(new MembersNote.FileIgnored(MembersNote.IgnoreReason.NOT_FOLLOWED));
             }
         } else if (others.isEmpty() && here.stream().anyMatch(this::hasNewFile)) {
             followFiles(now, own);
         } else if (!isFileNew()) {
-            noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.OUTDATED));
+            fileNotes.add(new MembersNote.FileIgnored(MembersNote.IgnoreReason.OUTDATED));
         } else if (!isQuorum(log.deliveredMembership(), voter -> own.find(voter) != null)) {
-            noteOnce(new MembersNote.FileIgnored(MembersNote.IgnoreReason.TOO_MANY_LEAVE));
+            fileNotes.add(new MembersNote.FileIgnored(MembersNote.IgnoreReason.TOO_MANY_LEAVE));
         } else if (!others.isEmpty()) {
-            noteOnce(new MembersNote.FileWaits(others, now - startedAt >= RESTARTS_NANOS));
-        }
-    }
-
-    private void noteOnce(MembersNote note) {
-        if (!note.equals(lastFileNote)) {
-            lastFileNote = note;
-            notes.accept(note);
+            fileNotes.onWaiting(others, now);
         }
     }
 
@@ -473,10 +462,10 @@ public final class MemberChanges {
         try {
             ServerEdit.check(agreed);
         } catch (InvalidServersException e) {
-            noteOnce(new MembersNote.ListUnreadable(self, String.valueOf(e.getMessage())));
+            fileNotes.add(new MembersNote.ListUnreadable(self, String.valueOf(e.getMessage())));
             return;
         }
-        noteOnce(new MembersNote.FilesAgree(agreed.text()));
+        fileNotes.add(new MembersNote.FilesAgree(agreed.text()));
         refusedFileUntil = now + RETRY_PAUSES * pauseNanos;
         beginSteadily(now, agreed, settings.patienceNanos(), outcome -> {
             if (outcome != Outcome.DONE && outcome != Outcome.CONFLICT) {

@@ -20,7 +20,6 @@ import synod.multipaxos.PaxosSettings;
 import synod.multipaxos.Record;
 import synod.multipaxos.Value;
 import synod.multipaxos.VoterList;
-import synod.replica.log.JournalPort;
 import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
@@ -37,20 +36,15 @@ public final class PaxosLog implements OrderedLog {
     private final Membership first;
     private final MultiPaxos core;
     private final PeerPort peers;
-    private final JournalPort journal;
+    private final LogJournal journal;
     private final Consumer<Note> notes;
     private final boolean isLeaseEnough;
     private final Outbox<PeerMessage> outbox;
-    private final AcceptedPositions accepted;
     private final LargeAnswers largeAnswers;
-    private final JournalBacklog backlog = new JournalBacklog();
-    private final long maxBacklogBytes;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private final ArrayDeque<Note> reports = new ArrayDeque<>();
     private final CoreEffects effects = new CoreEffects();
     private @Nullable Listener listener;
-    private long persisted;
-    private long durable;
     private long eventAt;
     private boolean isHeld;
     private boolean wasFull;
@@ -61,8 +55,6 @@ public final class PaxosLog implements OrderedLog {
     /**
      * @param first the first members, which apply until the log has others
      * @param core restored from the journal
-     * @param accepted the positions of accepted values that the applied state does not contain yet
-     * @param journalPosition the last position of the journal; everything up to it is durable
      * @param isLeaseEnough true if a leader may answer {@link #readIndex} from its lease, without a quorum
      * @param notes receives everything that the operator may want to know
      */
@@ -71,22 +63,15 @@ public final class PaxosLog implements OrderedLog {
             Membership first,
             MultiPaxos core,
             PaxosSettings settings,
-            AcceptedPositions accepted,
-            long journalPosition,
+            LogJournal journal,
             boolean isLeaseEnough,
             PeerPort peers,
-            JournalPort journal,
             Consumer<Note> notes) {
         this.self = self;
         this.first = first;
         this.core = core;
         this.largeAnswers = new LargeAnswers(settings);
-        // The waiting records share their bytes with the newest values of the log.
-        this.maxBacklogBytes = settings.unsavedBytes();
-        this.accepted = accepted;
-        this.persisted = journalPosition;
-        this.durable = journalPosition;
-        this.outbox = new Outbox<>(journalPosition);
+        this.outbox = new Outbox<>(journal.durable());
         this.isLeaseEnough = isLeaseEnough;
         this.peers = peers;
         this.journal = journal;
@@ -108,7 +93,7 @@ public final class PaxosLog implements OrderedLog {
     }
 
     private boolean waitsForDisk() {
-        return isHeld || backlog.bytes() >= maxBacklogBytes;
+        return isHeld || journal.isBehind();
     }
 
     private static boolean hasCommands(Message message) {
@@ -137,9 +122,8 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public void onDurable(long now, long journalPosition) {
-        durable = Math.max(durable, journalPosition);
         eventAt = now;
-        backlog.onDurable(durable, persisted);
+        journal.onDurable(journalPosition);
         outbox.onDurable(journalPosition, this::dispatch);
         run(now);
     }
@@ -222,14 +206,14 @@ public final class PaxosLog implements OrderedLog {
      */
     @Override
     public long beginSnapshot() {
-        long needed = accepted.first(persisted + 1);
-        core.standingRecords().forEach(this::persist);
+        long needed = journal.accepted().first(journal.persisted() + 1);
+        core.standingRecords().forEach(journal::persist);
         return needed;
     }
 
     @Override
     public void recordProgress() {
-        persist(core.watermarkRecord());
+        journal.persist(core.watermarkRecord());
     }
 
     private void step(long now, Event event) {
@@ -307,15 +291,6 @@ public final class PaxosLog implements OrderedLog {
         }
     }
 
-    private void persist(Record entry) {
-        persisted++;
-        if (entry instanceof Record.Accepted value) {
-            accepted.add(value.slot(), persisted);
-            backlog.add(value.value().weight());
-        }
-        journal.persist(JournalEntries.of(entry));
-    }
-
     /** Hands a message to its link, or back to this server through the queue of events. */
     private void dispatch(NodeId to, PeerMessage message) {
         if (!to.equals(self)) {
@@ -335,18 +310,18 @@ public final class PaxosLog implements OrderedLog {
             case NO_OP -> listener().onEmptySlot(slot);
             case DAMAGED -> throw new IllegalStateException("slot " + slot + " was delivered without its value");
         }
-        accepted.onApplied(slot);
+        journal.accepted().onApplied(slot);
     }
 
     private final class CoreEffects implements Effects<Message, Record, Value> {
         @Override
         public void persist(Record entry) {
-            PaxosLog.this.persist(entry);
+            journal.persist(entry);
         }
 
         @Override
         public void send(NodeId to, Message message) {
-            outbox.sendAfter(persisted, to, new PeerMessage.Paxos(message), PaxosLog.this::dispatch);
+            outbox.sendAfter(journal.persisted(), to, new PeerMessage.Paxos(message), PaxosLog.this::dispatch);
         }
 
         @Override
@@ -407,12 +382,12 @@ public final class PaxosLog implements OrderedLog {
 
     @Override
     public long persistedUpTo() {
-        return persisted;
+        return journal.persisted();
     }
 
     @Override
     public long durableUpTo() {
-        return durable;
+        return journal.durable();
     }
 
     @Override

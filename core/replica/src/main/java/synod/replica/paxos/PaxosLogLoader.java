@@ -195,17 +195,10 @@ public final class PaxosLogLoader {
         Restored restored = new Restored(
                 first, snapshotSlot, chosen, kept, damage, seed, opened.isBlank() && (!hasSnapshot || seed != 0), coin);
         MultiPaxos core = MultiPaxos.restore(self, settings, restored, now);
-        return new PaxosLog(
-                self,
-                first,
-                core,
-                settings,
-                accepted,
-                opened.journal().lastPosition(),
-                isLeaseEnough,
-                peers,
-                journal,
-                notes);
+        // The waiting records share their bytes with the newest values of the log.
+        LogJournal written =
+                new LogJournal(journal, accepted, opened.journal().lastPosition(), settings.unsavedBytes());
+        return new PaxosLog(self, first, core, settings, written, isLeaseEnough, peers, notes);
     }
 
     /**

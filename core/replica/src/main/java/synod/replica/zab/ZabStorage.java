@@ -1,15 +1,12 @@
 package synod.replica.zab;
 
 import java.util.ArrayDeque;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.SnapshotSection;
 import synod.replica.snapshot.SnapshotNote;
 import synod.replica.snapshot.SnapshotSettings;
-import synod.replica.wire.quorum.ZabRecordCodec;
 import synod.snapshot.SnapshotInfo;
 import synod.zab.Record;
 
@@ -27,32 +24,20 @@ final class ZabStorage {
 
     private static final int MAX_PENDING_BLOCKS = 8;
 
-    private record Held(long position, Runnable message) {}
-
     private final ZabPorts ports;
     private final SnapshotSettings settings;
     private final ZabMemory memory;
     private final int transactionsBetween;
 
-    /** The memory of each record that is not durable, of each block that is not written, and their sum. */
-    private final ArrayDeque<Long> recordBytes = new ArrayDeque<>();
+    private final ZabJournal journal;
 
+    /** The memory of each block that is not written, and their sum. */
     private final ArrayDeque<Long> blockBytes = new ArrayDeque<>();
-    private long unwrittenBytes;
+
+    private long unwrittenBlockBytes;
 
     /** The memory of the transactions that were applied between the starts of the last saved and the running snapshot. */
     private long unsavedBytes;
-
-    private long written;
-    private long durable;
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
-
-    /** Positions of the transactions in the journal that no own snapshot contains, by their zxid. */
-    private final TreeMap<Long, Long> positions = new TreeMap<>();
-
-    private long acceptedEpoch;
-    private long currentEpoch;
-    private @Nullable Record members;
 
     /** Position of the record that replaces the history; 0 if none is waiting for its snapshot. */
     private long replacedAt;
@@ -71,9 +56,6 @@ final class ZabStorage {
     private long snapshotSlot;
     private long snapshotZxid;
 
-    /** Position of the last record that was repeated for the snapshot. An own snapshot waits until it is durable. */
-    private long repeatedAt;
-
     private int transactionsSince;
     private long bytesSince;
 
@@ -87,13 +69,12 @@ final class ZabStorage {
         this.settings = settings;
         int half = Math.max(1, settings.requests() / 2);
         this.transactionsBetween = half + (int) Long.remainderUnsigned(coin, half);
-        this.written = position;
-        this.durable = position;
+        this.journal = new ZabJournal(ports, position);
     }
 
     /** Remembers a record that was read at the start. */
     void restore(long position, Record entry) {
-        note(position, entry);
+        journal.remember(position, entry);
     }
 
     // Journal.
@@ -103,36 +84,13 @@ final class ZabStorage {
             later.addLast(() -> persist(entry));
             return;
         }
-        write(ZabRecordCodec.kind(entry), ZabRecordCodec.number(entry), ZabRecordCodec.body(entry));
-        note(written, entry);
+        journal.persist(entry);
         if (entry.kind() == Record.Kind.REPLACED) {
             if (!isReceiving) {
                 throw new InvariantViolationException("the leader has not sent its state");
             }
             isReceiving = false;
-            replacedAt = written;
-        }
-    }
-
-    private void write(int kind, long number, Bytes body) {
-        written++;
-        recordBytes.addLast(ZabMemory.cost(body.length()));
-        unwrittenBytes += recordBytes.getLast();
-        ports.persist(new JournalRecord(kind, number, 0, 0, body));
-    }
-
-    private void note(long position, Record entry) {
-        switch (entry.kind()) {
-            case ACCEPTED_EPOCH -> acceptedEpoch = ((Record.AcceptedEpoch) entry).epoch();
-            case CURRENT_EPOCH -> currentEpoch = ((Record.CurrentEpoch) entry).epoch();
-            case CONFIGURED -> members = entry;
-            case APPENDED -> positions.put(ZabRecordCodec.number(entry), position);
-            case TRUNCATED ->
-                positions.tailMap(ZabRecordCodec.number(entry), false).clear();
-            case REPLACED -> {
-                positions.clear();
-                ((Record.Replaced) entry).transactions().forEach(each -> positions.put(each.zxid(), position));
-            }
+            replacedAt = journal.written();
         }
     }
 
@@ -140,22 +98,14 @@ final class ZabStorage {
     void send(Runnable message) {
         if (mustWait()) {
             later.addLast(() -> send(message));
-        } else if (durable >= written) {
-            message.run();
         } else {
-            held.addLast(new Held(written, message));
+            journal.send(message);
         }
     }
 
     void onDurable(long position) {
-        durable = Math.max(durable, position);
-        while (recordBytes.size() > written - durable) {
-            unwrittenBytes -= recordBytes.removeFirst();
-        }
-        while (!held.isEmpty() && held.getFirst().position <= durable) {
-            held.removeFirst().message.run();
-        }
-        if (replacedAt != 0 && durable >= replacedAt && !isCommitting) {
+        journal.onDurable(position);
+        if (replacedAt != 0 && journal.durable() >= replacedAt && !isCommitting) {
             isCommitting = true;
             ports.commitSnapshot();
         }
@@ -166,14 +116,14 @@ final class ZabStorage {
      * records, or completes a snapshot.
      */
     boolean isBehind() {
-        return unwrittenBytes >= memory.unwrittenBytes()
+        return unwrittenBytes() >= memory.unwrittenBytes()
                 || mustWait()
                 || (isRunning() && unsavedBytes + bytesSince >= memory.replayBytes());
     }
 
     /** Returns the memory of the records and received blocks that wait for the disk. */
     long unwrittenBytes() {
-        return unwrittenBytes;
+        return journal.unwrittenBytes() + unwrittenBlockBytes;
     }
 
     private boolean mustWait() {
@@ -198,7 +148,7 @@ final class ZabStorage {
         }
         abortSnapshot();
         isReceiving = true;
-        begin(new ZabSnapshotHeader(ZabSnapshotHeader.Format.RECEIVED, zxid), written + 1);
+        begin(new ZabSnapshotHeader(ZabSnapshotHeader.Format.RECEIVED, zxid), journal.written() + 1);
     }
 
     void receive(Bytes block) {
@@ -212,7 +162,7 @@ final class ZabStorage {
     private void write(Bytes block) {
         // The blocks of an own snapshot have their own limit, and must not stop the transactions.
         blockBytes.addLast(isReceiving ? ZabMemory.cost(block.length()) : 0);
-        unwrittenBytes += blockBytes.getLast();
+        unwrittenBlockBytes += blockBytes.getLast();
         ports.writeSnapshot(block);
     }
 
@@ -226,16 +176,10 @@ final class ZabStorage {
         }
     }
 
-    /** Repeats the epochs and the members, because the snapshot allows the journal to forget the earlier records. */
     private void begin(ZabSnapshotHeader header, long firstPosition) {
-        snapshotSlot = written + 1;
+        snapshotSlot = journal.written() + 1;
         snapshotZxid = header.zxid();
-        write(ZabRecordCodec.ACCEPTED_EPOCH, acceptedEpoch, Bytes.EMPTY);
-        write(ZabRecordCodec.CURRENT_EPOCH, currentEpoch, Bytes.EMPTY);
-        if (members != null) {
-            write(ZabRecordCodec.CONFIGURED, ZabRecordCodec.number(members), ZabRecordCodec.body(members));
-        }
-        repeatedAt = written;
+        journal.repeatStandingRecords();
         ports.beginSnapshot(SnapshotInfo.of(snapshotSlot, firstPosition, header.encode()));
     }
 
@@ -251,7 +195,7 @@ final class ZabStorage {
 
     /** Returns true if there is more to write and the disk takes it. */
     boolean canAdvance() {
-        return section != null && durable >= repeatedAt && blockBytes.size() < MAX_PENDING_BLOCKS;
+        return section != null && journal.isRepetitionDurable() && blockBytes.size() < MAX_PENDING_BLOCKS;
     }
 
     /** A transaction was applied. */
@@ -273,9 +217,7 @@ final class ZabStorage {
         transactionsSince = 0;
         unsavedBytes = bytesSince;
         bytesSince = 0;
-        positions.headMap(zxid, true).clear();
-        long needed = positions.isEmpty() ? written + 1 : positions.firstEntry().getValue();
-        begin(new ZabSnapshotHeader(ZabSnapshotHeader.Format.OWN, zxid), needed);
+        begin(new ZabSnapshotHeader(ZabSnapshotHeader.Format.OWN, zxid), journal.forgetUpTo(zxid));
         ports.note(new SnapshotNote.SnapshotBegun(snapshotSlot, zxid));
         section = state;
     }
@@ -308,7 +250,7 @@ final class ZabStorage {
     }
 
     void onBlockWritten() {
-        unwrittenBytes -= blockBytes.removeFirst();
+        unwrittenBlockBytes -= blockBytes.removeFirst();
     }
 
     /**
@@ -321,7 +263,7 @@ final class ZabStorage {
             long confirmed = replacedAt;
             replacedAt = 0;
             isCommitting = false;
-            write(INSTALLED, confirmed, Bytes.EMPTY);
+            journal.write(INSTALLED, confirmed, Bytes.EMPTY);
             resume();
             return -1;
         }

@@ -76,7 +76,7 @@ final class ReplicaPlantedBugTest {
                 PlantedBug.of(
                         "the journal is trimmed and the promise goes with it",
                         "PaxosLog",
-                        "        core.standingRecords().forEach(this::persist);\n",
+                        "        core.standingRecords().forEach(journal::persist);\n",
                         ""),
                 PlantedBug.of(
                         "a voter that lost what it promised votes",

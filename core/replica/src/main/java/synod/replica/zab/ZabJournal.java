@@ -1,0 +1,126 @@
+package synod.replica.zab;
+
+import java.util.ArrayDeque;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import synod.journal.JournalRecord;
+import synod.kernel.Bytes;
+import synod.replica.log.JournalPort;
+import synod.replica.wire.quorum.ZabRecordCodec;
+import synod.zab.Record;
+
+/** The records of a server that uses ZAB, and the messages that wait for them. */
+final class ZabJournal {
+    private record Held(long position, Runnable message) {}
+
+    private final JournalPort port;
+
+    /** The memory of each record that is not durable, and their sum. */
+    private final ArrayDeque<Long> recordBytes = new ArrayDeque<>();
+
+    private long unwrittenBytes;
+
+    private long written;
+    private long durable;
+    private final ArrayDeque<Held> held = new ArrayDeque<>();
+
+    /** Positions of the transactions that no own snapshot contains, by their zxid. */
+    private final TreeMap<Long, Long> positions = new TreeMap<>();
+
+    private long acceptedEpoch;
+    private long currentEpoch;
+    private @Nullable Record members;
+
+    /** Position of the last record of {@link #repeatStandingRecords}. */
+    private long repeatedAt;
+
+    /** @param position the position of the last durable record */
+    ZabJournal(JournalPort port, long position) {
+        this.port = port;
+        this.written = position;
+        this.durable = position;
+    }
+
+    /** Returns the position of the last record. */
+    long written() {
+        return written;
+    }
+
+    long durable() {
+        return durable;
+    }
+
+    /** Returns the memory of the records that wait for the disk. */
+    long unwrittenBytes() {
+        return unwrittenBytes;
+    }
+
+    void persist(Record entry) {
+        write(ZabRecordCodec.kind(entry), ZabRecordCodec.number(entry), ZabRecordCodec.body(entry));
+        remember(written, entry);
+    }
+
+    /** Writes a record that changes nothing in the core. */
+    void write(int kind, long number, Bytes body) {
+        written++;
+        recordBytes.addLast(ZabMemory.cost(body.length()));
+        unwrittenBytes += recordBytes.getLast();
+        port.persist(new JournalRecord(kind, number, 0, 0, body));
+    }
+
+    /** Takes a record that the journal has at this position. */
+    void remember(long position, Record entry) {
+        switch (entry.kind()) {
+            case ACCEPTED_EPOCH -> acceptedEpoch = ((Record.AcceptedEpoch) entry).epoch();
+            case CURRENT_EPOCH -> currentEpoch = ((Record.CurrentEpoch) entry).epoch();
+            case CONFIGURED -> members = entry;
+            case APPENDED -> positions.put(ZabRecordCodec.number(entry), position);
+            case TRUNCATED ->
+                positions.tailMap(ZabRecordCodec.number(entry), false).clear();
+            case REPLACED -> {
+                positions.clear();
+                ((Record.Replaced) entry).transactions().forEach(each -> positions.put(each.zxid(), position));
+            }
+        }
+    }
+
+    /** Sends a message when all records so far are durable. */
+    void send(Runnable message) {
+        if (durable >= written) {
+            message.run();
+        } else {
+            held.addLast(new Held(written, message));
+        }
+    }
+
+    void onDurable(long position) {
+        durable = Math.max(durable, position);
+        while (recordBytes.size() > written - durable) {
+            unwrittenBytes -= recordBytes.removeFirst();
+        }
+        while (!held.isEmpty() && held.getFirst().position <= durable) {
+            held.removeFirst().message.run();
+        }
+    }
+
+    /** Repeats the epochs and the members, because a snapshot allows the journal to forget the earlier records. */
+    void repeatStandingRecords() {
+        write(ZabRecordCodec.ACCEPTED_EPOCH, acceptedEpoch, Bytes.EMPTY);
+        write(ZabRecordCodec.CURRENT_EPOCH, currentEpoch, Bytes.EMPTY);
+        if (members != null) {
+            write(ZabRecordCodec.CONFIGURED, ZabRecordCodec.number(members), ZabRecordCodec.body(members));
+        }
+        repeatedAt = written;
+    }
+
+    /** Returns true if the records of {@link #repeatStandingRecords} are durable. An own snapshot waits for that. */
+    boolean isRepetitionDurable() {
+        return durable >= repeatedAt;
+    }
+
+    /** An own snapshot contains the transactions up to this one. Returns the first position that a start from it needs. */
+    long forgetUpTo(long zxid) {
+        positions.headMap(zxid, true).clear();
+        return positions.isEmpty() ? written + 1 : positions.firstEntry().getValue();
+    }
+}
