@@ -22,6 +22,7 @@ final class Learner {
     private final SlotLog log;
     private final LogMemory memory;
     private final long startSlot;
+ private final long forgotten;
 
     /** Peers without a connection, by number. */
     private final BitSet down = new BitSet();
@@ -54,6 +55,7 @@ final class Learner {
 
     /**
      * @param snapshotSlot every slot up to this one is in a snapshot
+     * @param forgotten see {@link ReplayedRecords#forgotten}
      * @param membership the membership that applies after the snapshot; null for the first one
      */
     Learner(
@@ -61,8 +63,7 @@ final class Learner {
             PaxosSettings settings,
             TickRandom random,
             Acceptor acceptor,
-            long snapshotSlot,
-            @Nullable ChosenMembership membership) {
+            long snapshotSlot, long forgotten, @Nullable ChosenMembership membership) {
         this.members = members;
         this.settings = settings;
         this.random = random;
@@ -70,7 +71,8 @@ final class Learner {
         this.log = acceptor.log();
         this.startSlot = snapshotSlot;
         this.chosenUpTo = snapshotSlot;
-        this.knownChosenUpTo = snapshotSlot;
+        this.forgotten = forgotten;
+ this.knownChosenUpTo = Math.max(snapshotSlot, forgotten);
         this.lastWatermarkRecord = snapshotSlot;
         this.memory = new LogMemory(settings, log, snapshotSlot);
         this.membership = membership;
@@ -93,6 +95,11 @@ final class Learner {
 
     LogMemory memory() {
         return memory;
+    }
+
+    /** Returns the highest chosen slot that was lost with a snapshot and is still missing, or 0. */
+    long forgotten() {
+        return chosenUpTo < forgotten ? forgotten : 0;
     }
 
     /** Returns true if chosen slots are missing here. */

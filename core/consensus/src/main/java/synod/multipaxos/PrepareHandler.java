@@ -72,7 +72,7 @@ final class PrepareHandler {
             out.note(Ignored.of(IgnoreReason.LEADER_ALIVE));
         } else if (!message.ballot().isAbove(acceptor.promised())) {
             refuse(from, message.ballot(), acceptor.promised(), out);
-        } else if (message.chosenUpTo() + 1 < acceptor.log().first()) {
+        } else if (message.chosenUpTo() + 1 < acceptor.log().first() || message.chosenUpTo() < learner.forgotten()) {
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
         } else {
             long waitNanos = acceptor.waitNanos(now, from, Ballot.ZERO);
@@ -100,6 +100,11 @@ final class PrepareHandler {
         }
         if (message.firstSlot() <= members.slot() && learner.chosenUpTo() < members.slot()) {
             // The candidate may count this node as an earlier voter, whose values were on another disk.
+            out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
+            return false;
+        }
+        if (message.firstSlot() <= learner.forgotten()) {
+            // The candidate would take a slot without a value for a free one, although this node may have helped to choose it.
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
             return false;
         }

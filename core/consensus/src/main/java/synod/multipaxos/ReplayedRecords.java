@@ -14,6 +14,8 @@ import synod.paxos.Ballot;
  * @param log the accepted values above the snapshot
  * @param promised the highest promised ballot in the journal
  * @param hint every slot up to this one is chosen, and {@code log} has the chosen values; 0 if this is not certain
+ * @param forgotten the highest chosen slot that this replica once had, and that is in neither its snapshot nor its journal; 0 if
+ *     there is none
  */
 record ReplayedRecords(
         MembershipIndex members,
@@ -22,12 +24,13 @@ record ReplayedRecords(
         ReplicaIdentity written,
         SlotLog log,
         Ballot promised,
-        long hint) {
+        long hint, long forgotten) {
     /** @throws IllegalArgumentException if the node is not a member */
     static ReplayedRecords of(NodeId self, Restored restored) {
         ReplicaIdentity identity = ReplicaIdentity.UNKNOWN;
         Ballot promised = Ballot.ZERO;
         long hint = restored.snapshotSlot();
+ long delivered = 0;
         SlotLog log = new SlotLog(restored.snapshotSlot() + 1);
         for (Record entry : restored.records()) {
             switch (entry.kind()) {
@@ -37,7 +40,11 @@ record ReplayedRecords(
                     replay(accepted, log);
                 }
                 case PROMISED -> promised = max(promised, ((Record.Promised) entry).ballot());
-                case CHOSEN_UP_TO -> hint = ((Record.ChosenUpTo) entry).extend(hint);
+                case CHOSEN_UP_TO -> {
+                    Record.ChosenUpTo chosen = (Record.ChosenUpTo) entry;
+                    hint = chosen.extend(hint);
+                    delivered = Math.max(delivered, chosen.slot());
+                }
                 case IDENTIFIED -> identity = ((Record.Identified) entry).identity();
             }
         }
@@ -67,7 +74,16 @@ record ReplayedRecords(
         boolean hasNeverVoted = !members.isVoter() && identity.generations().of(self) == 0;
         boolean isHintCertain = !hasLostPromises && (identity.isVoting() || hasNeverVoted);
         return new ReplayedRecords(
-                members, new TickRandom(restored.coin()), identity, written, log, promised, isHintCertain ? hint : 0);
+                members, new TickRandom(restored.coin()), identity, written, log, promised, isHintCertain ? hint : 0, lastMissing(log, delivered));
+    }
+
+    /** Returns the highest slot up to {@code last} that the log lacks, or 0. The journal is trimmed below snapshots that can be lost. */
+    private static long lastMissing(SlotLog log, long last) {
+        long slot = last;
+        while (slot >= log.first() && log.valueAt(slot) != null) {
+            slot--;
+        }
+        return slot < log.first() ? 0 : slot;
     }
 
     /** Returns the highest known ballot. A leader of the newest membership needs a higher one. */

@@ -408,8 +408,7 @@ final class VotingStatus {
                 from,
                 new Message.GenerationReply(
                         message.generation(),
-                        acceptor.promised(),
-                        acceptor.log().last(),
+                        acceptor.promised(), Math.max(acceptor.log().last(), learner.forgotten()),
                         learner.chosenUpTo(),
                         identityStore.generations()));
         return true;

@@ -32,6 +32,32 @@ class RecoveryTest {
         return new Message.GenerationReply(1, promised, lastAccepted, chosenUpTo, FIRST);
     }
 
+    /** The journal was trimmed below slot 3, and then the snapshots were lost. This voter may have helped to choose slots 1 and 2. */
+    @Test
+    void promisesNothingForSlotsThatWereLostWithTheSnapshots() {
+        Ballot old = TestReplica.ballot(1, 3);
+        TestReplica replica = TestReplica.voter(
+                new Record.ChosenUpTo(2), new Record.Accepted(old, 3, TestReplica.command("c")));
+        Message.Prepare prepare = new Message.Prepare(TestReplica.ballot(2, 2), 2, Ballot.ZERO);
+
+        assertThat(TestReplica.messages(Message.Promise.class, replica.receive(2, prepare))).isEmpty();
+
+        List<Entry> lost = List.of(new Entry(1, old, TestReplica.command("a")), new Entry(2, old, TestReplica.command("b")));
+        replica.receive(3, new Message.Learned(1, lost, 1, 2));
+        assertThat(TestReplica.messages(Message.Promise.class, replica.receive(2, prepare)))
+                .singleElement()
+                .satisfies(promise -> assertThat(promise.entries()).contains(lost.get(1)));
+    }
+
+    @Test
+    void reportsSlotsThatWereLostWithTheSnapshotsToARecoveringVoter() {
+        TestReplica replica = TestReplica.voter(new Record.ChosenUpTo(2));
+
+        assertThat(TestReplica.messages(Message.GenerationReply.class, replica.receive(2, new Message.NewGeneration(5))))
+                .extracting(Message.GenerationReply::lastAccepted)
+                .containsExactly(2L);
+    }
+
     @Test
     void choosesAGenerationAboveAllKnownOnes() {
         TestReplica replica = withLostPromises();
