@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
+import synod.replica.paxos.PaxosReplica;
 import synod.service.mirror.state.MirrorConfig;
 import synod.service.mirror.state.MirrorPhase;
 import synod.service.mirror.state.MirrorState;
@@ -118,6 +119,9 @@ public final class MirrorWorkload implements Workload {
             follows = false;
         } else if (hasLevelForSwitch(source)) {
             request(tasks -> tasks.promote(source.name, refusal -> onAnswer("switch", refusal)));
+        } else {
+            // Also a new ensemble has level 1, if its first leader has not reached all servers.
+            source.servers().forEach(server -> server.node.input(PaxosReplica::finishUpgrade));
         }
         sites.timeline.after(random.nextLong(follows ? 2 * SECOND : SECOND / 2), this::operate);
     }
