@@ -22,7 +22,7 @@ final class Learner {
     private final SlotLog log;
     private final LogMemory memory;
     private final long startSlot;
- private final long forgotten;
+    private final long forgotten;
 
     /** Peers without a connection, by number. */
     private final BitSet down = new BitSet();
@@ -63,7 +63,9 @@ final class Learner {
             PaxosSettings settings,
             TickRandom random,
             Acceptor acceptor,
-            long snapshotSlot, long forgotten, @Nullable ChosenMembership membership) {
+            long snapshotSlot,
+            long forgotten,
+            @Nullable ChosenMembership membership) {
         this.members = members;
         this.settings = settings;
         this.random = random;
@@ -72,7 +74,7 @@ final class Learner {
         this.startSlot = snapshotSlot;
         this.chosenUpTo = snapshotSlot;
         this.forgotten = forgotten;
- this.knownChosenUpTo = Math.max(snapshotSlot, forgotten);
+        this.knownChosenUpTo = Math.max(snapshotSlot, forgotten);
         this.lastWatermarkRecord = snapshotSlot;
         this.memory = new LogMemory(settings, log, snapshotSlot);
         this.membership = membership;

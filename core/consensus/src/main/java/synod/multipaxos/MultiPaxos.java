@@ -50,7 +50,13 @@ public final class MultiPaxos implements Core<Event, Message, Record, Value>, Ev
         this.identityStore = new IdentityStore(restart.identity(), restart.written());
         this.acceptor = new Acceptor(settings, restart.log(), restart.promised(), now + settings.leaseNanos());
         this.learner = new Learner(
-                members, settings, random, acceptor, restored.snapshotSlot(), restart.forgotten(), restored.snapshotMembership());
+                members,
+                settings,
+                random,
+                acceptor,
+                restored.snapshotSlot(),
+                restart.forgotten(),
+                restored.snapshotMembership());
         this.detector = new FailureDetector(settings, random, members.rank(), now);
         this.preVoting = new PreVoting(members, settings, acceptor, learner, detector);
         this.votingStatus = new VotingStatus(members, settings, random, identityStore, acceptor, learner, restored);

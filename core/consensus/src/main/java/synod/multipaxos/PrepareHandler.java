@@ -104,7 +104,8 @@ final class PrepareHandler {
             return false;
         }
         if (message.firstSlot() <= learner.forgotten()) {
-            // The candidate would take a slot without a value for a free one, although this node may have helped to choose it.
+            // The candidate would take a slot without a value for a free one, although this node may have helped to
+            // choose it.
             out.note(Ignored.of(IgnoreReason.LOG_TOO_OLD));
             return false;
         }

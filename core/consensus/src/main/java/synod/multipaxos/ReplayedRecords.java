@@ -24,13 +24,14 @@ record ReplayedRecords(
         ReplicaIdentity written,
         SlotLog log,
         Ballot promised,
-        long hint, long forgotten) {
+        long hint,
+        long forgotten) {
     /** @throws IllegalArgumentException if the node is not a member */
     static ReplayedRecords of(NodeId self, Restored restored) {
         ReplicaIdentity identity = ReplicaIdentity.UNKNOWN;
         Ballot promised = Ballot.ZERO;
         long hint = restored.snapshotSlot();
- long delivered = 0;
+        long delivered = 0;
         SlotLog log = new SlotLog(restored.snapshotSlot() + 1);
         for (Record entry : restored.records()) {
             switch (entry.kind()) {
@@ -74,7 +75,14 @@ record ReplayedRecords(
         boolean hasNeverVoted = !members.isVoter() && identity.generations().of(self) == 0;
         boolean isHintCertain = !hasLostPromises && (identity.isVoting() || hasNeverVoted);
         return new ReplayedRecords(
-                members, new TickRandom(restored.coin()), identity, written, log, promised, isHintCertain ? hint : 0, lastMissing(log, delivered));
+                members,
+                new TickRandom(restored.coin()),
+                identity,
+                written,
+                log,
+                promised,
+                isHintCertain ? hint : 0,
+                lastMissing(log, delivered));
     }
 
     /** Returns the highest slot up to {@code last} that the log lacks, or 0. The journal is trimmed below snapshots that can be lost. */

@@ -408,7 +408,8 @@ final class VotingStatus {
                 from,
                 new Message.GenerationReply(
                         message.generation(),
-                        acceptor.promised(), Math.max(acceptor.log().last(), learner.forgotten()),
+                        acceptor.promised(),
+                        Math.max(acceptor.log().last(), learner.forgotten()),
                         learner.chosenUpTo(),
                         identityStore.generations()));
         return true;

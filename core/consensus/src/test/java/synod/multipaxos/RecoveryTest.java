@@ -36,13 +36,15 @@ class RecoveryTest {
     @Test
     void promisesNothingForSlotsThatWereLostWithTheSnapshots() {
         Ballot old = TestReplica.ballot(1, 3);
-        TestReplica replica = TestReplica.voter(
-                new Record.ChosenUpTo(2), new Record.Accepted(old, 3, TestReplica.command("c")));
+        TestReplica replica =
+                TestReplica.voter(new Record.ChosenUpTo(2), new Record.Accepted(old, 3, TestReplica.command("c")));
         Message.Prepare prepare = new Message.Prepare(TestReplica.ballot(2, 2), 2, Ballot.ZERO);
 
-        assertThat(TestReplica.messages(Message.Promise.class, replica.receive(2, prepare))).isEmpty();
+        assertThat(TestReplica.messages(Message.Promise.class, replica.receive(2, prepare)))
+                .isEmpty();
 
-        List<Entry> lost = List.of(new Entry(1, old, TestReplica.command("a")), new Entry(2, old, TestReplica.command("b")));
+        List<Entry> lost =
+                List.of(new Entry(1, old, TestReplica.command("a")), new Entry(2, old, TestReplica.command("b")));
         replica.receive(3, new Message.Learned(1, lost, 1, 2));
         assertThat(TestReplica.messages(Message.Promise.class, replica.receive(2, prepare)))
                 .singleElement()
@@ -53,7 +55,8 @@ class RecoveryTest {
     void reportsSlotsThatWereLostWithTheSnapshotsToARecoveringVoter() {
         TestReplica replica = TestReplica.voter(new Record.ChosenUpTo(2));
 
-        assertThat(TestReplica.messages(Message.GenerationReply.class, replica.receive(2, new Message.NewGeneration(5))))
+        assertThat(TestReplica.messages(
+                        Message.GenerationReply.class, replica.receive(2, new Message.NewGeneration(5))))
                 .extracting(Message.GenerationReply::lastAccepted)
                 .containsExactly(2L);
     }
