@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +26,9 @@ import synod.testkit.Ports;
 @Timeout(300)
 public abstract class ServersTestCase {
     public static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
+
+    /** A wait without pauses would take a processor from the servers. */
+    private static final long POLL_NANOS = 5_000_000;
 
     @TempDir
     public Path folder;
@@ -70,7 +74,7 @@ public abstract class ServersTestCase {
         long until = System.nanoTime() + 60_000_000_000L;
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).isLessThan(until);
-            Thread.onSpinWait();
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
@@ -107,6 +111,7 @@ public abstract class ServersTestCase {
             if (System.nanoTime() - until > 0) {
                 assertThat(text).contains(part);
             }
+            LockSupport.parkNanos(POLL_NANOS);
             text = scrape(server);
         }
     }
