@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +30,7 @@ import synod.server.Features;
 import synod.server.Server;
 import synod.server.config.ServerConfiguration;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Http;
 
 /** A new service needs one line in each of three lists. The test gives the longer lists to a real server and command line. */
 @Timeout(120)
@@ -95,10 +93,8 @@ final class CounterFeatureTest {
         return out.toString();
     }
 
-    private static HttpResponse<String> get(Server server, String path) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + server.adminPort() + path);
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    private static HttpResponse<String> get(Server server, String path) throws IOException {
+        return Http.at(server.adminPort()).get(path);
     }
 
     @Test
