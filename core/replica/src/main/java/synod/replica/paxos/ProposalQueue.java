@@ -92,7 +92,8 @@ public final class ProposalQueue {
     private boolean follow(RequestBatch requestBatch, AppliedBatches appliedBatches) {
         int origin = requestBatch.origin().value();
         Incarnation known = appliedBatches.incarnation(requestBatch.origin());
-        // An incarnation without a first batch never reaches the log. Its successor cannot know it, and may have the same counter.
+        // An incarnation without a first batch never reaches the log. Its successor cannot know it, and may have the
+        // same counter.
         Incarnation followed = next[origin] > 1 ? incarnations[origin] : null;
         if (requestBatch.incarnation().equals(known)) {
             next[origin] = appliedBatches.next(requestBatch.origin());

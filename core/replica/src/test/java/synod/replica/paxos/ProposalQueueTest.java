@@ -53,11 +53,13 @@ final class ProposalQueueTest {
     void anIncarnationWithoutAFirstBatchDoesNotKeepOutTheNextOne() {
         Incarnation restarted = new Incarnation(LIFE.counter(), 9);
         assertThat(proposals.offer(requestBatch(LIFE, 2, 10), appliedBatches)).isEqualTo(EARLY);
-        assertThat(proposals.offer(requestBatch(restarted, 1, 10), appliedBatches)).isEqualTo(NEXT);
+        assertThat(proposals.offer(requestBatch(restarted, 1, 10), appliedBatches))
+                .isEqualTo(NEXT);
         assertThat(proposals.offer(requestBatch(LIFE, 1, 10), appliedBatches)).isEqualTo(PAST_LIFE);
     }
 
-    @Test void dropsOthersParcelsWhenFullButNeverItsOwn() {
+    @Test
+    void dropsOthersParcelsWhenFullButNeverItsOwn() {
         long sequence = 1;
         while (proposals.offer(requestBatch(LIFE, sequence, 50), appliedBatches) == NEXT) {
             sequence++;

@@ -1,5 +1,6 @@
 package synod.sim.world.mirror;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -7,6 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.ChangeEntry;
 import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.state.PathFilter;
@@ -38,11 +40,11 @@ final class MirrorChecker {
     private final TreeMap<String, Long> reached = new TreeMap<>();
     private final TreeSet<String> lossy = new TreeSet<>();
 
-    private int longestRegistryBytes;
+    private int longestCommandBytes;
 
-    /** Returns the length of the longest copy of an outcome registry that a source has sent. */
-    int longestRegistryBytes() {
-        return longestRegistryBytes;
+    /** Returns the length of the longest change entry or copy of an outcome registry that a source has sent. */
+    int longestCommandBytes() {
+        return longestCommandBytes;
     }
 
     /** An operator has accepted that the promotion of a mirror loses writes. */
@@ -62,8 +64,14 @@ final class MirrorChecker {
     /** Checks that only chosen entries are shipped, and that all servers ship the same rows for a position. */
     void onSend(SiteServer server, MirrorMessage message) {
         if (message instanceof MirrorMessage.Fenced fenced) {
-            longestRegistryBytes =
-                    Math.max(longestRegistryBytes, fenced.registry().length());
+            longestCommandBytes =
+                    Math.max(longestCommandBytes, fenced.registry().length());
+        } else if (comparesStates && message instanceof MirrorMessage.Batch sent) {
+            for (ChangeEntry entry : sent.batch().entries()) {
+                int bytes = ChangeBatch.of(sent.batch().from(), entry.position(), List.of(entry))
+                        .bytes();
+                longestCommandBytes = Math.max(longestCommandBytes, bytes);
+            }
         }
         if (comparesStates && message instanceof MirrorMessage.Batch sent) {
             server.site.world.checker(server.node).onReply(server.node, server.replica());

@@ -168,10 +168,10 @@ final class Site implements Workload {
         return server(node);
     }
 
-    /** A successor gets the outcome registry in one command. */
+    /** A mirror needs one command for the outcome registry, and one for the end of a session with all its ephemerals. */
     @Override
     public int longestValueBytes() {
-        return sites.checker.longestRegistryBytes();
+        return sites.checker.longestCommandBytes();
     }
 
     @Override
