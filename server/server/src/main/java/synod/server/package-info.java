@@ -1,11 +1,8 @@
 /**
- * One server process: its configuration, its data folder, its exit codes, and {@link synod.server.Main}.
+ * One server process: {@link synod.server.Main}, the list {@link synod.server.Features}, and {@link synod.server.Server}, which
+ * connects the node, the ports and the features.
  *
- * <p>The configuration is ZooKeeper's {@code zoo.cfg} with the same keys and defaults. Keys of Synod start with
- * {@code synod.}. An unknown key gets a warning. It stops the start only if it is a likely misspelling of a known key,
- * because a limit without effect is worse than a server that does not start. Only this package reads system properties.
- *
- * <p>The packages {@code runtime} and {@code gateway} do the work after the start.
+ * <p>The subpackages hold the parts that every server has. They import no feature, and only this package knows all features.
  */
 @NullMarked
 package synod.server;

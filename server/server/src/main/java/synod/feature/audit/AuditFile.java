@@ -17,13 +17,13 @@ import synod.server.files.DurableFile;
  * File of an audit log. At its maximum length it gets the extension {@code .1}, and older files move up to {@code .9}. If a line
  * cannot be written, for example because the disk is full, this class tries again until it can. For one thread.
  */
-public final class AuditFile implements Consumer<String> {
+final class AuditFile implements Consumer<String> {
     private static final Logger log = LoggerFactory.getLogger("audit");
     /** The number of files, with the one in use. */
-    public static final int FILES = 10;
+    static final int FILES = 10;
 
     /** The usual length of all files together. */
-    public static final long MAX_TOTAL_BYTES = FILES * (100L << 20);
+    static final long MAX_TOTAL_BYTES = FILES * (100L << 20);
 
     private static final int OLD_FILES = FILES - 1;
     private static final int RETRY_MILLIS = 1_000;
@@ -33,12 +33,12 @@ public final class AuditFile implements Consumer<String> {
     private @Nullable OutputStream out;
     private long length;
 
-    public AuditFile(Path path) {
+    AuditFile(Path path) {
         this(path, MAX_TOTAL_BYTES / FILES);
     }
 
     /** @param maxBytes the length at which the next file begins */
-    public AuditFile(Path path, long maxBytes) {
+    AuditFile(Path path, long maxBytes) {
         this.path = path;
         this.maxBytes = maxBytes;
     }

@@ -16,7 +16,7 @@ import synod.service.zookeeper.ClientNote;
  * <p>If the log is set to refuse writes, it reports that it is full while three quarters of its queue are still free.
  * They take the lines of the writes that are in process at that time.
  */
-public final class AuditLog implements AutoCloseable {
+final class AuditLog implements AutoCloseable {
     /** Enough for all requests that a server has in process, see {@code globalOutstandingLimit}. */
     private static final int QUEUE = 128 << 10;
 
@@ -47,7 +47,7 @@ public final class AuditLog implements AutoCloseable {
      * @param sink writes one line, and may block
      * @param onFull called with true if the server must refuse writes, and with false when it may accept them again
      */
-    public AuditLog(AuditSettings settings, MemoryBudget memory, Consumer<String> sink, Consumer<Boolean> onFull) {
+    AuditLog(AuditSettings settings, MemoryBudget memory, Consumer<String> sink, Consumer<Boolean> onFull) {
         this(settings, memory, sink, onFull, QUEUE);
     }
 
@@ -71,7 +71,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** Adds the lines for a note, if it belongs into the audit log. */
-    public void onNote(ClientNote note, long wallMillis, long recentMillis) {
+    void onNote(ClientNote note, long wallMillis, long recentMillis) {
         if (note instanceof ClientNote.Audited write) {
             for (AuditLine line : AuditLine.of(write)) {
                 add(line);
@@ -89,7 +89,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** Adds a line about the server itself: {@code serverStart} or {@code serverStop}. */
-    public void onServer(String operation, String result) {
+    void onServer(String operation, String result) {
         add(new AuditLine().with("user", owner).with("operation", operation).with("result", result));
     }
 
@@ -99,7 +99,7 @@ public final class AuditLog implements AutoCloseable {
      * @param user the name of the caller; null if it is unknown
      * @param address the IP address of the caller
      */
-    public void onCommand(@Nullable String user, String address, String command, boolean isAllowed) {
+    void onCommand(@Nullable String user, String address, String command, boolean isAllowed) {
         add(new AuditLine()
                 .with("user", user == null ? "<NA>" : user)
                 .with("ip", address)
@@ -131,7 +131,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** Returns the number of lines that were lost since the start. */
-    public long dropped() {
+    long dropped() {
         return dropped.get();
     }
 

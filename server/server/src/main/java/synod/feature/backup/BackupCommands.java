@@ -23,7 +23,7 @@ import synod.server.loop.NodeView;
  * HTTP commands for snapshots. The caller must authenticate with the header {@code Authorization}: a scheme, a space
  * and the credentials. It needs the role operator or, as in ZooKeeper, all permissions on the root znode.
  */
-public final class BackupCommands {
+final class BackupCommands {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final long MILLISECOND = 1_000_000L;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -35,7 +35,7 @@ public final class BackupCommands {
     private boolean hasGivenSnapshot;
     private long lastSnapshotNanos;
 
-    public BackupCommands(ServerConfiguration configuration, NodeView node) {
+    BackupCommands(ServerConfiguration configuration, NodeView node) {
         this.configuration = configuration;
         this.node = node;
     }

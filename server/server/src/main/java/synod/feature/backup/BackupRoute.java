@@ -11,24 +11,24 @@ import synod.server.api.SideThread;
 import synod.server.files.TransferException;
 
 /** Answers {@code GET /api/v1/backups}, which lists the scheduled backups, or verifies one. For the event loop only. */
-public final class BackupRoute {
+final class BackupRoute {
     private static final int MAX_BACKUPS = 1_000;
 
     private final @Nullable Path folder;
     private final SideThread files;
 
     /** @param folder the folder of {@code synod.backup.dir}; null if there is none */
-    public BackupRoute(@Nullable Path folder, SideThread files) {
+    BackupRoute(@Nullable Path folder, SideThread files) {
         this.folder = folder;
         this.files = files;
     }
 
     /** Returns the name of the backup to verify; empty for the list. */
-    public static String nameIn(String rest) {
+    static String nameIn(String rest) {
         return rest.startsWith("/") ? rest.substring(1) : rest;
     }
 
-    public void answer(ApiCall call) {
+    void answer(ApiCall call) {
         String name = nameIn(call.request().rest());
         int limit = call.arguments().number("limit", 100, 1, MAX_BACKUPS);
         files.run(call, () -> {

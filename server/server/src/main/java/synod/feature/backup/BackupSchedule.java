@@ -24,7 +24,7 @@ import synod.server.process.Background;
  * Takes backups on a schedule. The leader does it, and tells the others, so that the next leader continues the schedule.
  * For the event loop only; a thread of its own writes the files.
  */
-public final class BackupSchedule implements Upkeep.Schedule {
+final class BackupSchedule implements Upkeep.Schedule {
     private static final Logger log = LoggerFactory.getLogger("backup");
     private static final int PIECE_BYTES = 1 << 20;
     private static final long RETRY_MILLIS = 600_000;
@@ -45,7 +45,7 @@ public final class BackupSchedule implements Upkeep.Schedule {
     private long notBeforeMillis;
     private long progressMillis;
 
-    public BackupSchedule(BackupSettings settings, NodeView node, Sockets sockets, DiskSpace disks) {
+    BackupSchedule(BackupSettings settings, NodeView node, Sockets sockets, DiskSpace disks) {
         this.disks = disks;
         this.settings = settings;
         this.node = node;

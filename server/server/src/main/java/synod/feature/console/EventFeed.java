@@ -26,7 +26,7 @@ import synod.server.api.JsonObject;
  */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class EventFeed {
+final class EventFeed {
     static final int KEPT = 1_024;
 
     /** A stream ends if more bytes wait for its reader. It can then resume. */
@@ -38,7 +38,7 @@ public final class EventFeed {
     private static final int HEARTBEAT_TICKS = 10;
 
     /** The urgency of an event. */
-    public enum Level {
+    enum Level {
         INFO,
         WARNING,
         CRITICAL
@@ -71,13 +71,13 @@ public final class EventFeed {
     private volatile JsonObject picture = new JsonObject();
 
     /** @param http runs a task on the thread of the HTTP server */
-    public EventFeed(Executor http, long startedMillis) {
+    EventFeed(Executor http, long startedMillis) {
         this.http = http;
         this.run = startedMillis + "-";
     }
 
     /** Adds an event. The streams get it with the next picture. */
-    public synchronized void add(String kind, Level level, String text) {
+    synchronized void add(String kind, Level level, String text) {
         String kept = text.length() > MAX_TEXT_CHARS ? text.substring(0, MAX_TEXT_CHARS) + "..." : text;
         events.addLast(event(++count, System.currentTimeMillis(), kind, level, kept));
         if (events.size() > KEPT) {
@@ -118,7 +118,7 @@ public final class EventFeed {
     }
 
     /** Sends the new events and a new picture to all streams. The picture must not change any more. */
-    public void publish(JsonObject next) {
+    void publish(JsonObject next) {
         picture = next;
         if (!readers.isEmpty()) {
             http.execute(() -> {

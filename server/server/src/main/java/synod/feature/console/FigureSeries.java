@@ -12,7 +12,7 @@ import synod.server.api.JsonObject;
 import synod.server.metrics.Histogram;
 
 /** Rates and latencies of the last 15 minutes, from counters that only grow. For the event loop only. */
-public final class FigureSeries {
+final class FigureSeries {
     /** A point covers this many readings, which come once a second. */
     private static final int READINGS = 5;
 
@@ -26,7 +26,7 @@ public final class FigureSeries {
      * @param fsyncs the {@link Histogram#counts} of the journal
      */
     @SuppressWarnings("ArrayRecordComponent") // Readings are never compared or changed.
-    public record Reading(long nanos, Map<String, long[]> requests, long errors, long refused, long[] fsyncs) {}
+    record Reading(long nanos, Map<String, long[]> requests, long errors, long refused, long[] fsyncs) {}
 
     private final ArrayDeque<Reading> readings = new ArrayDeque<>();
     private final ArrayDeque<Map<String, @Nullable Object>> points = new ArrayDeque<>();
@@ -37,7 +37,7 @@ public final class FigureSeries {
      *
      * @param gauges further fields of the point
      */
-    public JsonObject add(long wallMillis, Reading now, JsonObject gauges) {
+    JsonObject add(long wallMillis, Reading now, JsonObject gauges) {
         readings.addLast(now);
         Reading before = readings.size() > READINGS ? readings.removeFirst() : readings.getFirst();
         // After a pause, the missed readings follow each other at once.

@@ -24,7 +24,7 @@ import synod.server.state.Release;
 import synod.service.flow.AdmissionStats;
 
 /** Builds the answer of {@code /api/v1/now} once a second, for all pages together. For the event loop only. */
-public final class ServerPicture {
+final class ServerPicture {
     private static final long BEHIND_SECONDS = 30;
 
     private final NodeView node;
@@ -52,16 +52,16 @@ public final class ServerPicture {
         this.events = new ServerEvents(feed, upkeep, node);
     }
 
-    public EventFeed feed() {
+    EventFeed feed() {
         return feed;
     }
 
-    public FigureSeries series() {
+    FigureSeries series() {
         return series;
     }
 
     /** Returns the answer of {@code /api/v1/settings}. The configuration has already hidden its secrets. */
-    public static JsonObject settings(ServerConfiguration configuration) {
+    static JsonObject settings(ServerConfiguration configuration) {
         List<JsonObject> settings = new ArrayList<>();
         for (String line : configuration.effective()) {
             String[] parts = line.split("=", 2);
@@ -72,7 +72,7 @@ public final class ServerPicture {
         return JsonObject.of("settings", settings).with("warnings", configuration.warnings());
     }
 
-    public void onState(PublishedState state) {
+    void onState(PublishedState state) {
         events.onState(state);
         long wallMillis = System.currentTimeMillis();
         long heapBytes =

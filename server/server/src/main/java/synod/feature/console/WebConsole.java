@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /** The web console of one HTTP port: its files, and the logins of browsers. For the thread of the HTTP server. */
-public final class WebConsole {
+final class WebConsole {
     private final ConsoleFiles files;
     private final Set<String> readingPaths;
     private final BrowserLogins logins = new BrowserLogins();
@@ -19,7 +19,7 @@ public final class WebConsole {
      * @param commands the path before the names of the commands
      * @param background runs tasks that read files
      */
-    public WebConsole(Path tokenFile, String commands, Executor background) {
+    WebConsole(Path tokenFile, String commands, Executor background) {
         this.files = new ConsoleFiles(WebConsole.class.getClassLoader(), commands);
         this.readingPaths = Set.of("/doctor", commands + "/members", commands + "/mirrors", commands + "/flow");
         this.links = new LoginLinks(tokenFile);
@@ -27,12 +27,12 @@ public final class WebConsole {
     }
 
     /** Ends the logins that are too old. Call it regularly, so that their streams end too. */
-    public void endExpiredLogins() {
+    void endExpiredLogins() {
         logins.endExpired(System.nanoTime());
     }
 
     /** Returns the handler for a new connection. */
-    public ChannelHandler newHandler() {
+    ChannelHandler newHandler() {
         return new BrowserHandler(files, readingPaths, logins, links, background);
     }
 }

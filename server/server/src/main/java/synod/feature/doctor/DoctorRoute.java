@@ -30,7 +30,7 @@ import synod.server.state.NearLimit;
  * Answers {@code GET /doctor} with the findings of this server. Callers share one run of the checks, so that they cannot
  * keep the server busy. For the event loop only.
  */
-public final class DoctorRoute implements OpenFeature {
+final class DoctorRoute implements OpenFeature {
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_WAITING = 64;
     private static final int UNAVAILABLE = 503;

@@ -28,7 +28,7 @@ import synod.service.flow.load.OverloadStep;
 import synod.service.zookeeper.ClientRules;
 
 /** HTTP commands for flow control: its figures, and a range for the overload step. */
-public final class FlowCommands {
+final class FlowCommands {
     private static final Logger LOG = LoggerFactory.getLogger(FlowCommands.class);
     private static final int BAD_REQUEST = 400;
     private static final int MAX_SECONDS = 86_400;
@@ -37,7 +37,7 @@ public final class FlowCommands {
     private final NodeView node;
     private final ClientRules rules;
 
-    public FlowCommands(NodeView node, ClientRules rules) {
+    FlowCommands(NodeView node, ClientRules rules) {
         this.node = node;
         this.rules = rules;
     }

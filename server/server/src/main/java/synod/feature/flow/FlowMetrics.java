@@ -12,7 +12,7 @@ import synod.service.flow.LimitNames;
 import synod.service.flow.load.LoadSignal;
 
 /** Writes the metrics of flow control. */
-public final class FlowMetrics {
+final class FlowMetrics {
     private static final Metric OVERLOAD_STEP =
             Metric.of("synod_overload_step", "Overload step of the server; 0 is normal");
     private static final Metric LOAD = Metric.of("synod_load", "Measures of the load; 1 is the limit of the server");
@@ -51,7 +51,7 @@ public final class FlowMetrics {
 
     private FlowMetrics() {}
 
-    public static void write(MetricsSink text, AdmissionStats stats, LimitNames names) {
+    static void write(MetricsSink text, AdmissionStats stats, LimitNames names) {
         text.begin(OVERLOAD_STEP);
         text.sample("", stats.step().number());
         text.begin(LOAD);

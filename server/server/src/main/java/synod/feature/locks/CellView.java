@@ -20,7 +20,7 @@ import synod.replica.members.list.ServerLine;
 import synod.server.loop.NodeView;
 
 /** The servers of the lock service and its master, for threads other than the event loop. */
-public final class CellView {
+final class CellView {
     private static final Logger log = LoggerFactory.getLogger("synod.dns");
     private static final long LOOKUP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -32,20 +32,20 @@ public final class CellView {
     private volatile List<CellServer> servers = List.of();
     private long lookupAt = System.nanoTime();
 
-    public CellView(LockSettings settings, NodeView node, Executor background) {
+    CellView(LockSettings settings, NodeView node, Executor background) {
         this.settings = settings;
         this.node = node;
         this.background = background;
     }
 
     /** Returns the voters. Only they can be the master. */
-    public List<CellServer> servers() {
+    List<CellServer> servers() {
         return servers;
     }
 
     /** Returns the lock port of the master; null if this server does not know it. */
     @Nullable
-    public HostPort master() {
+    HostPort master() {
         return servers.stream()
                 .filter(CellServer::isMaster)
                 .map(CellServer::locks)
@@ -54,7 +54,7 @@ public final class CellView {
     }
 
     /** Copies the members and the leader. For the event loop only. */
-    public void refresh(int ownPort) {
+    void refresh(int ownPort) {
         Status status = node.status();
         List<CellServer> next = new ArrayList<>();
         for (Member voter : node.membership().voters()) {

@@ -23,7 +23,7 @@ import synod.tree.ErrorCode;
 import synod.tree.Paths;
 
 /** Answers {@code GET /api/v1/locks} and {@code GET /api/v1/guards} from the applied state of this server. For the event loop only. */
-public final class LockRoute {
+final class LockRoute {
     private static final int MAX_LOCKS = 1_000;
 
     /** A page ends after this many holders and waiting clients. */
@@ -31,11 +31,11 @@ public final class LockRoute {
 
     private final SlicedWork work;
 
-    public LockRoute(SlicedWork work) {
+    LockRoute(SlicedWork work) {
         this.work = work;
     }
 
-    public void answer(ApiCall call) {
+    void answer(ApiCall call) {
         int limit = call.arguments().number("limit", 200, 1, MAX_LOCKS);
         long[] after = {call.arguments().number("after", 0)};
         int[] uses = {0};
@@ -75,7 +75,7 @@ public final class LockRoute {
     }
 
     /** Lists the guards whose znodes the caller may read. */
-    public void guards(ApiCall call) {
+    void guards(ApiCall call) {
         int limit = call.arguments().number("limit", 200, 1, MAX_LOCKS);
         List<JsonObject> guards = new ArrayList<>();
         if (work.node().tree().rows().find(Guards.ROOT) == null) {

@@ -28,7 +28,7 @@ import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 
 /** HTTP commands that list and change the members of the ensemble. {@code bin/synod member} uses them. */
-public final class MemberCommands {
+final class MemberCommands {
     static final String NOT_POSSIBLE =
             "this server cannot change the members: it uses another protocol, or still loads its data";
 
@@ -38,7 +38,7 @@ public final class MemberCommands {
     /** The outcome of the last change that this server was asked for; null before the first one. */
     private @Nullable String outcome;
 
-    public MemberCommands(NodeView node, String release) {
+    MemberCommands(NodeView node, String release) {
         this.node = node;
         this.release = release;
     }
@@ -135,7 +135,7 @@ public final class MemberCommands {
     }
 
     /** Returns the answer of {@code members}. */
-    public Map<String, @Nullable Object> fields() {
+    Map<String, @Nullable Object> fields() {
         Status status = node.status();
         MemberChanges members = members();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();

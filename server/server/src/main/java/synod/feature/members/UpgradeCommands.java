@@ -17,10 +17,10 @@ import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 
 /** HTTP commands for the end of a rolling upgrade: the feature level, and the request to raise it. */
-public final class UpgradeCommands {
+final class UpgradeCommands {
     private final NodeView node;
 
-    public UpgradeCommands(NodeView node) {
+    UpgradeCommands(NodeView node) {
         this.node = node;
     }
 

@@ -14,7 +14,7 @@ import synod.server.files.TransferException;
  * Import of ZooKeeper's data at the first start of a server alone ({@code synod.import=auto}). The servers of an ensemble can
  * have different data, so they start with ZAB instead, or from one common backup.
  */
-public final class FirstImport {
+final class FirstImport {
     private static final Logger log = LoggerFactory.getLogger("synod");
 
     private FirstImport() {}
@@ -24,7 +24,7 @@ public final class FirstImport {
      *
      * @throws DataFolderException if the data cannot be used; nothing was changed then
      */
-    public static void run(ServerConfiguration configuration) {
+    static void run(ServerConfiguration configuration) {
         Path data = configuration.dataDirectory();
         Path journal = configuration.journalDirectory();
         boolean isWanted = configuration.get(MigrationKeys.GROUP) && configuration.ensemble() == null;

@@ -24,7 +24,7 @@ import synod.server.loop.NodeView;
 import synod.service.zookeeper.session.Sessions;
 
 /** HTTP commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
-public final class MigrationCommands {
+final class MigrationCommands {
     private static final long MIB = 1 << 20;
 
     /** The size of a znode without its path and data, in memory or in a snapshot. */
@@ -33,7 +33,7 @@ public final class MigrationCommands {
     private final ServerConfiguration configuration;
     private final NodeView node;
 
-    public MigrationCommands(ServerConfiguration configuration, NodeView node) {
+    MigrationCommands(ServerConfiguration configuration, NodeView node) {
         this.configuration = configuration;
         this.node = node;
     }

@@ -27,7 +27,7 @@ import synod.service.mirror.tasks.MirrorSettings;
 import synod.service.mirror.tasks.ShippingStatus;
 
 /** The network and the disks of log shipping on one server. It outlives the replicas, which get a port each. */
-public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
+final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("mirror");
     private static final int CLOSE_SECONDS = 5;
 
@@ -72,7 +72,7 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
      * @param spare lends the memory for first copies, and for the index of a source that is Apache ZooKeeper
      * @throws synod.journal.DiskFailureException if a folder cannot be opened
      */
-    public MirrorHost(
+    MirrorHost(
             MirrorHostSettings settings,
             Path folder,
             Sockets.Kind transport,
@@ -88,7 +88,7 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
     }
 
     /** Returns the memory for second copies of the tree, which the routes of the admin port share with the mirrors. */
-    public SpareMemory spareMemory() {
+    SpareMemory spareMemory() {
         return spare;
     }
 
@@ -133,7 +133,7 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
     }
 
     /** Asks for new figures for {@link #write}. Any thread may call it. */
-    public void refresh() {
+    void refresh() {
         MirrorInputs present = inputs;
         if (present != null) {
             present.take(replica -> status = replica.mirrors().status());
@@ -141,7 +141,7 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
     }
 
     /** Writes the metrics of the last {@link #refresh}. Any thread may call it. */
-    public void write(MetricsSink text) {
+    void write(MetricsSink text) {
         ShippingStatus last = status;
         if (last != null) {
             MirrorMetrics.write(text, last);
@@ -160,7 +160,8 @@ public final class MirrorHost implements MirrorInputs.Host, AutoCloseable {
     }
 
     /** Returns the highest lag of the last {@link #refresh} in milliseconds; null if no mirror runs on this server. */
-    public @Nullable Long lagMillis() {
+    @Nullable
+    Long lagMillis() {
         ShippingStatus last = status;
         return last == null
                 ? null

@@ -34,7 +34,7 @@ import synod.tree.Paths;
 /** The HTTP routes of log shipping: the link of a mirror, the change stream, and the commands for operators. */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class MirrorRoutes {
+final class MirrorRoutes {
     /** The path at which a source accepts links. */
     static final String LINK = "/mirror";
 
@@ -57,8 +57,7 @@ public final class MirrorRoutes {
     private final Semaphore readers = new Semaphore(MAX_READERS);
 
     /** @param loop the event loop of the node */
-    public MirrorRoutes(
-            MirrorHost host, NodeView node, ScheduledExecutorService loop, TokenFile tokens, ClientRules rules) {
+    MirrorRoutes(MirrorHost host, NodeView node, ScheduledExecutorService loop, TokenFile tokens, ClientRules rules) {
         this.host = host;
         this.node = node;
         this.loop = loop;

@@ -35,7 +35,7 @@ import synod.service.zookeeper.commands.DigestHistory;
 import synod.service.zookeeper.watch.Watches;
 
 /** Commands that operators can send over HTTP, with ZooKeeper's names and fields. */
-public final class AdminCommands {
+final class AdminCommands {
     // The heap of one row of a listing, besides its path.
     private static final int CONNECTION_BYTES = 900;
     private static final int BRIEF_CONNECTION_BYTES = 450;

@@ -41,7 +41,7 @@ import synod.tree.ErrorCode;
 import synod.tree.Paths;
 
 /** Answers {@code GET /api/v1/history/PATH}. Another thread replays the journal for each request, one at a time. */
-public final class HistoryRoute {
+final class HistoryRoute {
     private static final Logger log = LoggerFactory.getLogger("admin");
     private static final int MAX_CHANGES = 1_000;
     private static final long PAGE_BYTES = 4 << 20;
@@ -128,7 +128,7 @@ public final class HistoryRoute {
     private final SideThread thread;
     private final SpareMemory spare;
 
-    public HistoryRoute(Path journal, Path snapshots, SlicedWork work, SideThread thread, SpareMemory spare) {
+    HistoryRoute(Path journal, Path snapshots, SlicedWork work, SideThread thread, SpareMemory spare) {
         this.spare = spare;
         this.journal = new DataFiles(journal);
         this.snapshots = new DataFiles(snapshots);
@@ -136,7 +136,7 @@ public final class HistoryRoute {
         this.thread = thread;
     }
 
-    public void answer(ApiCall call) {
+    void answer(ApiCall call) {
         Node node = work.node();
         Bytes root = call.path();
         if (call.caller().firstHidden(node.tree(), root, root) != null

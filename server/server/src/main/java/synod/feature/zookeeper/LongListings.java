@@ -14,7 +14,7 @@ import synod.server.net.PortQuota;
  * Runs the commands that copy a whole table of the server, such as all watches. They take turns, so the heap holds one copy at a time.
  * For the event loop only.
  */
-public final class LongListings {
+final class LongListings {
     private static final int TOO_LARGE = 413;
 
     private final long maxBytes;
@@ -26,7 +26,7 @@ public final class LongListings {
     private final ArrayDeque<Runnable> turns = new ArrayDeque<>();
 
     /** @param http runs a task on the thread of the HTTP server */
-    public LongListings(long maxBytes, PortQuota quota, Executor loop, Executor http) {
+    LongListings(long maxBytes, PortQuota quota, Executor loop, Executor http) {
         this.maxBytes = maxBytes;
         this.quota = quota;
         this.loop = loop;

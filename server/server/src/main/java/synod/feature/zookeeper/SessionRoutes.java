@@ -27,7 +27,7 @@ import synod.tree.Identity;
 import synod.tree.Paths;
 
 /** Answers {@code GET /api/v1/sessions} and {@code GET /api/v1/sessions/ID}. For the event loop only. */
-public final class SessionRoutes {
+final class SessionRoutes {
     private static final int MAX_ROWS = 1_000;
     private static final int MAX_PATH_BYTES = 1 << 20;
 
@@ -36,14 +36,14 @@ public final class SessionRoutes {
     private final FourLetterData data;
     private final SlicedWork work;
 
-    public SessionRoutes(GatewayReport gateway, SessionHistory history, FourLetterData data, SlicedWork work) {
+    SessionRoutes(GatewayReport gateway, SessionHistory history, FourLetterData data, SlicedWork work) {
         this.gateway = gateway;
         this.history = history;
         this.data = data;
         this.work = work;
     }
 
-    public void answer(ApiCall call) {
+    void answer(ApiCall call) {
         int limit = call.arguments().number("limit", 100, 1, MAX_ROWS);
         TextSearch match = new TextSearch(call.arguments().text("match", ""));
         if (call.request().rest().length() > 1) {

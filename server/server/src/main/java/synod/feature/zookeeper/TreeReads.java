@@ -23,7 +23,7 @@ import synod.tree.Lifetime;
 import synod.tree.Paths;
 
 /** Answers {@code GET /api/v1/tree/PATH} from the applied state of this server. For the event loop only. */
-public final class TreeReads {
+final class TreeReads {
     private static final int MAX_CHILDREN = 5_000;
     private static final int MAX_HITS = 1_000;
 
@@ -37,11 +37,11 @@ public final class TreeReads {
 
     private final SlicedWork work;
 
-    public TreeReads(SlicedWork work) {
+    TreeReads(SlicedWork work) {
         this.work = work;
     }
 
-    public void answer(ApiCall call) {
+    void answer(ApiCall call) {
         switch (call.arguments().word("op", "read", "children", "search", "count", "export")) {
             case "children" -> children(call);
             case "search" -> search(call);

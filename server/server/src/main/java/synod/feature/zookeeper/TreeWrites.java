@@ -26,7 +26,7 @@ import synod.tree.Request;
  * Answers {@code PUT}, {@code POST} and {@code DELETE} of {@code /api/v1/tree/PATH}. A request changes at most one piece of a
  * subtree, so the caller sees the progress and can stop. For the event loop only.
  */
-public final class TreeWrites {
+final class TreeWrites {
     private static final int PIECE_ZNODES = 500;
 
     /** The room in a request for its header and for the end of a multi. */
@@ -37,13 +37,13 @@ public final class TreeWrites {
     private final int pieceBytes;
 
     /** @param maxFrameBytes the maximum length of a client's request */
-    public TreeWrites(SlicedWork work, WriteSender sender, int maxFrameBytes) {
+    TreeWrites(SlicedWork work, WriteSender sender, int maxFrameBytes) {
         this.work = work;
         this.sender = sender;
         this.pieceBytes = maxFrameBytes - HEADER_BYTES;
     }
 
-    public void answer(ApiCall call) {
+    void answer(ApiCall call) {
         if (call.request().method().equals("PUT")) {
             Request set = new Request.SetData(call.path(), data(call), version(call));
             sender.send(call, List.of(set), reply -> JsonObject.of("stat", ZnodeFields.stat(reply.readStat())));

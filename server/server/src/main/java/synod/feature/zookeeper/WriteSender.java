@@ -21,7 +21,7 @@ import synod.wire.zookeeper.RequestEncoder;
  * Sends the writes of a caller as a client would, in a session of their own. So the same permissions, quotas and limits apply, and
  * the audit log lists them. For the event loop only.
  */
-public final class WriteSender {
+final class WriteSender {
     /** Builds the answer after all writes have succeeded. */
     interface Success {
         /** @param last the last reply, after its header */
@@ -31,7 +31,7 @@ public final class WriteSender {
     private final ClientGateway gateway;
     private final int maxFrameBytes;
 
-    public WriteSender(ClientGateway gateway, int maxFrameBytes) {
+    WriteSender(ClientGateway gateway, int maxFrameBytes) {
         this.gateway = gateway;
         this.maxFrameBytes = maxFrameBytes;
     }

@@ -19,14 +19,14 @@ import synod.server.http.AdminConnection;
 /** Limit for event streams and relayed requests. It is below that of the HTTP server, so that viewers cannot keep out mirrors. */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class LastingAnswers {
+final class LastingAnswers {
     private static final int MAX_OPEN = 32;
 
     /** Only the thread of the HTTP server uses this number. */
     private int open;
 
     /** Returns an answer that gives the connection to an owner, or refuses it if there are too many. */
-    public AdminAnswer of(AdminConnection owner) {
+    AdminAnswer of(AdminConnection owner) {
         return AdminAnswer.ofConnection((request, channel) -> {
             channel.pipeline().addLast(new QuietEnd());
             if (open == MAX_OPEN) {

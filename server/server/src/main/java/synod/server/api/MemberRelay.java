@@ -61,7 +61,7 @@ public final class MemberRelay {
     }
 
     /** @param lookups resolves the name of the member */
-    public void pass(ApiCall call, int member, SideThread lookups, LastingAnswers lasting) {
+    void pass(ApiCall call, int member, SideThread lookups, LastingAnswers lasting) {
         HostPort address = addresses.apply(member);
         if (address == null || call.request().headers().containsKey(ApiCaller.FORWARDED)) {
             throw new IllegalArgumentException("server " + member

@@ -5,7 +5,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.MemoryBudget;
 import synod.replica.wire.quorum.ServerProtocol;
-import synod.service.zookeeper.ReadMode;
 
 /**
  * The keys of one feature, with the code that turns their values into its settings. {@link ZooConfig} reads all groups before
@@ -36,7 +35,7 @@ public final class KeyGroup<S> {
             MemoryBudget memory,
             ServerProtocol protocol,
             boolean isAlone,
-            ReadMode reads,
+
             String clientHost,
             boolean isReconfigEnabled) {}
 

@@ -128,7 +128,7 @@ public final class ZooConfig {
         ReconfigRules reconfig = peers.reconfig();
         ReadMode reads = values.get(ZnodeKeys.READS);
         String host = clientHost(gateway, clientTls);
-        Basics basics = new Basics(folders.data(), memory, protocol, isAlone, reads, host, reconfig.isEnabled());
+        Basics basics = new Basics(folders.data(), memory, protocol, isAlone, host, reconfig.isEnabled());
         return new ServerConfiguration(
                 folders.data(),
                 folders.journal(),

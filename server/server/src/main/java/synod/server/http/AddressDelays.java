@@ -7,7 +7,7 @@ import java.util.Map;
  * Delays for addresses that have sent many wrong logins. A client cannot avoid the delay by ignoring slow answers, because
  * right logins from the same address wait too. For one thread.
  */
-public final class AddressDelays {
+final class AddressDelays {
     /** Wrong logins that an address may send in a minute without a delay. */
     static final int FREE = 50;
 
@@ -27,13 +27,13 @@ public final class AddressDelays {
     };
 
     /** Returns true if the next login from this address must wait. */
-    public boolean isDelayed(String address, long now) {
+    boolean isDelayed(String address, long now) {
         Failures known = failures.get(address);
         return known != null && now - known.sinceNanos < WINDOW_NANOS && known.count >= FREE;
     }
 
     /** Counts a wrong login. */
-    public void onFailure(String address, long now) {
+    void onFailure(String address, long now) {
         Failures known = failures.remove(address);
         failures.put(
                 address,

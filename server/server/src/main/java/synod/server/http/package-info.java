@@ -5,8 +5,8 @@
  * server logs a warning and continues without commands. A long answer is read and sent in parts, so it is never
  * completely in memory.
  *
- * <p>This package does not know the content of the answers; {@code synod.server} provides it. As in ZooKeeper, every
- * client that reaches the port may send commands, unless a command checks the caller itself.
+ * <p>This package does not know the content of the answers. Features provide it in a {@link synod.server.http.Route}, whose role
+ * decides which callers reach its handler.
  */
 @NullMarked
 package synod.server.http;
