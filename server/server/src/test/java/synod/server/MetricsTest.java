@@ -238,7 +238,7 @@ final class MetricsTest extends ServersTestCase {
         // 3 means that a name violates a convention, as many of ZooKeeper's do.
         assertThat(code).as(Files.readString(output)).isIn(0, 3);
         assertThat(Files.readString(output)).doesNotContain("error while").doesNotContain("synod_");
-        code = new ProcessBuilder(tool.toString(), "check", "rules", "../deploy/prometheus/synod-rules.yaml")
+        code = new ProcessBuilder(tool.toString(), "check", "rules", "../../deploy/prometheus/synod-rules.yaml")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start()
