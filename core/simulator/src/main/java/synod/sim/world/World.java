@@ -357,7 +357,7 @@ public final class World {
 
     private boolean isReady(SimServer node) {
         Status status = node.status();
-        return status != null && (isVoter(node.id) ? status.voting() : status.serving());
+        return status != null && ((isVoter(node.id) && !node.usesZab()) ? status.voting() : status.serving());
     }
 
     public void planFaults() {

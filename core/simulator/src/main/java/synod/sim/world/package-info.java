@@ -1,6 +1,6 @@
 /**
- * Simulations of complete servers. Each node runs the production {@link synod.replica.paxos.PaxosReplica} with its journal and snapshots
- * on a simulated disk. Clients use ZooKeeper's binary protocol. One seed determines all faults of the network, the disks, the
+ * Simulations of complete servers. Each node is a {@link synod.sim.host.SimServer}, which runs the production code on a simulated
+ * disk. Clients use ZooKeeper's binary protocol. One seed determines all faults of the network, the disks, the
  * clocks and the processes.
  *
  * <p>A run has two phases. In the first phase faults occur, and only safety is checked. In the second phase a random majority of

@@ -84,8 +84,8 @@ final class GuardedZnode implements SimConnection {
         if (next.attach(this)) {
             node = next;
             heardAt = world.now();
-            next.input(replica ->
-                    replica.onClientConnected(current, SimServer.CLIENT_ADDRESS, List.of(Identity.of("super", ""))));
+            next.toNode(running ->
+                    running.onClientConnected(current, SimServer.CLIENT_ADDRESS, List.of(Identity.of("super", ""))));
             transmit(out ->
                     RequestEncoder.connect(out, new ConnectRequest(0, 0, SESSION_MILLIS, 0, Bytes.EMPTY, false, true)));
         }

@@ -133,7 +133,7 @@ final class SiteClient implements SimConnection {
         if (to.node.attach(this)) {
             server = to;
             heardAt = sites.now();
-            to.node.input(replica -> replica.onClientConnected(number, SimServer.CLIENT_ADDRESS, List.of()));
+            to.node.toNode(running -> running.onClientConnected(number, SimServer.CLIENT_ADDRESS, List.of()));
             ByteWriter out = new ByteWriter(64);
             RequestEncoder.connect(
                     out, new ConnectRequest(0, lastZxid, timeoutMillis, session, password, acceptsReadOnly, true));
@@ -173,7 +173,8 @@ final class SiteClient implements SimConnection {
     public void receive(Bytes frames, long over) {
         SiteServer from = server;
         if (over == connection && from != null) {
-            boolean waits = from.tasks().acknowledgement() == ShippingStatus.Acknowledgement.SEMI_SYNC;
+            boolean waits =
+                    from.hasTasks() && from.tasks().acknowledgement() == ShippingStatus.Acknowledgement.SEMI_SYNC;
             long semiSyncSince = waits ? from.semiSyncSince : Long.MAX_VALUE;
             later(over, () -> read(frames, from, semiSyncSince));
         }

@@ -11,6 +11,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.service.mirror.tasks.MirrorLink;
 import synod.service.mirror.tasks.MirrorMessage;
+import synod.sim.host.SimSocket;
 import synod.sim.host.ViolationException;
 
 /** The network between ensembles. A connection delivers encoded messages in order, or it breaks. */
@@ -45,8 +46,20 @@ final class SiteLine {
 
     MirrorLink dial(SiteServer mirror, SiteServer source, MirrorLink receiver) {
         ends.removeIf(end -> end.isClosed);
-        End near = new End(mirror);
-        End far = new End(source);
+        SimSocket.Path path = new SimSocket.Path() {
+            @Override
+            public long delayNanos() {
+                return delayNanos + random.nextLong(MILLISECOND / 10);
+            }
+
+            @Override
+            public boolean isCut() {
+                return isCut.test(mirror) || isCut.test(source);
+            }
+        };
+        SimSocket socket = SimSocket.pair(sites.timeline, path, path);
+        End near = new End(mirror, socket);
+        End far = new End(source, socket.other());
         near.other = far;
         far.other = near;
         near.receiver = receiver;
@@ -80,22 +93,23 @@ final class SiteLine {
     void onEnded(SiteServer server, boolean isSilent) {
         for (End end : List.copyOf(ends)) {
             if (end.server == server) {
-                end.isBroken |= isSilent;
+                if (isSilent) {
+                    end.socket.vanish();
+                }
                 end.close("connection reset");
             }
         }
     }
 
-    /** The socket at one server. */
+    /** The end of a connection at one server. */
     private final class End implements MirrorLink {
         final SiteServer server;
+        final SimSocket socket;
         final int incarnation;
         End other = this;
 
         @Nullable
         MirrorLink receiver;
-
-        long lastArrival;
 
         /** The bytes that were sent and have not arrived, and the longest message so far. */
         long waitingBytes;
@@ -103,9 +117,9 @@ final class SiteLine {
         int longestBytes;
 
         boolean isClosed;
-        boolean isBroken;
 
-        End(SiteServer server) {
+        End(SiteServer server, SimSocket socket) {
+            this.socket = socket;
             this.server = server;
             this.incarnation = server.incarnation;
         }
@@ -149,16 +163,7 @@ final class SiteLine {
         }
 
         void carry(Runnable arrival) {
-            lastArrival = Math.max(lastArrival, sites.now() + delayNanos + random.nextLong(MILLISECOND / 10));
-            sites.timeline.after(lastArrival - sites.now(), () -> {
-                if (isCut.test(server) || isCut.test(other.server)) {
-                    isBroken = true;
-                    other.isBroken = true;
-                }
-                if (!isBroken) {
-                    other.deliver(arrival);
-                }
-            });
+            socket.carry(() -> other.deliver(arrival));
         }
 
         void deliver(Runnable arrival) {

@@ -112,7 +112,7 @@ final class GreedyClient implements SimConnection {
             server = node;
             sockets = memory.socketsOf(node);
             lastReceivedAt = world.now();
-            node.input(replica -> replica.onClientConnected(id, SimServer.CLIENT_ADDRESS, List.of()));
+            node.toNode(running -> running.onClientConnected(id, SimServer.CLIENT_ADDRESS, List.of()));
             ByteWriter out = new ByteWriter(64);
             RequestEncoder.connect(out, new ConnectRequest(0, 0, TIMEOUT_MILLIS, 0, Bytes.EMPTY, false, true));
             transmit(out);

@@ -47,7 +47,7 @@ final class SlowSockets implements ReplyBacklog {
             bytes -= frames.length();
             if (!socket.isWritable && socket.bytes < HIGH_WATER_BYTES / 2) {
                 socket.isWritable = true;
-                node.input(replica -> replica.onClientWritable(connection));
+                node.toNode(running -> running.onClientWritable(connection));
             }
         }
         return frames;

@@ -1,0 +1,39 @@
+package synod.sim.world.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import synod.sim.world.WorldResult;
+import synod.sim.world.all.CombinedWorld;
+import synod.sim.world.all.WorkloadKind;
+
+/** Runs a migration with the clients and the faults of a world. */
+final class SwitchWorkloadTest {
+    private static final int MAX_SEEDS = 100;
+    private static final Set<WorkloadKind> KINDS =
+            EnumSet.of(WorkloadKind.SWITCH, WorkloadKind.KEYS, WorkloadKind.WATCHES);
+
+    @Test
+    void clientsSeeOneHistoryAcrossSwitchesInBothDirections() {
+        Set<String> missing =
+                new TreeSet<>(List.of("switch to ZAB", "late server", "replacement", "migration finished"));
+        for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
+            WorldResult result = CombinedWorld.run(seed, 3, KINDS, null);
+            assertThat(result.failure()).as("seed %d", seed).isNull();
+            missing.removeAll(result.effects().keySet());
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void aSingleServerBeginsWithMultiPaxos() {
+        WorldResult result = CombinedWorld.run(1, 1, KINDS, null);
+
+        assertThat(result.failure()).isNull();
+        assertThat(result.effects()).containsKey("history of keys checked").doesNotContainKey("switch begun");
+    }
+}
