@@ -59,8 +59,8 @@ class SourceRulesTest {
     /** The package of the classes that protoc generates. */
     private static final String GENERATED = "synod.locks.v1.";
 
-    private static final Path ROOT = root();
-    private static final List<Path> SOURCES = sources();
+    static final Path ROOT = root();
+    static final List<Path> SOURCES = sources();
 
     @Test
     void sourcesAreFound() {

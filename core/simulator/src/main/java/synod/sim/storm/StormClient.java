@@ -35,6 +35,13 @@ final class StormClient {
 
     private record Pending(int xid, Reply reply) {}
 
+    /** The part of the client that outlives a connection. */
+    private static final class Session {
+        long id;
+        Bytes password = Bytes.wrap(new byte[16]);
+        long lastZxid;
+    }
+
     private static final int CONNECTED_AT = 4;
     private static final int ZXID_AT = 8;
     private static final int ERROR_AT = 16;
@@ -58,9 +65,7 @@ final class StormClient {
     private long connectNanos;
     private long heardNanos;
     private long sentNanos;
-    private long session;
-    private Bytes password = Bytes.wrap(new byte[16]);
-    private long lastZxid;
+    private final Session session = new Session();
     private int lastXid;
     private Runnable connected = () -> {};
     private Runnable events = () -> {};
@@ -139,7 +144,8 @@ final class StormClient {
         }
         server = next;
         isConnected = false;
-        ConnectRequest request = new ConnectRequest(0, lastZxid, timeoutMillis, session, password, false, true);
+        ConnectRequest request =
+                new ConnectRequest(0, session.lastZxid, timeoutMillis, session.id, session.password, false, true);
         ByteWriter out = new ByteWriter(64);
         RequestEncoder.connect(out, acceptsRefusals ? request.withRefusals() : request);
         transmit(out);
@@ -229,14 +235,14 @@ final class StormClient {
             ConnectReply reply = ConnectReply.decode(frame);
             if (!reply.isGranted()) {
                 storm.count("sessions lost");
-                session = 0;
-                lastZxid = 0;
+                session.id = 0;
+                session.lastZxid = 0;
                 return;
             }
             isConnected = true;
             storm.max("connect nanos", storm.now() - connectNanos);
-            session = reply.sessionId();
-            password = reply.password().compact();
+            session.id = reply.sessionId();
+            session.password = reply.password().compact();
             connected.run();
         } catch (MalformedBytesException e) {
             throw new IllegalStateException(e);
@@ -254,7 +260,7 @@ final class StormClient {
         }
         long zxid = (long) StormServer.intAt(array, at + ZXID_AT) << 32
                 | (StormServer.intAt(array, at + ZXID_AT + Integer.BYTES) & 0xffffffffL);
-        lastZxid = Math.max(lastZxid, zxid);
+        session.lastZxid = Math.max(session.lastZxid, zxid);
         Pending first = pending.removeFirst();
         if (first.xid != xid) {
             throw new IllegalStateException("the answer to " + xid + " came before that to " + first.xid);
