@@ -175,6 +175,8 @@ public final class LockConnection implements SimConnection {
             }
             session = reply.value();
             epoch = reply.epoch();
+            // An earlier attempt may have met a change of the master, but the events of this session begin with 1.
+            acknowledged = 0;
             leaseEnd = sent + (long) (LEASE_NANOS * TRUST);
             proceed();
         });
