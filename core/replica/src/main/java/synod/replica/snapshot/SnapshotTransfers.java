@@ -3,6 +3,7 @@ package synod.replica.snapshot;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import synod.journal.DiskFullException;
 import synod.kernel.Bytes;
 import synod.snapshot.Receiver;
 import synod.snapshot.SnapshotInfo;
@@ -121,14 +122,21 @@ public final class SnapshotTransfers {
             current = store.receive(slot);
             receiver = current;
         }
-        current.accept(offset, bytes);
-        if (current.isComplete()) {
-            // Keep the journal: the snapshot of another server does not replace this server's own records.
-            current.install(store.trimmableBelow());
+        try {
+            current.accept(offset, bytes);
+            if (current.isComplete()) {
+                // Keep the journal: the snapshot of another server does not replace this server's own records.
+                current.install(store.trimmableBelow());
+                receiver = null;
+                return new Stored(current.nextOffset(), true);
+            }
+            return new Stored(current.nextOffset(), false);
+        } catch (DiskFullException e) {
+            // The receiver has counted a block that is not in the file. The next one continues after the blocks that are there.
+            current.close();
             receiver = null;
-            return new Stored(current.nextOffset(), true);
+            throw e;
         }
-        return new Stored(current.nextOffset(), false);
     }
 
     private Writer current() {
