@@ -47,7 +47,7 @@ public record ZabData(@Nullable ZooKeeperState snapshot, List<Transaction> log, 
             Bytes header = new ZabSnapshotHeader(
                             isFuzzy ? ZabSnapshotHeader.Format.IMPORTED : ZabSnapshotHeader.Format.OWN, snapshot.zxid())
                     .encode();
-            Writer writer = SnapshotStore.open(snapshotDisk).begin(SnapshotInfo.of(1, 1, header));
+            Writer writer = SnapshotStore.open(snapshotDisk).begin(SnapshotInfo.of(1, 2, header));
             if (isFuzzy) {
                 SnapshotStreamWriter.write(snapshot.sessions(), snapshot.tree(), writer::write);
             } else {
@@ -61,6 +61,10 @@ public record ZabData(@Nullable ZooKeeperState snapshot, List<Transaction> log, 
         }
         try (Journal journal =
                 Journal.open(journalDisk, settings, (position, entry) -> {}).journal()) {
+            if (snapshot != null) {
+                // Without this record before the snapshot's position, the journal alone would look like a complete history.
+                journal.append(new JournalRecord(ZabStorage.INSTALLED, 0, 0, 0, Bytes.EMPTY));
+            }
             append(journal, new Record.AcceptedEpoch(acceptedEpoch));
             append(journal, new Record.CurrentEpoch(currentEpoch));
             log.forEach(transaction -> append(journal, new Record.Appended(transaction)));

@@ -19,7 +19,10 @@ import synod.zab.Record;
  * later record and message waits for that. A last record confirms it, so that a restart without this snapshot detects the loss.
  */
 final class ZabStorage {
-    /** Kind of the record that confirms a snapshot from the leader. Its number is the position of the record of kind REPLACED. */
+    /**
+     * Kind of the record that confirms a snapshot from the leader. Its number is the position of the record of kind REPLACED, or 0
+     * for the snapshot with which a new folder begins.
+     */
     static final int INSTALLED = 48;
 
     private static final int MAX_PENDING_BLOCKS = 8;

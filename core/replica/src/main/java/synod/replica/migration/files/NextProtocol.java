@@ -55,6 +55,8 @@ public final class NextProtocol {
             try (Journal log =
                     Journal.open(journal, settings, (position, entry) -> {}).journal()) {
                 log.append(JournalEntries.of(new Record.Identified(identity(self, change))));
+                // A voter that lacks the first snapshot, or loses it, must not report its slot as free.
+                log.append(JournalEntries.of(new Record.ChosenUpTo(NewState.SLOT, NewState.SLOT)));
                 log.fsync();
             }
         });
