@@ -88,13 +88,23 @@ public final class MemberWorkload implements Workload {
     private static void propose(World world, Membership membership) {
         for (SimServer node : world.nodes()) {
             // Only the leader can do it.
-            node.input(replica -> {
+ ask(world, node, replica -> {
                 if (!replica.membership().equals(membership)) {
                     world.count("member change requested");
                     replica.changeMembership(membership);
                 }
             });
         }
+    }
+
+    /** A request times out while its node is paused. It could otherwise change the members after they have returned. */
+    private static void ask(World world, SimServer node, Consumer<PaxosReplica> request) {
+        long deadline = world.now() + SECOND;
+        node.input(replica -> {
+            if (world.now() <= deadline) {
+                request.accept(replica);
+            }
+        });
     }
 
     /** Asks one server for a change, as an operator does. Some observers are not listed, so they have left the ensemble. */
@@ -109,7 +119,7 @@ public final class MemberWorkload implements Workload {
         }
 
         SimServer asked = world.nodes().get(random.nextInt(world.nodes().size()));
-        asked.input(replica -> {
+        ask(world, asked, replica -> {
             if (!replica.members().isBusy()) {
                 world.count("server asked for members");
                 replica.members()
