@@ -17,7 +17,7 @@ import synod.snapshot.Writer;
 public final class NewState {
     /** The slot of the snapshot. Its log begins after it. */
     /** The slot of a new state. */
- public static final long SLOT = 1;
+    public static final long SLOT = 1;
 
     private static final int SLICE = 10_000;
 

@@ -132,7 +132,8 @@ public final class SnapshotTransfers {
             }
             return new Stored(current.nextOffset(), false);
         } catch (DiskFullException e) {
-            // The receiver has counted a block that is not in the file. The next one continues after the blocks that are there.
+            // The receiver has counted a block that is not in the file. The next one continues after the blocks that
+            // are there.
             current.close();
             receiver = null;
             throw e;

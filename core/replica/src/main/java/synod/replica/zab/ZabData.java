@@ -62,7 +62,8 @@ public record ZabData(@Nullable ZooKeeperState snapshot, List<Transaction> log, 
         try (Journal journal =
                 Journal.open(journalDisk, settings, (position, entry) -> {}).journal()) {
             if (snapshot != null) {
-                // Without this record before the snapshot's position, the journal alone would look like a complete history.
+                // Without this record before the snapshot's position, the journal alone would look like a complete
+                // history.
                 journal.append(new JournalRecord(ZabStorage.INSTALLED, 0, 0, 0, Bytes.EMPTY));
             }
             append(journal, new Record.AcceptedEpoch(acceptedEpoch));

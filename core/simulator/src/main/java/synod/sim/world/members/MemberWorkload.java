@@ -88,7 +88,7 @@ public final class MemberWorkload implements Workload {
     private static void propose(World world, Membership membership) {
         for (SimServer node : world.nodes()) {
             // Only the leader can do it.
- ask(world, node, replica -> {
+            ask(world, node, replica -> {
                 if (!replica.membership().equals(membership)) {
                     world.count("member change requested");
                     replica.changeMembership(membership);

@@ -53,7 +53,14 @@ final class FirstSnapshotTest {
 
     private ZabData readZab() {
         ZabReplicaSettings settings = new ZabReplicaSettings(
-                SELF, MEMBERS, 0, ZabSettings.tiny(), SnapshotSettings.TINY, ZooKeeperSettings.tiny(), 1 << 20, ZabMemory.TINY);
+                SELF,
+                MEMBERS,
+                0,
+                ZabSettings.tiny(),
+                SnapshotSettings.TINY,
+                ZooKeeperSettings.tiny(),
+                1 << 20,
+                ZabMemory.TINY);
         ZabStart start = new ZabStart(settings, null);
         NodeStorage storage = NodeStorage.open(disk, disk, JournalSettings.tiny(), start);
         Journal journal = storage.journal();
@@ -75,12 +82,17 @@ final class FirstSnapshotTest {
     /** With this record, the core promises nothing for the slot until it has the snapshot. */
     @Test
     void journalAfterASwitchToPaxosStatesThatItsSlotIsChosen() {
-        NodeNumbers diskIds = NodeNumbers.NONE.with(SELF, 11).with(NodeId.of(2), 12).with(NodeId.of(3), 13);
-        ProtocolSwitch change = new ProtocolSwitch(ZXID, ServerProtocol.PAXOS, new ZabMembers(0, MEMBERS), diskIds, FeatureLevel.FIRST);
-        NextProtocol.write(SELF, new ProtocolEnd(change, null, true), new ProtocolFiles(disk, disk), JournalSettings.tiny());
+        NodeNumbers diskIds =
+                NodeNumbers.NONE.with(SELF, 11).with(NodeId.of(2), 12).with(NodeId.of(3), 13);
+        ProtocolSwitch change =
+                new ProtocolSwitch(ZXID, ServerProtocol.PAXOS, new ZabMembers(0, MEMBERS), diskIds, FeatureLevel.FIRST);
+        NextProtocol.write(
+                SELF, new ProtocolEnd(change, null, true), new ProtocolFiles(disk, disk), JournalSettings.tiny());
 
         List<JournalRecord> records = new ArrayList<>();
-        Journal.open(disk, JournalSettings.tiny(), (position, entry) -> records.add(entry)).journal().close();
+        Journal.open(disk, JournalSettings.tiny(), (position, entry) -> records.add(entry))
+                .journal()
+                .close();
 
         assertThat(records).contains(JournalEntries.of(new Record.ChosenUpTo(NewState.SLOT, NewState.SLOT)));
     }
