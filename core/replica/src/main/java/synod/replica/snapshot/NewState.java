@@ -16,7 +16,6 @@ import synod.snapshot.Writer;
 /** Writes the snapshot with which a new ensemble begins. */
 public final class NewState {
     /** The slot of the snapshot. Its log begins after it. */
-    /** The slot of a new state. */
     public static final long SLOT = 1;
 
     private static final int SLICE = 10_000;

@@ -17,19 +17,36 @@ final class ResourceChecker {
     /** A node must load the journal that it finds, for example after the loss of its newest snapshot. */
     private final long bytesAtStart;
 
+    /**
+     * The last slot of that journal. The slots before it can be missing, and the found values cannot leave the memory until the node
+     * has learnt these. So both add up for a while.
+     */
+    private final long slotAtStart;
+
+    private boolean isRecovering;
+    private long bytesOfRecovery;
+
     private final Workloads workloads;
     private long overdue;
     private int overdueTurns;
 
-    ResourceChecker(PaxosReplica replica, Workloads workloads) {
+    ResourceChecker(PaxosReplica replica, long slotAtStart, Workloads workloads) {
+        this.slotAtStart = slotAtStart;
         this.workloads = workloads;
         this.bytesAtStart = replica.log().memoryBytes();
+        this.bytesOfRecovery = bytesAtStart;
+        this.isRecovering = replica.appliedSlot() < slotAtStart;
     }
 
     void onTurn(SimServer node, PaxosReplica replica, ReplyBacklog backlog) {
         OrderedLog log = replica.log();
 
-        long excess = log.memoryBytes() - Math.max(bytesAtStart, log.maxMemoryBytes());
+        if (isRecovering) {
+            bytesOfRecovery =
+                    Math.max(bytesOfRecovery, Math.min(log.memoryBytes(), bytesAtStart + log.maxMemoryBytes()));
+            isRecovering = replica.appliedSlot() < slotAtStart;
+        }
+        long excess = log.memoryBytes() - Math.max(bytesOfRecovery, log.maxMemoryBytes());
         if (excess > SPARE_BYTES && excess > 2L * workloads.longestValueBytes()) {
             throw new ViolationException("the log of " + node + " occupies " + log.memoryBytes()
                     + " bytes, and its limit is " + log.maxMemoryBytes());

@@ -57,6 +57,7 @@ public final class WorldChecker {
 
     /** State of the checks for one node. */
     private static final class Watched {
+        long journalSlot;
         private final PromiseLedger promises;
         private Durable disk = new Durable();
 
@@ -114,7 +115,7 @@ public final class WorldChecker {
         PaxosReplica replica = node.replica();
         if (replica != null) {
             watched.applied = Math.min(watched.applied, replica.status().appliedSlot());
-            watched.resources = new ResourceChecker(replica, world.workloads);
+            watched.resources = new ResourceChecker(replica, watched.journalSlot, world.workloads);
         }
     }
 
@@ -296,5 +297,10 @@ public final class WorldChecker {
 
     private static boolean isAbove(long round, int node, long otherRound, int otherNode) {
         return round != otherRound ? round > otherRound : node > otherNode;
+    }
+
+    /** A node that starts has read its journal up to this slot. */
+    void onRestored(SimServer node, long journalSlot) {
+        watched(node).journalSlot = journalSlot;
     }
 }

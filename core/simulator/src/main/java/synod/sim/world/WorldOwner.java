@@ -10,6 +10,7 @@ import synod.kernel.Note;
 import synod.multipaxos.ConsensusNote;
 import synod.replica.Node;
 import synod.replica.NodeStorage;
+import synod.replica.ReplicaNote;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.ReplyBacklog;
 import synod.replica.migration.ProtocolEnd;
@@ -194,6 +195,9 @@ final class WorldOwner implements ServerOwner {
             return;
         }
         trace(node.id, note.toString());
+        if (note instanceof ReplicaNote.Restored restored) {
+            checker(node).onRestored(node, restored.journalSlot());
+        }
         world.workloads.forEach(workload -> workload.onNote(node, note));
         if (note instanceof ConsensusNote ofLog) {
             onConsensusNote(node, ofLog);
