@@ -33,14 +33,14 @@ final class NextRelease {
                 "new LevelRange(FIRST, SECOND + 1)"));
         arguments.add(edit(
                 sources,
-                "core/replica/src/main/java/synod/service/zookeeper/commands/ZooKeeperCommands.java",
-                "tree.execute(request, caller, zxid, turn.timeMillis(), changes)",
+                "core/replica/src/main/java/synod/service/zookeeper/commands/ClientOperation.java",
+                "tree.execute(request, caller, zxid, timeMillis, changes)",
                 """
-                turn.featureLevel() > 2
+                featureLevel > 2
                         && request instanceof Request.SetData set
                         && new String(set.path().toArray()).equals("%s")
-                    ? tree.apply(new Txn.Failed(zxid, turn.timeMillis(), ErrorCode.BAD_ARGUMENTS), changes)
-                    : tree.execute(request, caller, zxid, turn.timeMillis(), changes)
+                    ? tree.apply(new Txn.Failed(zxid, timeMillis, ErrorCode.BAD_ARGUMENTS), changes)
+                    : tree.execute(request, caller, zxid, timeMillis, changes)
                 """.formatted(PROTECTED)));
         int result = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(new String[0]));
         assertThat(result).as("exit code of javac").isZero();

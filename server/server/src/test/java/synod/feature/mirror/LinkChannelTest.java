@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import synod.kernel.Bytes;
-import synod.replica.paxos.PaxosReplica;
+import synod.replica.Node;
 import synod.service.mirror.state.ChangeBatch;
 import synod.service.mirror.state.Position;
 import synod.service.mirror.tasks.MirrorLink;
@@ -26,7 +26,7 @@ final class LinkChannelTest {
             new ChangeBatch(new Position(3, 9, 5), new Position(3, 10, 6), Bytes.wrap(new byte[MAX_BYTES - 100])));
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ArrayDeque<Consumer<PaxosReplica>> inputs = new ArrayDeque<>();
+    private final ArrayDeque<Consumer<Node>> inputs = new ArrayDeque<>();
     private final List<MirrorMessage> received = new ArrayList<>();
     private final List<String> ends = new ArrayList<>();
     private final MirrorLink receiver = new MirrorLink() {
