@@ -150,7 +150,7 @@ class DocumentationTest {
     private static List<Path> sources() throws IOException {
         List<Path> folders =
                 new ArrayList<>(List.of(ROOT.resolve("bin"), ROOT.resolve("conf"), ROOT.resolve("deploy")));
-        try (Stream<Path> modules = Files.list(ROOT)) {
+        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
             modules.map(module -> module.resolve("src"))
                     .filter(Files::isDirectory)
                     .forEach(folders::add);

@@ -43,7 +43,7 @@ class ConformanceItemsTest {
 
     private static Map<String, String> tests() {
         Map<String, String> tests = new TreeMap<>();
-        try (Stream<Path> modules = Files.list(ROOT)) {
+        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
             for (Path sources :
                     modules.map(module -> module.resolve("src/test/java")).toList()) {
                 if (Files.isDirectory(sources)) {
