@@ -34,8 +34,8 @@ class ContenderTest {
     void findsTrainingRunInStartScript() throws IOException {
         Contender baseline = new Contender(Contender.Kind.BASELINE, home);
         Path script = Files.createDirectories(home.resolve("bin")).resolve("synod");
-        Files.writeString(script, "main=synod.server.Main\n    training=synod.server.config.ZooConfig\n");
-        assertThat(baseline.trainingRun()).isEqualTo("synod.server.config.ZooConfig");
+        Files.writeString(script, "main=synod.server.Main\n    training=synod.server.Server\n");
+        assertThat(baseline.trainingRun()).isEqualTo("synod.server.Server");
         Files.writeString(script, "main=synod.server.Main\n");
         assertThatThrownBy(baseline::trainingRun).isInstanceOf(IOException.class);
         assertThat(new Contender(Contender.Kind.SYNOD, Path.of("../..")).trainingRun())
