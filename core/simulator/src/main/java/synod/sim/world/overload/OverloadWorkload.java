@@ -4,8 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.FeatureLevel;
@@ -51,7 +53,10 @@ public final class OverloadWorkload implements Workload {
     private boolean hasAddedMemory;
     private boolean isHealed;
 
-    /** The most data at feature level 1, which has no limit. */
+    /** The nodes that were part of a mirror at the end of their last batch of inputs. */
+    private final Set<NodeId> mirrors = new TreeSet<>();
+
+    /** The most data that could not be refused: at feature level 1, or with the registry that a source hands to its successor. */
     private long unlimitedBytes;
 
     /**
@@ -156,7 +161,13 @@ public final class OverloadWorkload implements Workload {
                 memory.replies().bytes(),
                 memory.replies().limitBytes());
         require(node, "watches", memory.watches().bytes(), memory.watches().limitBytes());
-        if (replica.featureLevel() < FeatureLevel.SECOND) {
+        boolean isPromoted = false;
+        if (replica.mirrors().state().whole() != null) {
+            mirrors.add(node.id);
+        } else {
+            isPromoted = mirrors.remove(node.id);
+        }
+        if (replica.featureLevel() < FeatureLevel.SECOND || isPromoted) {
             unlimitedBytes = Math.max(unlimitedBytes, memory.data().bytes());
         }
         // The last accepted write may exceed the limit.
