@@ -1,6 +1,5 @@
 package synod.jtatests;
 
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
