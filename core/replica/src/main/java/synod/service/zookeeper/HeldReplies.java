@@ -27,11 +27,17 @@ public final class HeldReplies implements ClientPort {
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
     private long released = Long.MAX_VALUE;
     private long bytes;
+    private Runnable afterRelease = () -> {};
 
     /** @param limitBytes the bytes that may wait */
     public HeldReplies(ClientPort port, long limitBytes) {
         this.limitBytes = limitBytes;
         this.port = port;
+    }
+
+    /** Registers an action that runs after held output was written to its connections. */
+    public void whenReleased(Runnable action) {
+        afterRelease = action;
     }
 
     /** The next output to a connection contains the answer to a write. */
@@ -45,7 +51,11 @@ public final class HeldReplies implements ClientPort {
     public void release(long zxid) {
         if (zxid != released) {
             released = zxid;
+            long before = bytes;
             waiting.values().removeIf(this::drain);
+            if (bytes < before) {
+                afterRelease.run();
+            }
         }
     }
 

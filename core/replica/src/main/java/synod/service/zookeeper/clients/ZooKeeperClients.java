@@ -85,6 +85,7 @@ public final class ZooKeeperClients implements ClientSide {
         this.budget = new ReplyBudget(settings.limits(), server.held, clients, reads.sizes(), now);
         this.blocked = new BlockedRequests(settings.limits(), log, backpressure, this::onFrame);
         replies.whenWritten(budget::onWritten);
+        server.held.whenReleased(budget::onWritten);
         this.router = new RequestRouter(server, connections, logins, reads, budget, blocked, this::upgrade);
         this.handshake = new SessionHandshake(server, connections, secrets, router, this::takePaused);
         this.lifetimes = new SessionLifetimes(server, connections);
