@@ -366,7 +366,8 @@ final class DumpTask implements MirrorLink {
         }
         Subscriber next = new Subscriber(known.id(), last.appliedZxid(), last.isSemiSync());
         boolean isNewer = next.neededZxid() >= known.neededZxid() || known.neededZxid() > context.zookeeper.zxid();
-        boolean isUrgent = next.isSemiSync() && next.neededZxid() > known.neededZxid();
+        // A mirror that has become asynchronous confirms late, so writes must stop waiting for it at once.
+        boolean isUrgent = next.isSemiSync() ? next.neededZxid() > known.neededZxid() : known.isSemiSync();
         if (isNewer && (isUrgent || context.now - reportedAt >= PROGRESS_NANOS) && !next.equals(known)) {
             isReporting = true;
             reportedAt = context.now;

@@ -155,6 +155,18 @@ final class MirrorChainTest {
     }
 
     @Test
+    void writesStopWaitingWhenTheMirrorBecomesAsynchronous() {
+        SitePair pair = semiSync(1, 3);
+        pair.mirror.submit(new ShippingCommand.Configure(pair.source.config(WHOLE, "/", 0, false), false));
+        pair.sites.run(SECOND / 2);
+        long began = pair.sites.now();
+        pair.set("/a", "does not wait");
+
+        assertThat(pair.sites.now() - began).isLessThan(30 * MILLISECOND);
+        assertThat(pair.source.leader().tasks().acknowledgement()).isEqualTo(Acknowledgement.ASYNC);
+    }
+
+    @Test
     void m54_sourceContinuesWithoutTheMirrorAndReturnsToSemiSync() {
         SitePair pair = semiSync(1, 1);
         pair.sites.run(SECOND);
