@@ -1,5 +1,6 @@
 package synod.sim.host;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -27,6 +28,10 @@ final class SimFiles {
     /** The latest fsync has one part of this many in the usual duration. */
     private static final int USUAL_WEIGHT = 16;
 
+    /** As in a real server, a trim waits for the records before it. They repeat the promises that it deletes. */
+    private record Trim(long belowPosition, long afterPosition) {}
+
+    private final ArrayDeque<Trim> trims = new ArrayDeque<>();
     private final SimProcess process;
     private final SimServer server;
     private final NodeStorage storage;
@@ -99,6 +104,14 @@ final class SimFiles {
             listener.accept(position);
         });
         isSyncing = false;
+        trim();
+    }
+
+    private void trim() {
+        while (!trims.isEmpty()
+                && trims.getFirst().afterPosition <= storage.journal().syncedPosition()) {
+            storage.journal().trimBelow(trims.removeFirst().belowPosition);
+        }
     }
 
     /** Appends records until the disk is full. The other records wait. Returns the number of appended ones. */
@@ -160,9 +173,9 @@ final class SimFiles {
             }
             isWriting = false;
             storage.journal().fsync();
-            // Records that were persisted after the start of the snapshot may not be in the journal yet.
-            long durable = storage.journal().syncedPosition() + 1;
-            storage.journal().trimBelow(Math.min(storage.snapshots().trimmableBelow(), durable));
+            trims.addLast(new Trim(
+                    storage.snapshots().trimmableBelow(), storage.journal().lastPosition() + waiting.size()));
+            trim();
             server.owner.onSnapshotSaved(server, slot[0]);
             process.input(node -> node.onSnapshotSaved(slot[0]));
         });
