@@ -475,6 +475,13 @@ public final class World {
     }
 
     /** Sometimes forces an election, because a voter that forgot its promises does harm then. */
+    /** Stops a server, and starts it with an empty disk. */
+    public void replace(SimServer node) {
+        node.crashHere();
+        owner.reformat(node);
+        node.start();
+    }
+
     void onDiskReplaced() {
         if (hasFaults && faultsRandom.nextBoolean()) {
             leader().ifPresent(SimServer::crashHere);

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.migration.ProtocolEnd;
+import synod.replica.paxos.PaxosReplica;
 import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
 import synod.service.zookeeper.session.Sessions;
@@ -118,10 +119,25 @@ public final class SwitchWorkload implements Workload {
 
     @Override
     public void onHealed(World world) {
-        if (operator != null) {
-            world.await(
-                    "all servers use Multi-Paxos, and the migration is finished", FINISH_NANOS, operator::isFinished);
+        SwitchOperator switcher = operator;
+        if (switcher != null) {
+            world.await("all servers use Multi-Paxos, and the migration is finished", FINISH_NANOS, () -> {
+                world.nodes().stream().filter(node -> isLeftBehind(world, node)).forEach(world::replace);
+                return switcher.isFinished();
+            });
             world.count("migration finished");
         }
+    }
+
+    /** A removed server hears of no switch. Its folder is of no use afterwards, so it returns as a new server does. */
+    private static boolean isLeftBehind(World world, SimServer node) {
+        return node.replica() != null
+                && world.nodes().stream().anyMatch(other -> {
+                    PaxosReplica replica = other.replica();
+                    return replica != null
+                            && other.isLeading()
+                            && other.lastSwitch() > node.lastSwitch()
+                            && !replica.membership().contains(node.id);
+                });
     }
 }

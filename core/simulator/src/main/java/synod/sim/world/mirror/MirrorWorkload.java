@@ -117,16 +117,16 @@ public final class MirrorWorkload implements Workload {
             switchesLeft--;
             active = 1 - active;
             follows = false;
-        } else if (hasLevelForSwitch(source)) {
+        } else if (hasLevelForSwitch(source) && hasLevelForSwitch(standby())) {
             request(tasks -> tasks.promote(source.name, refusal -> onAnswer("switch", refusal)));
         } else {
             // Also a new ensemble has level 1, if its first leader has not reached all servers.
-            source.servers().forEach(server -> server.node.input(PaxosReplica::finishUpgrade));
+            sites.all.forEach(site -> site.servers().forEach(server -> server.node.input(PaxosReplica::finishUpgrade)));
         }
         sites.timeline.after(random.nextLong(follows ? 2 * SECOND : SECOND / 2), this::operate);
     }
 
-    /** At feature level 1, a source does not end the sessions of its lock service, and cannot hand over its registry. */
+    /** At feature level 1, a source does not end the sessions of its lock service, and no registry can be handed over. */
     private static boolean hasLevelForSwitch(Site site) {
         SiteServer server = site.newest();
         return server != null && server.replica().featureLevel() >= FeatureLevel.SECOND;
@@ -202,8 +202,8 @@ public final class MirrorWorkload implements Workload {
             return false;
         }
         return source().servers().stream()
-                .allMatch(server -> server.hasTasks()
-                        && server.tasks().acknowledgement() != ShippingStatus.Acknowledgement.SEMI_SYNC);
+                .allMatch(server ->
+                        server.hasTasks() && server.tasks().acknowledgement() == ShippingStatus.Acknowledgement.ASYNC);
     }
 
     private void await(World world, String what, BooleanSupplier condition) {

@@ -162,7 +162,7 @@ public final class OverloadWorkload implements Workload {
                 memory.replies().limitBytes());
         require(node, "watches", memory.watches().bytes(), memory.watches().limitBytes());
         boolean isPromoted = false;
-        if (replica.mirrors().state().whole() != null) {
+        if (node.hasMirrorPort() && replica.mirrors().state().whole() != null) {
             mirrors.add(node.id);
         } else {
             isPromoted = mirrors.remove(node.id);
