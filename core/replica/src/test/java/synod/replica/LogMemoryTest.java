@@ -2,9 +2,11 @@ package synod.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import synod.journal.DiskFile;
 import synod.replica.log.CloseReason;
 import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
@@ -157,6 +159,34 @@ final class LogMemoryTest {
         assertThat(TestClient.resume(ensemble, slow, 8_000, client.session, client.password)
                         .isConnected())
                 .isTrue();
+    }
+
+    @Test
+    void aDamagedSnapshotThatAFollowerNeedsIsReplaced() {
+        TestClient writer = writer();
+        Ensemble.Node slow = ensemble.follower();
+        ensemble.lost = PeerMessage.SnapshotChunk.class::isInstance;
+        slow.diskStalledUntil = Long.MAX_VALUE;
+        for (int i = 0; i < 100; i++) {
+            assertThat(writer.set("/n", VALUE, -1).error()).isZero();
+        }
+        ensemble.run(100);
+        ensemble.all().stream().filter(node -> node != slow).forEach(LogMemoryTest::damageSnapshots);
+
+        slow.diskStalledUntil = 0;
+        ensemble.lost = message -> false;
+        requireCatchUp(slow);
+        assertThat(slow.notes).anyMatch(SnapshotNote.SnapshotFetched.class::isInstance);
+    }
+
+    private static void damageSnapshots(Ensemble.Node node) {
+        for (String name : node.disk.list()) {
+            if (name.startsWith("snapshot-")) {
+                try (DiskFile file = node.disk.open(name)) {
+                    file.write(file.size() / 2, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+                }
+            }
+        }
     }
 
     /** A real server retains as much for its peers as may be unsaved. */

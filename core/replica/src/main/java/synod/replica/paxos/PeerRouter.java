@@ -10,6 +10,7 @@ import synod.replica.log.ReadBarriers;
 import synod.replica.members.MemberChanges;
 import synod.replica.migration.LogSwitcher;
 import synod.replica.snapshot.SnapshotFetch;
+import synod.replica.snapshot.SnapshotSchedule;
 import synod.replica.wire.peer.PeerMessage;
 
 /** Passes the messages of peers, and the changes of the links to them, to the parts of a replica that they concern. */
@@ -21,6 +22,7 @@ final class PeerRouter {
     private final LeaderContact contact;
     private final ZooKeeperFront front;
     private final SnapshotFetch fetch;
+    private final SnapshotSchedule snapshots;
     private final MemberChanges members;
     private final ServerReports reports;
     private final Divergence divergence;
@@ -35,6 +37,7 @@ final class PeerRouter {
         this.contact = parts.contact();
         this.front = parts.front();
         this.fetch = parts.fetch();
+        this.snapshots = parts.snapshots();
         this.members = parts.members();
         this.reports = parts.reports();
         this.divergence = parts.divergence();
@@ -72,6 +75,9 @@ final class PeerRouter {
             case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);
             case SNAPSHOT_REQUEST -> {
                 PeerMessage.SnapshotRequest request = (PeerMessage.SnapshotRequest) message;
+                if (request.slot() != 0 && request.offset() == 0) {
+                    snapshots.onFetchedAgain(request.slot());
+                }
                 ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
             }
             case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message);

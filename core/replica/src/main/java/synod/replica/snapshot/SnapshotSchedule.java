@@ -41,6 +41,7 @@ public final class SnapshotSchedule {
     private int earlierBlocks;
 
     private long snapshotSlot;
+    private long suspectedSlot;
     private long requestsAtLast;
     private long logBytes;
     private long pendingBytes;
@@ -95,6 +96,17 @@ public final class SnapshotSchedule {
     /** Asks for a snapshot of the present state or a later one. A snapshot that was begun earlier is not enough. */
     public void want() {
         wanted |= !isRunning() || snapshotSlot != applier.appliedSlot();
+    }
+
+    /**
+     * A peer has dropped its pieces of the snapshot of this slot, so the file here may be damaged. Takes one new snapshot: without
+     * that peer the log may have no quorum, and would never ask for one.
+     */
+    public void onFetchedAgain(long slot) {
+        if (slot != suspectedSlot) {
+            suspectedSlot = slot;
+            want();
+        }
     }
 
     /** A command of this length was applied. */
