@@ -32,6 +32,7 @@ public final class SwitchWorkload implements Workload {
     private final SplittableRandom random;
     private final ZabSettings zab;
     private final Map<NodeId, ZabReplicaSettings> settings = new TreeMap<>();
+    private @Nullable World created;
     private @Nullable SwitchOperator operator;
     private long finishAt = Long.MAX_VALUE;
 
@@ -48,6 +49,7 @@ public final class SwitchWorkload implements Workload {
 
     @Override
     public void onCreated(World world) {
+        created = world;
         if (world.membership().voters().size() > 1) {
             // The world has its own faults of disks.
             operator = new SwitchOperator(
@@ -119,25 +121,32 @@ public final class SwitchWorkload implements Workload {
 
     @Override
     public void onHealed(World world) {
-        SwitchOperator switcher = operator;
-        if (switcher != null) {
-            world.await("all servers use Multi-Paxos, and the migration is finished", FINISH_NANOS, () -> {
-                world.nodes().stream().filter(node -> isLeftBehind(world, node)).forEach(world::replace);
-                return switcher.isFinished();
-            });
+        if (operator != null) {
+            world.await(
+                    "all servers use Multi-Paxos, and the migration is finished", FINISH_NANOS, operator::isFinished);
             world.count("migration finished");
         }
     }
 
     /** A removed server hears of no switch. Its folder is of no use afterwards, so it returns as a new server does. */
-    private static boolean isLeftBehind(World world, SimServer node) {
-        return node.replica() != null
-                && world.nodes().stream().anyMatch(other -> {
-                    PaxosReplica replica = other.replica();
-                    return replica != null
-                            && other.isLeading()
-                            && other.lastSwitch() > node.lastSwitch()
-                            && !replica.membership().contains(node.id);
+    @Override
+    public void onTurn(SimServer leader, PaxosReplica replica) {
+        World world = Objects.requireNonNull(created);
+        for (SimServer node : world.nodes()) {
+            if (isLeftBehind(node, leader, replica)) {
+                world.timeline().after(0, () -> {
+                    if (isLeftBehind(node, leader, replica)) {
+                        world.replace(node);
+                    }
                 });
+            }
+        }
+    }
+
+    private static boolean isLeftBehind(SimServer node, SimServer leader, PaxosReplica replica) {
+        return node.lastSwitch() < leader.lastSwitch()
+                && node.replica() != null
+                && leader.isLeading()
+                && !replica.membership().contains(node.id);
     }
 }
