@@ -44,6 +44,7 @@ public final class SimDisk implements Disk {
      */
     private boolean isNewestLost;
 
+    private final JournalEnd journalEnd = new JournalEnd();
     private long operations;
     private int incarnation;
 
@@ -162,7 +163,8 @@ public final class SimDisk implements Disk {
         }
         // If data of the last fsync is lost, keep the journal's note about that fsync: it is the only proof of the
         // data.
-        Survival survival = new Survival(isNewestLost ? CrashStyle.KEPT : style, chance, openOperations());
+        Survival survival =
+                new Survival(isNewestLost || journalEnd.isLost() ? CrashStyle.KEPT : style, chance, openOperations());
         TreeMap<String, SimFile> names = new TreeMap<>(durableNames);
         for (NameChange change : nameChanges) {
             if (survival.happened(change.operation())) {
@@ -287,6 +289,7 @@ public final class SimDisk implements Disk {
                 int sector = (from + i) % count;
                 if (file.sector(sector) != null) {
                     flipBit(name, 8L * SimFile.SECTOR_BYTES * sector + chance.below(8 * SimFile.SECTOR_BYTES));
+                    journalEnd.onDamage(file, sector);
                     return name;
                 }
             }
@@ -315,6 +318,11 @@ public final class SimDisk implements Disk {
         newestSectors = null;
         isNewestLost = true;
         return name;
+    }
+
+    /** Returns true from an fsync of the journal that lost data until the next write. A crash meanwhile would leave no proof of the loss. */
+    public boolean awaitsNote() {
+        return journalEnd.awaitsNote();
     }
 
     private boolean isAnythingUnforced() {
@@ -405,6 +413,7 @@ public final class SimDisk implements Disk {
         public void write(long position, ByteBuffer from) {
             requireOpen();
             begin("write ", name);
+            journalEnd.onWrite();
             requireRoom(name, position + from.remaining() - file.size());
             meter.writes++;
             meter.writtenBytes += from.remaining();
@@ -478,6 +487,9 @@ public final class SimDisk implements Disk {
             if (fresh != null && chance.happens(faults.zeroed())) {
                 file.damage(fresh[chance.below(fresh.length)], null);
                 isNewestLost = true;
+            }
+            if (name.startsWith("journal")) {
+                journalEnd.onFsync(file, fresh, isNewestLost);
             }
         }
 

@@ -244,7 +244,7 @@ public final class SimServer {
 
     /** Marks a point at which the process can crash. Call it only from the node, or within {@link #guarded}. */
     public void effect() {
-        if (--effectsUntilCrash <= 0) {
+        if (--effectsUntilCrash <= 0 && !disk.awaitsNote()) {
             throw new CrashException();
         }
     }

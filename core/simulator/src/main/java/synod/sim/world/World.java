@@ -474,7 +474,6 @@ public final class World {
         return mayLoseDisks;
     }
 
-    /** Sometimes forces an election, because a voter that forgot its promises does harm then. */
     /** Stops a server, and starts it with an empty disk. */
     public void replace(SimServer node) {
         node.crashHere();
@@ -482,6 +481,7 @@ public final class World {
         node.start();
     }
 
+    /** Sometimes forces an election, because a voter that forgot its promises does harm then. */
     void onDiskReplaced() {
         if (hasFaults && faultsRandom.nextBoolean()) {
             leader().ifPresent(SimServer::crashHere);

@@ -1,0 +1,39 @@
+package synod.sim.disk;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data of the journal's last fsync. Only the journal's note about that fsync proves that they existed, and the note has no fsync
+ * of its own. No journal can notice the loss of both, so a disk that has lost the data keeps the note.
+ */
+final class JournalEnd {
+    private @Nullable SimFile file;
+    private int[] sectors = {};
+    private boolean isLost;
+    private boolean awaitsNote;
+
+    /** @param written null if the disk does not know the sectors */
+    void onFsync(SimFile synced, int @Nullable [] written, boolean hasLostData) {
+        file = synced;
+        sectors = written == null ? new int[0] : written;
+        isLost = hasLostData;
+        awaitsNote = hasLostData;
+    }
+
+    void onWrite() {
+        awaitsNote = false;
+    }
+
+    void onDamage(SimFile damaged, int sector) {
+        isLost |= damaged == file && Arrays.stream(sectors).anyMatch(each -> each == sector);
+    }
+
+    boolean isLost() {
+        return isLost;
+    }
+
+    boolean awaitsNote() {
+        return awaitsNote;
+    }
+}
