@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.DiskFile;
 import synod.replica.log.CloseReason;
 import synod.replica.log.LogNote;
@@ -161,8 +163,9 @@ final class LogMemoryTest {
                 .isTrue();
     }
 
-    @Test
-    void aDamagedSnapshotThatAFollowerNeedsIsReplaced() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDamagedSnapshotThatAFollowerNeedsIsReplaced(boolean isCutShort) {
         TestClient writer = writer();
         Ensemble.Node slow = ensemble.follower();
         ensemble.lost = PeerMessage.SnapshotChunk.class::isInstance;
@@ -171,7 +174,7 @@ final class LogMemoryTest {
             assertThat(writer.set("/n", VALUE, -1).error()).isZero();
         }
         ensemble.run(100);
-        ensemble.all().stream().filter(node -> node != slow).forEach(LogMemoryTest::damageSnapshots);
+        ensemble.all().stream().filter(node -> node != slow).forEach(node -> damageSnapshots(node, isCutShort));
 
         slow.diskStalledUntil = 0;
         ensemble.lost = message -> false;
@@ -179,11 +182,15 @@ final class LogMemoryTest {
         assertThat(slow.notes).anyMatch(SnapshotNote.SnapshotFetched.class::isInstance);
     }
 
-    private static void damageSnapshots(Ensemble.Node node) {
+    private static void damageSnapshots(Ensemble.Node node, boolean isCutShort) {
         for (String name : node.disk.list()) {
             if (name.startsWith("snapshot-")) {
                 try (DiskFile file = node.disk.open(name)) {
-                    file.write(file.size() / 2, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+                    if (isCutShort) {
+                        file.truncate(file.size() / 2);
+                    } else {
+                        file.write(file.size() / 2, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+                    }
                 }
             }
         }

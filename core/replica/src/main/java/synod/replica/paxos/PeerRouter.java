@@ -76,7 +76,8 @@ final class PeerRouter {
             case SNAPSHOT_REQUEST -> {
                 PeerMessage.SnapshotRequest request = (PeerMessage.SnapshotRequest) message;
                 if (request.slot() != 0 && request.offset() == 0) {
-                    snapshots.onFetchedAgain(request.slot());
+                    // The peer has dropped its pieces, as it does after a damaged one.
+                    snapshots.onSuspected(request.slot());
                 }
                 ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
             }
@@ -106,6 +107,10 @@ final class PeerRouter {
     /** Answers a request for a piece of a snapshot, which the disk has read now. */
     void onSnapshotChunkRead(NodeId forPeer, long slot, long offset, long total, Bytes bytes) {
         boolean isGone = bytes.length() == 0;
+        if (isGone && offset < total) {
+            // The file is shorter than it was written.
+            snapshots.onSuspected(slot);
+        }
         ports.send(forPeer, new PeerMessage.SnapshotChunk(slot, isGone ? 0 : offset, isGone ? 0 : total, bytes));
     }
 }

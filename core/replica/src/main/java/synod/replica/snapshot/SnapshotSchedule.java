@@ -99,10 +99,10 @@ public final class SnapshotSchedule {
     }
 
     /**
-     * A peer has dropped its pieces of the snapshot of this slot, so the file here may be damaged. Takes one new snapshot: without
-     * that peer the log may have no quorum, and would never ask for one.
+     * A peer needs the snapshot of this slot, and the file here may be damaged. Takes one new snapshot: without that peer
+     * the log may have no quorum, and would never ask for one.
      */
-    public void onFetchedAgain(long slot) {
+    public void onSuspected(long slot) {
         if (slot != suspectedSlot) {
             suspectedSlot = slot;
             want();
