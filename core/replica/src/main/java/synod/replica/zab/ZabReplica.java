@@ -164,9 +164,11 @@ public final class ZabReplica implements Node {
         LeaderStream current = stream;
         try {
             if (current != null && current.connection == connection) {
-                if (!service.isServing()) {
+                // The connection outlives its leader while the order to close it waits for the disk.
+                NodeId leader = core.leader();
+                if (leader != null && !service.isServing()) {
                     // A long transfer has no pings, but each piece shows that the leader works.
-                    step(new Event.Received(Objects.requireNonNull(core.leader()), new Message.Ping(connection, 0)));
+                    step(new Event.Received(leader, new Message.Ping(connection, 0)));
                 }
                 current.accept(bytes);
             } else {

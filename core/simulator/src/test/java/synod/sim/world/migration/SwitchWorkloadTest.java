@@ -36,4 +36,10 @@ final class SwitchWorkloadTest {
         assertThat(result.failure()).isNull();
         assertThat(result.effects()).containsKey("history of keys checked").doesNotContainKey("switch begun");
     }
+
+    /** In this world a learner gives up its leader, and receives more of the synchronization before its slow disk lets it close. */
+    @Test
+    void learnerSurvivesBytesFromALeaderThatItHasGivenUp() {
+        assertThat(CombinedWorld.run(50589, 0, null).failure()).isNull();
+    }
 }
