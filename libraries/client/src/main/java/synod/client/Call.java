@@ -30,10 +30,19 @@ public final class Call<T> {
 
     private final ClientRequest request;
     private final String path;
-    private final ReplyDecoder.Element<T> reply;
+    private final Reader<T> reply;
     private final @Nullable WatchList watch;
 
+    /** Reads a reply, and gives its paths the form that the application sees. */
+    private interface Reader<T> {
+        T read(ReplyDecoder in, Chroot chroot) throws MalformedBytesException;
+    }
+
     private Call(ClientRequest request, String path, ReplyDecoder.Element<T> reply, @Nullable WatchList watch) {
+        this(request, path, (in, chroot) -> reply.read(in), watch);
+    }
+
+    private Call(ClientRequest request, String path, Reader<T> reply, @Nullable WatchList watch) {
         this.request = request;
         this.path = path;
         this.reply = reply;
@@ -93,7 +102,7 @@ public final class Call<T> {
         return write(
                 new Request.Create(bytes(path), wrap(data), entries(acl), mode.mode(), mode.ttlMillis(), true),
                 path,
-                in -> new Created(in.readString(), in.readStat()));
+                (in, chroot) -> new Created(chroot.toClient(in.readString()), in.readStat()));
     }
 
     /** Creates a persistent znode with the request that ZooKeeper 3.4 knows too. Returns its path. */
@@ -101,7 +110,7 @@ public final class Call<T> {
         return write(
                 new Request.Create(bytes(path), wrap(data), entries(acl), CreateOptions.PERSISTENT.mode(), 0, false),
                 path,
-                ReplyDecoder::readString);
+                (in, chroot) -> chroot.toClient(in.readString()));
     }
 
     /**
@@ -166,7 +175,7 @@ public final class Call<T> {
         return new Call<>(
                 new ClientRequest.GetEphemerals(bytes(prefix)),
                 prefix,
-                in -> in.readList(ReplyDecoder::readString),
+                (in, chroot) -> chroot.toClient(in.readList(ReplyDecoder::readString)),
                 null);
     }
 
@@ -202,7 +211,19 @@ public final class Call<T> {
             }
             writes.add(write.request());
         }
-        return write(new Request.Multi(writes), "", ReplyDecoder::readMulti);
+        return write(
+                new Request.Multi(writes),
+                "",
+                (in, chroot) -> in.readMulti().stream()
+                        .map(result -> toClient(result, chroot))
+                        .toList());
+    }
+
+    private static ReplyDecoder.PartResult toClient(ReplyDecoder.PartResult result, Chroot chroot) {
+        String created = result.path();
+        return created == null
+                ? result
+                : new ReplyDecoder.PartResult(result.error(), chroot.toClient(created), result.stat());
     }
 
     /**
@@ -268,6 +289,10 @@ public final class Call<T> {
         return new Call<>(new ClientRequest.Write(request), path, reply, null);
     }
 
+    private static <R> Call<R> write(Request request, String path, Reader<R> reply) {
+        return new Call<>(new ClientRequest.Write(request), path, reply, null);
+    }
+
     private static List<Bytes> paths(RegisteredWatches watches, WatchList kind) {
         return watches.paths(kind).stream().map(Call::bytes).toList();
     }
@@ -307,6 +332,17 @@ public final class Call<T> {
                 || request instanceof ClientRequest.ServiceCall;
     }
 
+    /**
+     * Returns this call for a session with a chroot. Its {@link #path} stays that of the application.
+     *
+     * @throws IllegalArgumentException if a path does not begin with a slash
+     */
+    Call<T> below(Chroot chroot) {
+        return chroot.root().isEmpty()
+                ? this
+                : new Call<>(chroot.toServer(request), path, (in, none) -> reply.read(in, chroot), watch);
+    }
+
     /** Returns the request as one frame, with its length. */
     byte[] frame(int xid) {
         ByteWriter out = new ByteWriter(INITIAL_BYTES);
@@ -315,6 +351,6 @@ public final class Call<T> {
     }
 
     T readReply(ReplyDecoder in) throws MalformedBytesException {
-        return reply.read(in);
+        return reply.read(in, Chroot.NONE);
     }
 }

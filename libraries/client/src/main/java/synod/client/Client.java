@@ -24,6 +24,9 @@ import synod.resilience.Commands;
  * Session with an ensemble. If a connection breaks, the client connects to another server, sends its credentials again and
  * sets its watches again. If the session has expired, the client starts a new one and reports that to its listener.
  *
+ * <p>If the {@link Servers} have a chroot, all paths of calls, replies, errors and events are relative to it. A path that does
+ * not begin with a slash then causes an {@link IllegalArgumentException}.
+ *
  * <p>Thread-safe. The client calls the listener on its own thread, so the listener must not wait for replies.
  */
 public final class Client implements AutoCloseable {
@@ -32,6 +35,7 @@ public final class Client implements AutoCloseable {
     private static final int CONNECT_MILLIS = 5_000;
 
     private final Servers servers;
+    private final Chroot chroot;
     private final Transport transport;
     private final int timeoutMillis;
     private final Listener listener;
@@ -80,6 +84,7 @@ public final class Client implements AutoCloseable {
 
     private Client(Servers servers, Transport transport, int timeoutMillis, List<Auth> auths, Listener listener) {
         this.servers = servers;
+        this.chroot = new Chroot(servers.chroot());
         this.transport = transport;
         this.timeoutMillis = timeoutMillis;
         this.auths.addAll(auths);
@@ -130,12 +135,13 @@ public final class Client implements AutoCloseable {
 
     /** Sends a request. Waits for a connection if there is none. Replies arrive in the order of the requests. */
     public <T> CompletableFuture<T> send(Call<T> request) throws InterruptedException {
-        return awaitConnection().send(request, false);
+        return awaitConnection().send(request.below(chroot), false);
     }
 
     /** Sends several requests as {@link #send} does, but with fewer system calls. */
     public <T> List<CompletableFuture<T>> sendAll(List<Call<T>> requests) throws InterruptedException {
-        return awaitConnection().sendAll(requests);
+        return awaitConnection()
+                .sendAll(requests.stream().map(request -> request.below(chroot)).toList());
     }
 
     /**
@@ -147,7 +153,7 @@ public final class Client implements AutoCloseable {
      */
     @SuppressWarnings("unchecked") // The reply belongs to this request.
     public <T> T call(Call<T> request) throws InterruptedException {
-        return (T) calls.call(request);
+        return (T) calls.call(request.below(chroot));
     }
 
     private Object callOnce(Call<?> request) throws InterruptedException {
@@ -338,7 +344,10 @@ public final class Client implements AutoCloseable {
         for (Auth auth : auths) {
             last = last.thenCompose(done -> authenticate(next, auth));
         }
-        return watches.isEmpty() ? last : last.thenCompose(done -> next.send(Call.restore(lastZxid, watches), false));
+        return watches.isEmpty()
+                ? last
+                : last.thenCompose(
+                        done -> next.send(Call.restore(lastZxid, watches).below(chroot), false));
     }
 
     private static CompletableFuture<Object> authenticate(Connection to, Auth auth) {
@@ -464,7 +473,8 @@ public final class Client implements AutoCloseable {
 
     private final class ConnectionListener implements Connection.Listener {
         @Override
-        public void onEvent(Event event) {
+        public void onEvent(Event ofServer) {
+            Event event = new Event(ofServer.kind(), chroot.toClient(ofServer.path()), ofServer.zxid());
             watches.onEvent(event);
             listener.onEvent(event);
         }

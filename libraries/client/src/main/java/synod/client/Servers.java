@@ -2,15 +2,37 @@ package synod.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import synod.tree.Paths;
 
 /**
  * Addresses of the servers of an ensemble, written as {@code host:port,host:port}. The default port is 2181. A numeric
- * IPv6 address needs brackets.
+ * IPv6 address needs brackets. A chroot can follow the last address: {@code a:2181,b:2181/solr}.
  *
  * @param all addresses, at least one
+ * @param chroot the znode that a {@link Client} sees as {@code /}; empty for none
  */
-public record Servers(List<Address> all) {
+public record Servers(List<Address> all, String chroot) {
     private static final int DEFAULT_PORT = 2181;
+
+    /**
+     * Checks the chroot. {@code /} means none.
+     *
+     * @throws IllegalArgumentException if it is no valid path; the message is for the user
+     */
+    public Servers {
+        if (chroot.equals("/")) {
+            chroot = "";
+        }
+        if (!chroot.isEmpty() && !Paths.isValid(Paths.of(chroot))) {
+            throw new IllegalArgumentException(
+                    "the chroot \"" + chroot + "\" is not a valid path. Write it as in a:2181,b:2181/app");
+        }
+    }
+
+    /** Creates addresses without a chroot. */
+    public Servers(List<Address> all) {
+        this(all, "");
+    }
 
     /** Host name and port. The name is not resolved yet. */
     public record Address(String host, int port) {
@@ -36,10 +58,24 @@ public record Servers(List<Address> all) {
      */
     public static Servers parse(String text, int defaultPort) {
         List<Address> all = new ArrayList<>();
-        for (String one : text.split(",", -1)) {
+        int slash = text.indexOf('/');
+        for (String one : (slash < 0 ? text : text.substring(0, slash)).split(",", -1)) {
             all.add(address(one.strip(), defaultPort));
         }
-        return new Servers(List.copyOf(all));
+        return new Servers(List.copyOf(all), slash < 0 ? "" : text.substring(slash));
+    }
+
+    /**
+     * Returns these servers for a use that concerns the whole ensemble.
+     *
+     * @param use begins the message, for example "a transaction manager"
+     * @throws IllegalArgumentException if they have a chroot; the message is for the user
+     */
+    public Servers requireNoChroot(String use) {
+        if (!chroot.isEmpty()) {
+            throw new IllegalArgumentException(use + " cannot use a chroot: remove " + chroot + " from " + this);
+        }
+        return this;
     }
 
     private static Address address(String text, int defaultPort) {
@@ -48,7 +84,7 @@ public record Servers(List<Address> all) {
         String host = isBare ? text : text.substring(0, colon);
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
-        } else if (host.indexOf(':') >= 0 || host.indexOf('/') >= 0) {
+        } else if (host.indexOf(':') >= 0) {
             throw new IllegalArgumentException("\"" + text + "\" is not host:port");
         }
         try {
@@ -64,6 +100,6 @@ public record Servers(List<Address> all) {
 
     @Override
     public String toString() {
-        return String.join(",", all.stream().map(Address::toString).toList());
+        return String.join(",", all.stream().map(Address::toString).toList()) + chroot;
     }
 }

@@ -9,7 +9,7 @@
  * synod.client.NotConnectedException}; the result of an open write is then unknown. The client sends the highest zxid that
  * it has seen to the next server, so that its view never goes back.
  *
- * <p>Durable: nothing. Deliberately absent: chroots, local sessions and read-only servers. Decision 0013 explains why
+ * <p>Durable: nothing. Deliberately absent: local sessions and read-only servers. Decision 0013 explains why
  * Synod does not use Apache's client.
  */
 @NullMarked

@@ -47,6 +47,20 @@ final class CallTest {
     }
 
     @Test
+    void setsWatchesAgainBelowTheChroot() {
+        RegisteredWatches relative = new RegisteredWatches();
+        RegisteredWatches absolute = new RegisteredWatches();
+        for (WatchList list : WatchList.values()) {
+            relative.add(list, "/");
+            relative.add(list, "/" + list);
+            absolute.add(list, "/solr");
+            absolute.add(list, "/solr/" + list);
+        }
+        assertThat(Call.restore(7, relative).below(new Chroot("/solr")).frame(1))
+                .isEqualTo(Call.restore(7, absolute).frame(1));
+    }
+
+    @Test
     void forgetsOneShotWatchesAfterTheirEvent() {
         RegisteredWatches watches = new RegisteredWatches();
         for (WatchList list : WatchList.values()) {

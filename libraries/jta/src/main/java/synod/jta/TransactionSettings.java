@@ -36,6 +36,7 @@ public record TransactionSettings(
         int parallelCalls) {
     /** Checks the values. */
     public TransactionSettings {
+        servers.requireNoChroot("a transaction manager");
         auths = List.copyOf(auths);
         RegistryLimits.checkName("a realm", realm);
         RegistryLimits.checkName("an instance", instance);

@@ -49,7 +49,9 @@ public final class Locator {
         Matcher dns = DNS.matcher(text);
         boolean isDns = dns.matches();
         this.text = text;
-        this.servers = isDns ? null : Servers.parse(text, LockClientSettings.DEFAULT_PORT);
+        this.servers = isDns
+                ? null
+                : Servers.parse(text, LockClientSettings.DEFAULT_PORT).requireNoChroot("the lock service");
         this.nameServer = isDns && dns.group(1) != null ? dns.group(1) : "";
         this.cell = isDns ? dns.group(2) : "";
     }

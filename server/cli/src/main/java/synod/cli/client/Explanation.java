@@ -81,7 +81,9 @@ public final class Explanation {
             case UNIMPLEMENTED ->
                 "the server does not support this operation, or it is disabled (a time to live needs"
                         + " zookeeper.extendedTypesEnabled=true)";
-            case QUOTA_EXCEEDED -> "the write to " + path + " exceeds a quota; see /zookeeper/quota" + path;
+            case QUOTA_EXCEEDED ->
+                "the write to " + path + " exceeds a quota; see /zookeeper/quota"
+                        + client.servers().chroot() + path;
             case SESSION_EXPIRED, UNKNOWN_SESSION ->
                 "the session has expired; its ephemeral znodes and watches are deleted";
             case NO_WATCHER -> "there is no watch on " + path;
@@ -94,6 +96,11 @@ public final class Explanation {
     }
 
     private String noNode(String path) throws InterruptedException {
+        String chroot = client.servers().chroot();
+        Lookup root = chroot.isEmpty() ? null : look("/");
+        if (root != null && root.isCertain() && root.stat() == null) {
+            return "the chroot " + chroot + " does not exist; connect without it and run: create --parents " + chroot;
+        }
         List<String> ancestors = new ArrayList<>(ShellPaths.ancestors(path));
         Collections.reverse(ancestors);
         String nearest = "/";

@@ -109,8 +109,8 @@ final class WriteBackVerb implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ChangedPaths changed = new ChangedPaths();
-        try (Client synod = connection.connect(connection.servers(), changed);
-                Client old = connection.connect(Servers.parse(to), changed)) {
+        try (Client synod = connection.connect(connection.servers().requireNoChroot("a write-back"), changed);
+                Client old = connection.connect(Servers.parse(to).requireNoChroot("a write-back"), changed)) {
             WriteBack writeBack = new WriteBack(synod, old);
             writeBack.begin();
             if (isOnce) {

@@ -67,7 +67,8 @@ public final class DeleteVerb implements Callable<Integer> {
         if (isDryRun && !isRecursive) {
             throw new UsageException("--dry-run needs --recursive");
         }
-        if (znode.equals("/") || znode.equals("/zookeeper")) {
+        if ((znode.equals("/") || znode.equals("/zookeeper"))
+                && context.servers().chroot().isEmpty()) {
             throw new UsageException(znode + " belongs to the server and cannot be deleted");
         }
         Client client = context.client();

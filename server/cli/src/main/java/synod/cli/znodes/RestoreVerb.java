@@ -46,6 +46,10 @@ public final class RestoreVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (!context.servers().chroot().isEmpty()) {
+            throw new UsageException(
+                    "a backup has the paths of the whole ensemble: connect without the chroot, and name the full path");
+        }
         String root = SubtreeUpdate.checkedRoot(path);
         Map<String, SavedTree.Znode> saved;
         try {

@@ -57,7 +57,12 @@ final class ApacheSession implements AutoCloseable {
 
     /** Connects and logs in. */
     void open(String address, List<Auth> logins) throws InterruptedException {
-        client = Client.connect(Servers.parse(address), Transport.PLAIN, TIMEOUT_MILLIS, logins, new Events());
+        client = Client.connect(
+                Servers.parse(address).requireNoChroot("a mirror"),
+                Transport.PLAIN,
+                TIMEOUT_MILLIS,
+                logins,
+                new Events());
     }
 
     /** Sets a recursive watch, if the server has them. From now on, the loss of the connection ends the session. */

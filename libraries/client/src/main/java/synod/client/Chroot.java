@@ -1,0 +1,127 @@
+package synod.client;
+
+import java.util.List;
+import synod.kernel.Bytes;
+import synod.tree.Paths;
+import synod.tree.RearmedWatches;
+import synod.tree.Request;
+import synod.wire.zookeeper.ClientRequest;
+
+/**
+ * Translates between the paths of the application and those of the server. Only the connection sees the latter.
+ *
+ * @param root the znode that the application sees as {@code /}; empty if both see the same paths
+ */
+record Chroot(String root) {
+    static final Chroot NONE = new Chroot("");
+
+    /** Returns the application's path for a path of the server. A path outside the root stays as it is. */
+    String toClient(String path) {
+        if (root.isEmpty() || !contains(path)) {
+            return path;
+        }
+        return path.length() == root.length() ? "/" : path.substring(root.length());
+    }
+
+    /** Returns the application's paths for those paths of the server that it can reach. */
+    List<String> toClient(List<String> paths) {
+        return paths.stream().filter(this::contains).map(this::toClient).toList();
+    }
+
+    private boolean contains(String path) {
+        return path.equals(root) || path.startsWith(root + "/");
+    }
+
+    /**
+     * Returns the request with the paths of the server.
+     *
+     * @throws IllegalArgumentException if a path does not begin with a slash
+     */
+    ClientRequest toServer(ClientRequest request) {
+        if (request instanceof ClientRequest.Write write) {
+            return new ClientRequest.Write(toServer(write.request()));
+        } else if (request instanceof ClientRequest.GetData read) {
+            return new ClientRequest.GetData(toServer(read.path()), read.watch());
+        } else if (request instanceof ClientRequest.Exists read) {
+            return new ClientRequest.Exists(toServer(read.path()), read.watch());
+        } else if (request instanceof ClientRequest.GetChildren read) {
+            return new ClientRequest.GetChildren(toServer(read.path()), read.watch(), read.withStat());
+        } else if (request instanceof ClientRequest.GetAcl read) {
+            return new ClientRequest.GetAcl(toServer(read.path()));
+        } else if (request instanceof ClientRequest.GetAllChildrenNumber read) {
+            return new ClientRequest.GetAllChildrenNumber(toServer(read.path()));
+        } else if (request instanceof ClientRequest.GetEphemerals read) {
+            Bytes prefix = read.prefix();
+            return new ClientRequest.GetEphemerals(
+                    toServer(prefix == null || prefix.length() == 0 ? Paths.ROOT : prefix));
+        } else if (request instanceof ClientRequest.Sync sync) {
+            Bytes path = sync.path();
+            return new ClientRequest.Sync(toServer(path == null ? Paths.ROOT : path));
+        } else if (request instanceof ClientRequest.AddWatch watch) {
+            return new ClientRequest.AddWatch(toServer(watch.path()), watch.recursive());
+        } else if (request instanceof ClientRequest.RemoveWatches watches) {
+            return new ClientRequest.RemoveWatches(toServer(watches.path()), watches.watchKind());
+        } else if (request instanceof ClientRequest.SetWatches watches) {
+            return new ClientRequest.SetWatches(
+                    watches.relativeZxid(), toServer(watches.lists()), watches.endsInNull());
+        }
+        // The other calls concern the session or the whole ensemble.
+        return request;
+    }
+
+    private Request toServer(Request write) {
+        return switch (write.kind()) {
+            case CREATE -> {
+                Request.Create create = (Request.Create) write;
+                // The server appends the number to the path, so without the slash it would create a sibling of the
+                // root.
+                Bytes path = create.mode().isSequential() && create.path().equals(Paths.ROOT)
+                        ? Paths.of(root + "/")
+                        : toServer(create.path());
+                yield new Request.Create(
+                        path, create.data(), create.acl(), create.mode(), create.ttlMillis(), create.withStat());
+            }
+            case DELETE -> {
+                Request.Delete delete = (Request.Delete) write;
+                yield new Request.Delete(toServer(delete.path()), delete.version());
+            }
+            case SET_DATA -> {
+                Request.SetData set = (Request.SetData) write;
+                yield new Request.SetData(toServer(set.path()), set.data(), set.version());
+            }
+            case SET_ACL -> {
+                Request.SetAcl set = (Request.SetAcl) write;
+                yield new Request.SetAcl(toServer(set.path()), set.acl(), set.version());
+            }
+            case CHECK -> {
+                Request.Check check = (Request.Check) write;
+                yield new Request.Check(toServer(check.path()), check.version());
+            }
+            case MULTI ->
+                new Request.Multi(((Request.Multi) write)
+                        .parts().stream().map(this::toServer).toList());
+        };
+    }
+
+    private RearmedWatches toServer(RearmedWatches lists) {
+        return new RearmedWatches(
+                toServer(lists.data()),
+                toServer(lists.exists()),
+                toServer(lists.children()),
+                toServer(lists.persistent()),
+                toServer(lists.persistentRecursive()));
+    }
+
+    private List<Bytes> toServer(List<Bytes> paths) {
+        return paths.stream().map(this::toServer).toList();
+    }
+
+    private Bytes toServer(Bytes path) {
+        String text = Paths.text(path);
+        // The server refuses all other invalid paths. This one would name a sibling of the root.
+        if (!text.startsWith("/")) {
+            throw new IllegalArgumentException("the path \"" + text + "\" does not begin with a slash");
+        }
+        return Paths.of(text.equals("/") ? root : root + text);
+    }
+}
