@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import synod.server.api.ApiCalls;
 import synod.server.config.AdminSettings;
 import synod.server.http.TokenFile;
+import synod.server.metrics.MetricsSink;
 import synod.server.state.HealthPages;
 
 /**
@@ -15,6 +16,7 @@ import synod.server.state.HealthPages;
  * @param thread the thread of the HTTP server
  * @param api the logins, threads and limits of the routes below {@code /api/v1}
  * @param filters takes a factory of handlers, which see the requests of a connection before the routes do
+ * @param metrics writes the present metrics to a sink; for the thread of the HTTP server
  */
 public record AdminPort(
         AdminSettings settings,
@@ -22,4 +24,5 @@ public record AdminPort(
         TokenFile tokens,
         HealthPages health,
         ApiCalls api,
-        Consumer<Supplier<ChannelHandler>> filters) {}
+        Consumer<Supplier<ChannelHandler>> filters,
+        Consumer<MetricsSink> metrics) {}

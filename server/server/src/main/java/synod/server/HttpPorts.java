@@ -99,7 +99,8 @@ final class HttpPorts implements AutoCloseable {
 
     private AdminServer admin(AdminSettings settings, ApiCalls calls, Refusals refusals) {
         List<Supplier<ChannelHandler>> filters = new ArrayList<>();
-        AdminPort port = new AdminPort(settings, http.loop(), tokens, health, calls, filters::add);
+        MetricsPage figures = new MetricsPage(context, features, tls, pauses, true);
+        AdminPort port = new AdminPort(settings, http.loop(), tokens, health, calls, filters::add, figures::sample);
         List<Route> routes = features.stream()
                 .flatMap(feature -> feature.routes(port).stream())
                 .toList();

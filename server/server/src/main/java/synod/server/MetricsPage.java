@@ -47,6 +47,24 @@ final class MetricsPage {
         MetricsText.Format format = MetricsText.Format.preferred(accept);
         MetricsText text = new MetricsText(format, hasToken);
         long now = System.nanoTime();
+        ofServer(text, now);
+        pauses.write(text, now);
+        jvm.writeFiles(text, now);
+        if (withJvm) {
+            jvm.write(text, now);
+        }
+        return new AdminPage.Text(200, format.contentType(), text.end());
+    }
+
+    /** Writes the metrics that alerts need. It leaves out those whose reading stops the threads. */
+    void sample(MetricsSink sink) {
+        long now = System.nanoTime();
+        ofServer(sink, now);
+        jvm.writeFiles(sink, now);
+        jvm.writeMemory(sink);
+    }
+
+    private void ofServer(MetricsSink text, long now) {
         PublishedState latest = server.state().latest();
         Status status = latest.status();
         if (status != null) {
@@ -58,12 +76,6 @@ final class MetricsPage {
         server.upkeep().write(text);
         server.connections().write(text);
         tls.write(text);
-        pauses.write(text, now);
-        jvm.writeFiles(text, now);
-        if (withJvm) {
-            jvm.write(text, now);
-        }
-        return new AdminPage.Text(200, format.contentType(), text.end());
     }
 
     private void ofStatus(MetricsSink text, PublishedState latest, Status status) {

@@ -11,14 +11,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.feature.console.Alerts;
+import synod.feature.console.MetricSamples;
 
 /** Item 41: each alert fires for its cause, and none during a rolling restart. */
 @Tag("full")
-final class AlertRulesTest extends ServersTestCase {
+final class AlertRulesTest extends ApiTestCase {
     /** Paragraphs with the expected alerts and the series of their cause. A+BxN begins at A and adds B for N minutes. */
     private static final String CAUSES = """
             NoLeader
@@ -138,6 +143,43 @@ final class AlertRulesTest extends ServersTestCase {
             synod_certificate_expiry_seconds{store="client"} 100000-60x70
             """;
 
+    /** Series just below the thresholds. */
+    private static final String HARMLESS = """
+            synod_leader_changes_total 1+0x20 2 3 4+0x47
+            uptime 0+60000x70
+            synod_journal_fsync_seconds_bucket{le="0.5"} 0+991x70
+            synod_journal_fsync_seconds_bucket{le="1.0"} 0+991x70
+            synod_journal_fsync_seconds_bucket{le="+Inf"} 0+1000x70
+            synod_request_seconds_bucket{op="write",le="0.5"} 0+991x70
+            synod_request_seconds_bucket{op="write",le="+Inf"} 0+1000x70
+            synod_disk_free_bytes{folder="data"} 101+0x70
+            synod_disk_size_bytes{folder="data"} 1000+0x70
+            synod_backup_last_success_seconds -89000+0x70
+            synod_session_ends_total{cause="silent"} 0+0x20 4+0x49
+            global_sessions 10+0x70
+            synod_refused_total{why="connections"} 0+0x20 9+0x49
+            synod_memory_refusals_total{limit="data"} 0+1x70
+            synod_memory_data_bytes 79+0x70
+            synod_memory_data_limit_bytes 100+0x70
+            synod_memory_sessions_bytes 79+0x70
+            synod_memory_sessions_limit_bytes 100+0x70
+            synod_memory_watches_bytes 54+0x70
+            synod_memory_watches_limit_bytes 100+0x70
+            synod_port_connections_used_ratio{port="client"} 0.79+0x70
+            jvm_memory_pool_collection_used_bytes{pool="Tenured"} 85+0x70
+            jvm_memory_bytes_max{area="heap"} 100+0x70
+            open_file_descriptor_count 80+0x70
+            max_file_descriptor_count 100+0x70
+            synod_membership_change_age_seconds 900+0x70
+            synod_mirror_lag_seconds{mirror="main"} 60+0x70
+            synod_peer_behind_seconds{peer="2"} 30+0x70
+            synod_certificate_expiry_seconds{store="client"} 1209600+0x70
+            """;
+
+    /** A server finds these in its links and not in its metrics. A server of another ensemble gets no link. */
+    private static final Set<String> OF_MISSING_SERVERS =
+            Set.of("AllServersDown", "ServerDown", "TwoEnsembles", "NoLeader", "NoFailureTolerated");
+
     /** The series that depend on the machine of the test. */
     private static final Pattern OF_MACHINE = Pattern.compile("^(jvm|synod_disk)_|_bucket|quantile|file_descriptor");
 
@@ -170,6 +212,65 @@ final class AlertRulesTest extends ServersTestCase {
         tool.run(folder);
     }
 
+    /** The test above requires a cause for each rule, so the console cannot miss a new rule. */
+    @Test
+    void consoleReportsEachCause() {
+        for (String cause : CAUSES.split("\n\n", -1)) {
+            String[] parts = cause.split("\n", 2);
+            List<String> alerts = List.of(parts[0].split(" ", -1));
+            // The console shows only the worse of two alerts about one figure.
+            String worst = alerts.get(alerts.size() - 1);
+            if (!OF_MISSING_SERVERS.contains(worst)) {
+                assertThat(alertsOfConsole(parts[1])).as(cause).contains(worst).isSubsetOf(alerts);
+            }
+        }
+    }
+
+    @Test
+    void consoleAndRulesAreQuietBelowTheThresholds() throws Exception {
+        assertThat(alertsOfConsole(HARMLESS)).isEmpty();
+        Map<String, String> series = new TreeMap<>();
+        HARMLESS.lines()
+                .map(line -> line.split(" ", 2))
+                .forEach(parts -> series.put(Promtool.ofServer(parts[0], 1), parts[1]));
+        Promtool tool = new Promtool();
+        tool.expect(series, 70, List.of());
+        tool.run(folder);
+    }
+
+    /** Returns the alerts that the console shows at any time for series in the notation of promtool. */
+    private static Set<String> alertsOfConsole(String lines) {
+        Alerts console = new Alerts();
+        Set<String> names = new TreeSet<>();
+        for (int minute = 0; minute <= 70; minute++) {
+            MetricSamples samples = new MetricSamples();
+            for (String line : lines.lines().toList()) {
+                String[] parts = line.split(" ", 2);
+                List<String> words =
+                        Pattern.compile("[{}=\",]+").splitAsStream(parts[0]).toList();
+                List<Double> values = expanded(Stream.of(parts[1].split(" ", -1)));
+                if (minute < values.size()) {
+                    samples.add(
+                            words.get(0),
+                            values.get(minute),
+                            words.subList(1, words.size()).toArray(String[]::new));
+                }
+            }
+            console.check(TimeUnit.MINUTES.toNanos(minute), TimeUnit.MINUTES.toMillis(minute), samples)
+                    .forEach(alert -> names.add(alert.name()));
+        }
+        return names;
+    }
+
+    private static List<Double> expanded(Stream<String> terms) {
+        return terms.map(term -> term.split("(?<=\\d)(?=[-+])|x", -1))
+                .flatMap(term -> term.length == 1
+                        ? Stream.of(Double.valueOf(term[0]))
+                        : IntStream.rangeClosed(0, Integer.parseInt(term[2]))
+                                .mapToObj(i -> Double.parseDouble(term[0]) + i * Double.parseDouble(term[1])))
+                .toList();
+    }
+
     /** Each of five servers leads when it stops. After its start, it counts the leader that it finds. */
     @Test
     void restartsInTheWorstOrderFireNothing() throws Exception {
@@ -193,14 +294,14 @@ final class AlertRulesTest extends ServersTestCase {
     void rollingRestartFiresNothingButLostServersDo() throws Exception {
         Promtool.assumeInstalled();
         Promtool tool = new Promtool();
-        List<Server> three = ensemble("");
+        List<Server> three = ensemble(sharedTokens());
         record(three, 20);
         for (int step = 0; step < 3; step++) {
             int index = three.indexOf(awaitLeader());
             close(three.get(index));
             awaitLine(awaitLeader(), "\nsynod_failures_tolerated 0\n");
             record(three, 1);
-            three.set(index, member(index + 1, ""));
+            three.set(index, member(index + 1, sharedTokens()));
             starts.put(index, minutes.size());
             awaitReady(three.get(index));
             awaitLine(awaitLeader(), "\nsynod_failures_tolerated 1\n");
@@ -215,12 +316,14 @@ final class AlertRulesTest extends ServersTestCase {
                 three.stream().filter(server -> server != leader).toList();
         close(followers.get(0));
         awaitLine(leader, "\nsynod_failures_tolerated 0\n");
+        awaitAlert(leader, "NoFailureTolerated");
         record(three, 7);
         tool.expect(series(), minutes.size() - 1, List.of("NoFailureTolerated", "ServerDown"));
 
         minutes.clear();
         close(leader);
         awaitLine(followers.get(1), "synod_role{role=\"leader\"} 0\n");
+        awaitAlert(followers.get(1), "NoLeader");
         record(three, 3);
         tool.expect(series(), minutes.size() - 1, List.of("NoLeader"));
 
@@ -229,6 +332,10 @@ final class AlertRulesTest extends ServersTestCase {
         record(three, 3);
         tool.expect(series(), minutes.size() - 1, List.of("AllServersDown"));
         tool.run(folder);
+    }
+
+    private void awaitAlert(Server server, String name) {
+        await(() -> ok(server, viewer, "GET now?series=false").all("alert").contains(name));
     }
 
     /** Scrapes the running servers once, and lets the result stand for some minutes. */

@@ -11,6 +11,8 @@ import synod.server.http.Route;
 
 /** The web console, and the routes that show the state of one server. These routes also work without the console. */
 public final class ConsoleFeature implements Feature {
+    private static final int ALERT_SECONDS = 5;
+
     @Override
     public KeyGroup<?> keys() {
         return ConsoleKeys.GROUP;
@@ -23,7 +25,7 @@ public final class ConsoleFeature implements Feature {
 
     private record Open(FeatureContext context) implements OpenFeature {
         @Override
-        @SuppressWarnings("FutureReturnValueIgnored") // The task ends with the thread of the HTTP server.
+        @SuppressWarnings("FutureReturnValueIgnored") // The tasks end with the thread of the HTTP server.
         public List<Route> routes(AdminPort port) {
             if (context.configuration().get(ConsoleKeys.GROUP)) {
                 WebConsole console =
@@ -32,6 +34,7 @@ public final class ConsoleFeature implements Feature {
                 port.thread().scheduleAtFixedRate(console::endExpiredLogins, 1, 1, TimeUnit.MINUTES);
             }
             ServerPicture picture = new ServerPicture(context, port);
+            port.thread().scheduleWithFixedDelay(picture::checkAlerts, ALERT_SECONDS, ALERT_SECONDS, TimeUnit.SECONDS);
             context.state().onEach(picture::onState);
             context.gateway().setSampling(true);
             return new OverviewRoutes(port, picture).all(context.configuration(), context.gateway());

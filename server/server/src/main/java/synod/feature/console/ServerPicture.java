@@ -2,37 +2,41 @@ package synod.feature.console;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.feature.AdminPort;
 import synod.feature.FeatureContext;
 import synod.feature.Overview;
 import synod.kernel.NodeId;
+import synod.replica.Capability;
 import synod.replica.Status;
 import synod.server.api.JsonObject;
 import synod.server.config.ServerConfiguration;
-import synod.server.data.DiskState;
 import synod.server.data.Upkeep;
 import synod.server.gateway.stats.RequestTimes;
 import synod.server.loop.NodeView;
 import synod.server.loop.SavedSnapshot;
-import synod.server.net.ConnectionBudget;
+import synod.server.metrics.MetricsSink;
 import synod.server.state.HealthPages;
-import synod.server.state.NearLimit;
 import synod.server.state.PublishedState;
 import synod.server.state.Release;
 import synod.service.flow.AdmissionStats;
 
-/** Builds the answer of {@code /api/v1/now} once a second, for all pages together. For the event loop only. */
+/** Builds the answer of {@code /api/v1/now} once a second, for all pages together. For the event loop, unless a method names another thread. */
 final class ServerPicture {
-    private static final long BEHIND_SECONDS = 30;
+    private static final Logger log = LoggerFactory.getLogger("admin");
 
     private final NodeView node;
     private final RequestTimes requests;
     private final Upkeep upkeep;
     private final Overview overview;
     private final HealthPages health;
-    private final ConnectionBudget connections;
+    private final Consumer<MetricsSink> metrics;
+    private final Alerts rules = new Alerts();
+    private volatile List<Alerts.Alert> alerts = List.of();
 
     private final String release = Release.current().version();
 
@@ -47,7 +51,7 @@ final class ServerPicture {
         this.upkeep = context.upkeep();
         this.overview = context.overview();
         this.health = port.health();
-        this.connections = context.connections();
+        this.metrics = port.metrics();
         this.feed = new EventFeed(port.thread(), startedMillis);
         this.events = new ServerEvents(feed, upkeep, node);
     }
@@ -70,6 +74,18 @@ final class ServerPicture {
                     .with("changed", configuration.changed().contains(line)));
         }
         return JsonObject.of("settings", settings).with("warnings", configuration.warnings());
+    }
+
+    /** Applies the alert rules to the present metrics. For the thread of the HTTP server. */
+    void checkAlerts() {
+        try {
+            MetricSamples samples = new MetricSamples();
+            metrics.accept(samples);
+            alerts = rules.check(System.nanoTime(), System.currentTimeMillis(), samples);
+        } catch (RuntimeException e) {
+            // An exception would end the regular task, and the console would keep old alerts.
+            log.error("cannot check the alert rules", e);
+        }
     }
 
     void onState(PublishedState state) {
@@ -173,49 +189,50 @@ final class ServerPicture {
     private List<JsonObject> attention(PublishedState state, HealthPages.@Nullable Problem problem) {
         List<JsonObject> all = new ArrayList<>();
         if (problem != null) {
-            String advice = problem.reason().equals("no-quorum")
+            boolean isLeaderless = problem.reason().equals("no-quorum");
+            String advice = isLeaderless
                     ? "Start the silent voters, and check the network between the servers."
                     : "See the log of this server.";
-            all.add(item(true, "This server is not ready: " + problem.text() + ".", advice));
-        }
-        state.silentVoters()
-                .forEach(voter -> all.add(item(
-                        false,
-                        "Server " + voter.value() + " is silent.",
-                        "Start it, or replace it with synod member replace.")));
-        state.lags().stream()
-                .filter(lag -> TimeUnit.NANOSECONDS.toSeconds(lag.nanos()) > BEHIND_SECONDS)
-                .forEach(lag -> all.add(item(
-                        false,
-                        "Server " + lag.peer().value() + " is more than " + BEHIND_SECONDS + " s behind.",
-                        "Check its disk and its network.")));
-        if (upkeep.diskState() != DiskState.OK) {
-            boolean isUrgent = upkeep.diskState() != DiskState.LOW;
             all.add(item(
-                    isUrgent,
-                    isUrgent ? "The disk is almost full." : "The disk is filling.",
-                    "Free space, or move the data to a larger disk."));
+                    isLeaderless ? "NoLeader" : null,
+                    true,
+                    "This server is not ready: " + problem.text() + ".",
+                    advice));
         }
-        NearLimit.of(state.figures(), connections.used())
-                .forEach(limit -> all.add(item(limit.isReached(), limit.text(), limit.advice())));
+        boolean isLast = node.membership().voters().size() >= 3 && Objects.equals(mayFail(state), 0);
+        state.silentVoters().forEach(voter -> all.add(silent(voter, isLast)));
+        Status status = state.status();
+        // Only the leader of Multi-Paxos has a link to each observer.
+        if (status != null && status.role() == Status.Role.LEADER && node.can(Capability.PEER_PROGRESS)) {
+            state.servers().servers().stream()
+                    .filter(line -> line.isObserver() && !line.id().equals(node.self()))
+                    .filter(line -> !state.linked().contains(line.id()))
+                    .forEach(line -> all.add(silent(line.id(), false)));
+        }
+        alerts.forEach(alert -> all.add(item(alert.name(), alert.isCritical(), alert.text(), alert.advice())));
         if (state.admission() != null && state.admission().step().number() > 0) {
             all.add(item(
+                    null,
                     false,
                     "This server is overloaded.",
                     "Find the busiest clients with synod top, and limit them with synod limits."));
         }
-        if (state.members().hasNewFile()) {
-            all.add(item(
-                    false,
-                    "The server lines of the configuration are not in force.",
-                    "Give all servers the same lines, see synod member list."));
-        }
         return all;
     }
 
-    private static JsonObject item(boolean isCritical, String text, String advice) {
+    /** @param isLast true if no further voter may fail */
+    private static JsonObject silent(NodeId server, boolean isLast) {
+        return item(
+                isLast ? "NoFailureTolerated" : "ServerDown",
+                isLast,
+                "Server " + server.value() + " is silent.",
+                "Start it, or replace it with synod member replace.");
+    }
+
+    private static JsonObject item(@Nullable String alert, boolean isCritical, String text, String advice) {
         return JsonObject.of("level", isCritical ? "critical" : "warning")
                 .with("text", text)
-                .with("advice", advice);
+                .with("advice", advice)
+                .with("alert", alert);
     }
 }

@@ -42,10 +42,11 @@ final class TreeReads {
     }
 
     void answer(ApiCall call) {
-        switch (call.arguments().word("op", "read", "children", "search", "count", "export")) {
+        switch (call.arguments().word("op", "read", "children", "search", "count", "export", "recipes")) {
             case "children" -> children(call);
             case "search" -> search(call);
             case "count" -> count(call);
+            case "recipes" -> new RecipeSearch(work, call).start();
             case "export" -> export(call);
             default -> call.answer(znode(work.node().tree(), call.path(), call.caller()));
         }

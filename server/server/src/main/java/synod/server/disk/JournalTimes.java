@@ -2,7 +2,7 @@ package synod.server.disk;
 
 import synod.server.metrics.Histogram;
 import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.metrics.Summary;
 
 /**
@@ -43,7 +43,7 @@ public final class JournalTimes {
      *
      * @param now monotonic nanoseconds
      */
-    public void write(MetricsText text, long now) {
+    public void write(MetricsSink text, long now) {
         text.begin(MetricNames.of("fsynctime"));
         durations.write(text, MILLISECOND, now, Summary.BASIC);
         text.begin(MetricNames.of("sync_processor_queue_flush_time_ms"));

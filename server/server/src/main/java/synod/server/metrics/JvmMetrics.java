@@ -37,6 +37,8 @@ public final class JvmMetrics {
     private final java.lang.management.OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
     private boolean hasSlow;
     private long slowNanos;
+    private boolean hasDeadlocks;
+    private long deadlocksNanos;
     private long deadlocked;
     /** -1 if this system does not tell the number. */
     private long openFiles = -1;
@@ -48,7 +50,7 @@ public final class JvmMetrics {
      *
      * @param now monotonic nanoseconds
      */
-    public void writeFiles(MetricsText text, long now) {
+    public void writeFiles(MetricsSink text, long now) {
         refresh(now);
         if (openFiles >= 0) {
             one(text, "open_file_descriptor_count", openFiles);
@@ -61,9 +63,15 @@ public final class JvmMetrics {
      *
      * @param now monotonic nanoseconds
      */
-    public void write(MetricsText text, long now) {
+    public void write(MetricsSink text, long now) {
         refresh(now);
-        ofMemory(text);
+        if (!hasDeadlocks || now - deadlocksNanos >= SLOW_INTERVAL_NANOS) {
+            hasDeadlocks = true;
+            deadlocksNanos = now;
+            long @Nullable [] found = threads.findDeadlockedThreads();
+            deadlocked = found == null ? 0 : found.length;
+        }
+        writeMemory(text);
         ofCollectors(text);
         ofThreads(text);
         ofProcess(text);
@@ -73,8 +81,6 @@ public final class JvmMetrics {
         if (!hasSlow || now - slowNanos >= SLOW_INTERVAL_NANOS) {
             hasSlow = true;
             slowNanos = now;
-            long @Nullable [] found = threads.findDeadlockedThreads();
-            deadlocked = found == null ? 0 : found.length;
             if (system instanceof com.sun.management.UnixOperatingSystemMXBean unix) {
                 openFiles = unix.getOpenFileDescriptorCount();
                 maxFiles = unix.getMaxFileDescriptorCount();
@@ -82,7 +88,8 @@ public final class JvmMetrics {
         }
     }
 
-    private void ofMemory(MetricsText text) {
+    /** Writes only the metrics of the memory. Unlike {@link #write}, it does not stop the threads. */
+    public void writeMemory(MetricsSink text) {
         MemoryUsage heap = memory.getHeapMemoryUsage();
         MemoryUsage other = memory.getNonHeapMemoryUsage();
         area(text, "jvm_memory_bytes_used", heap, other, MemoryUsage::getUsed);
@@ -110,13 +117,13 @@ public final class JvmMetrics {
     }
 
     private static void area(
-            MetricsText text, String name, MemoryUsage heap, MemoryUsage other, ToLongFunction<MemoryUsage> value) {
+            MetricsSink text, String name, MemoryUsage heap, MemoryUsage other, ToLongFunction<MemoryUsage> value) {
         begin(text, name);
         text.sample("", value.applyAsLong(heap), "area", "heap");
         text.sample("", value.applyAsLong(other), "area", "nonheap");
     }
 
-    private void ofCollectors(MetricsText text) {
+    private void ofCollectors(MetricsSink text) {
         begin(text, "jvm_gc_collection_seconds");
         for (GarbageCollectorMXBean collector : collectors) {
             text.sample("_count", collector.getCollectionCount(), "gc", collector.getName());
@@ -124,7 +131,7 @@ public final class JvmMetrics {
         }
     }
 
-    private void ofThreads(MetricsText text) {
+    private void ofThreads(MetricsSink text) {
         one(text, "jvm_threads_current", threads.getThreadCount());
         one(text, "jvm_threads_daemon", threads.getDaemonThreadCount());
         one(text, "jvm_threads_peak", threads.getPeakThreadCount());
@@ -144,7 +151,7 @@ public final class JvmMetrics {
         one(text, "jvm_classes_loaded", classes.getLoadedClassCount());
     }
 
-    private void ofProcess(MetricsText text) {
+    private void ofProcess(MetricsSink text) {
         begin(text, "process_start_time_seconds");
         text.sample("", ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
         if (system instanceof com.sun.management.UnixOperatingSystemMXBean unix) {
@@ -175,12 +182,12 @@ public final class JvmMetrics {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
     }
 
-    private static void one(MetricsText text, String name, long value) {
+    private static void one(MetricsSink text, String name, long value) {
         begin(text, name);
         text.sample("", value);
     }
 
-    private static void begin(MetricsText text, String name) {
+    private static void begin(MetricsSink text, String name) {
         text.begin(MetricNames.of(name));
     }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 import synod.kernel.MemoryBudget;
 import synod.kernel.MemoryShare;
 import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 
 /**
  * Divides the file descriptors of the process and {@link MemoryShare#CONNECTIONS} among the ports.
@@ -134,7 +134,7 @@ public final class ConnectionBudget {
     }
 
     /** Writes the metrics of all ports. For any thread. */
-    public void write(MetricsText text) {
+    public void write(MetricsSink text) {
         text.begin(MetricNames.of("synod_port_connections"));
         quotas.forEach((port, quota) -> text.sample("", quota.connections(), "port", port.word()));
         text.begin(MetricNames.of("synod_port_connections_used_ratio"));

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.process.RateLimitedLog;
 
 /** The part of one port in the {@link ConnectionBudget}. It also logs and counts the refusals of that port. For any thread. */
@@ -163,7 +163,7 @@ public final class PortQuota {
         }
     }
 
-    void writeRefusals(MetricsText text) {
+    void writeRefusals(MetricsSink text) {
         for (Limit limit : Limit.values()) {
             text.sample(
                     "",

@@ -7,10 +7,11 @@ import java.util.Map;
 /**
  * A limit of a running server that is reached, or will be soon. The checks and the console show the same ones.
  *
+ * @param use the use of the memory, or {@code connections}
  * @param text the observation, as a sentence
  * @param advice the next step, as a sentence
  */
-public record NearLimit(boolean isReached, String text, String advice) {
+public record NearLimit(String use, boolean isReached, String text, String advice) {
     private static final double NEAR = 0.8;
 
     /** A single connection is refused from two thirds of the limit on. */
@@ -37,6 +38,7 @@ public record NearLimit(boolean isReached, String text, String advice) {
         ports.forEach((port, used) -> {
             if (used >= NEAR) {
                 all.add(new NearLimit(
+                        "connections",
                         used >= 1,
                         "The " + port + " port has " + (int) (100 * used) + " % of the connections that it may have.",
                         "Find the client that opens them, or raise -Xmx and the limit of open files."));
@@ -55,6 +57,7 @@ public record NearLimit(boolean isReached, String text, String advice) {
             String reaction =
                     isReached ? "The server refuses " + refused + "." : "The server will refuse " + refused + ".";
             all.add(new NearLimit(
+                    use,
                     isReached,
                     "The memory for " + use + " (" + (limit.longValue() >> 20) + " MiB) " + state + ". " + reaction,
                     advice));

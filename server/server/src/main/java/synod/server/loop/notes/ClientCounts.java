@@ -3,7 +3,7 @@ package synod.server.loop.notes;
 import java.util.List;
 import java.util.Map;
 import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.metrics.Summary;
 import synod.service.zookeeper.ClientMeter;
 import synod.tree.EventType;
@@ -73,7 +73,7 @@ public final class ClientCounts implements ClientMeter {
     }
 
     /** Writes the metrics of watches. Any thread may call it. */
-    void write(MetricsText text, long now) {
+    void write(MetricsSink text, long now) {
         for (int i = 0; i < WATCH_NAMES.size(); i++) {
             text.begin(MetricNames.of(WATCH_NAMES.get(i)));
             watches.get(i).write(text, 1, now, Summary.BASIC);

@@ -12,7 +12,7 @@ import synod.replica.zab.ZabReplicaNote;
 import synod.server.metrics.Counts;
 import synod.server.metrics.Latencies;
 import synod.server.metrics.MetricNames;
-import synod.server.metrics.MetricsText;
+import synod.server.metrics.MetricsSink;
 import synod.server.metrics.Summary;
 import synod.service.zookeeper.ClientLimit;
 import synod.service.zookeeper.ClientNote;
@@ -120,7 +120,7 @@ public final class NodeStats {
      *
      * @param now monotonic nanoseconds
      */
-    public void write(MetricsText text, long now) {
+    public void write(MetricsSink text, long now) {
         leaders.forEachDuration((name, durations) -> write(text, name, durations, now));
         write(text, "snapshottime", snapshots, now);
         text.begin(MetricNames.of("synod_leader_changes_total"));
@@ -133,7 +133,7 @@ public final class NodeStats {
         memoryRefusals.write(text);
     }
 
-    private static void write(MetricsText text, String name, Latencies durations, long now) {
+    private static void write(MetricsSink text, String name, Latencies durations, long now) {
         text.begin(MetricNames.of(name));
         durations.summary().write(text, MILLISECOND, now, Summary.BASIC);
     }

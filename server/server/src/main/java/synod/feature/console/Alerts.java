@@ -1,0 +1,258 @@
+package synod.feature.console;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoublePredicate;
+import java.util.stream.Stream;
+import synod.feature.console.MetricSamples.Series;
+import synod.server.state.NearLimit;
+
+/**
+ * The rules of {@code deploy/prometheus/synod-rules.yaml}, for the metrics of this server. {@code AlertRulesTest} gives both the same
+ * series. A state appears at once. A rate, a percentile and a trend must last as long as the rule demands. {@link ServerPicture} has the
+ * alerts about missing servers. For one thread.
+ */
+public final class Alerts {
+    /**
+     * A rule whose condition applies.
+     *
+     * @param name the name of the rule
+     * @param text the observation, as a sentence
+     * @param advice the next step, as a sentence
+     */
+    public record Alert(String name, boolean isCritical, String text, String advice) {}
+
+    private static final String ELECTIONS = "synod_leader_changes_total";
+    private static final String FSYNCS = "synod_journal_fsync_seconds_bucket";
+    private static final String REQUESTS = "synod_request_seconds_bucket";
+    private static final String SESSION_ENDS = "synod_session_ends_total";
+    private static final String REFUSALS = "synod_refused_total";
+    private static final String MEMORY_REFUSALS = "synod_memory_refusals_total";
+    private static final String PORT_REFUSALS = "synod_port_refused_total";
+    private static final String FREE_BYTES = "synod_disk_free_bytes";
+
+    private static final int ELECTION_MINUTES = 15;
+    private static final int RATE_MINUTES = 5;
+    private static final long LASTING_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final double DAY_SECONDS = 86_400;
+
+    private final MetricHistory counters = new MetricHistory(
+            1, ELECTION_MINUTES, ELECTIONS, FSYNCS, REQUESTS, SESSION_ENDS, REFUSALS, MEMORY_REFUSALS, PORT_REFUSALS);
+    private final MetricHistory disks = new MetricHistory(10, 360, FREE_BYTES);
+
+    /** The beginning of each condition that must last, in monotonic nanoseconds. */
+    private Map<Alert, Long> pending = Map.of();
+
+    /** Takes the next samples, and returns the alerts. */
+    public List<Alert> check(long nanos, long wallMillis, MetricSamples now) {
+        counters.add(nanos, now);
+        if (now.series(FREE_BYTES).findAny().isPresent()) {
+            disks.add(nanos, now);
+        }
+        List<Alert> all = new ArrayList<>();
+        ofEnsemble(now, all);
+        ofData(now, wallMillis, all);
+        ofLimits(now, all);
+        ofLinks(now, all);
+        List<Alert> lasting = new ArrayList<>();
+        ofSpeed(now, lasting);
+        ofResources(now, lasting);
+        Map<Alert, Long> next = new HashMap<>();
+        for (Alert alert : lasting) {
+            long since = pending.getOrDefault(alert, nanos);
+            next.put(alert, since);
+            if (nanos - since >= LASTING_NANOS) {
+                all.add(alert);
+            }
+        }
+        pending = next;
+        return List.copyOf(all);
+    }
+
+    private void ofEnsemble(MetricSamples now, List<Alert> all) {
+        // Each server counts the leader that it finds at its start.
+        double elections =
+                now.value(ELECTIONS) - Math.max(1, counters.before(new Series(ELECTIONS, Map.of()), ELECTION_MINUTES));
+        if (elections > 3) {
+            all.add(
+                    warning(
+                            "LeaderChanges",
+                            "There were " + (long) elections + " elections in 15 minutes.",
+                            "Unless you restart the servers, look for pauses, slow disks and a bad network on the page Events."));
+        }
+        labels(now, "synod_peer_behind_seconds", "peer", seconds -> seconds > 30)
+                .forEach(peer -> all.add(warning(
+                        "Behind", "Server " + peer + " is more than 30 s behind.", "Check its disk and its network.")));
+        if (now.value("synod_membership_change_age_seconds") > 900) {
+            all.add(warning(
+                    "ChangeStuck",
+                    "A change of the members has been open for more than 15 minutes.",
+                    "The page Members says what it waits for."));
+        }
+        if (now.value("synod_member_list_differs") == 1) {
+            all.add(warning(
+                    "ListsDiffer",
+                    "The server lines of the configuration are not in force.",
+                    "Give all servers the same lines, see synod member list."));
+        }
+        double expired = now.series(SESSION_ENDS)
+                .filter(series -> series.label("cause").equals("silent"))
+                .mapToDouble(series -> increase(now, series))
+                .sum();
+        if (expired > 5 && expired > 0.05 * now.value("global_sessions")) {
+            all.add(warning(
+                    "SessionsExpiring",
+                    (long) expired + " sessions have expired in 5 minutes.",
+                    "The page Sessions lists them, with the reason."));
+        }
+    }
+
+    private static void ofData(MetricSamples now, long wallMillis, List<Alert> all) {
+        if (now.value("digest_mismatches_count") > 0) {
+            all.add(new Alert(
+                    "DigestMismatch",
+                    true,
+                    "The data of this server differs from that of another server.",
+                    "Keep its log and its files, and start it with an empty data directory."));
+        }
+        String moreSpace = "Free space, or move the data to a larger disk.";
+        if (now.values("synod_disk_state", "state", "reserve|full").sum() > 0) {
+            all.add(new Alert("WritesRefused", true, "The disk is almost full.", moreSpace));
+        } else if (now.values("synod_disk_state", "state", "low").sum() > 0) {
+            all.add(warning("DiskFilling", "The disk is filling.", moreSpace));
+        }
+        // Only the leader takes backups, so the time at another server may be old.
+        boolean follows =
+                now.values("synod_role", "role", "(?!leader|standalone).*").sum() > 0;
+        double ageSeconds = wallMillis / 1e3 - now.value("synod_backup_last_success_seconds");
+        boolean hasNone = Double.isNaN(ageSeconds) && now.value("synod_backup_failures_total") > 0;
+        if (!follows && (hasNone || ageSeconds > 93_600)) {
+            all.add(warning(
+                    "BackupOld",
+                    hasNone ? "The first backup has failed." : "The last backup is older than 26 hours.",
+                    "Check synod.backup.dir, and the line \"no backup\" in the log."));
+        }
+    }
+
+    private static void ofLimits(MetricSamples now, List<Alert> all) {
+        Map<String, Double> ports = new TreeMap<>();
+        now.series("synod_port_connections_used_ratio")
+                .forEach(series -> ports.put(series.label("port"), now.value(series)));
+        for (NearLimit limit : NearLimit.of(now.figures(), ports)) {
+            String ofData = limit.isReached() ? "DataFull" : "DataNearLimit";
+            String name = limit.use().equals("data") ? ofData : "ClientsNearLimit";
+            all.add(new Alert(name, limit.isReached(), limit.text(), limit.advice()));
+        }
+    }
+
+    private static void ofLinks(MetricSamples now, List<Alert> all) {
+        String status = "Run synod mirror status.";
+        labels(now, "synod_mirror_failed", "mirror", failed -> failed == 1)
+                .forEach(mirror ->
+                        all.add(new Alert("MirrorFailed", true, "The mirror " + mirror + " has stopped.", status)));
+        labels(now, "synod_mirror_lag_seconds", "mirror", seconds -> seconds > 60)
+                .forEach(mirror -> all.add(
+                        warning("MirrorBehind", "The mirror " + mirror + " is more than a minute behind.", status)));
+        if (now.value("synod_semi_sync_degraded") == 1) {
+            all.add(warning(
+                    "SemiSyncDegraded",
+                    "This server answers writes without its semi-synchronous mirror.",
+                    "Run synod mirror status at the mirror."));
+        }
+        now.series("synod_certificate_expiry_seconds").forEach(series -> {
+            double days = now.value(series) / DAY_SECONDS;
+            String end = days < 0 ? "has expired." : "expires within " + (days < 3 ? 3 : 14) + " days.";
+            if (days < 14) {
+                all.add(new Alert(
+                        days < 3 ? "CertificateEndsSoon" : "CertificateEnds",
+                        days < 3,
+                        "The " + series.label("store") + " certificate " + end,
+                        "Replace the key store."));
+            }
+        });
+    }
+
+    private void ofSpeed(MetricSamples now, List<Alert> all) {
+        String faster = "Move the journal to a faster disk, or stop other programs that use the disk.";
+        if (isSlowerThan(now, FSYNCS, "0.5")) {
+            all.add(warning("DiskSlow", "Writing the journal takes more than 0.5 s.", faster));
+        }
+        if (isSlowerThan(now, FSYNCS, "1.0")) {
+            all.add(new Alert("DiskVerySlow", true, "Writing the journal takes more than 1 s.", faster));
+        }
+        if (isSlowerThan(now, REQUESTS, "0.5")) {
+            all.add(warning(
+                    "WritesSlow", "Writes take more than 0.5 s.", "Check the disks first, and then the processors."));
+        }
+        String advice = "The log names the client and the limit.";
+        growing(now, REFUSALS, "why")
+                .forEach(why -> all.add(
+                        warning("RequestsRefused", "This server refuses clients at the limit " + why + ".", advice)));
+        Stream.concat(
+                        growing(now, MEMORY_REFUSALS, "limit").filter(limit -> !limit.equals("data")),
+                        growing(now, PORT_REFUSALS, "limit"))
+                .distinct()
+                .forEach(limit -> all.add(
+                        warning("LimitReached", "This server refuses clients at the limit " + limit + ".", advice)));
+    }
+
+    private void ofResources(MetricSamples now, List<Alert> all) {
+        now.series(FREE_BYTES).forEach(series -> {
+            double free = now.value(series);
+            double size = now.value(new Series("synod_disk_size_bytes", series.labels()));
+            if (free < 0.1 * size || free + disks.slope(series) * DAY_SECONDS < 0) {
+                all.add(warning(
+                        "DiskFilling",
+                        "The " + series.label("folder") + " disk is almost full, or will be within 24 hours.",
+                        "Free space, or move the data to a larger disk."));
+            }
+        });
+        double old = now.values("jvm_memory_pool_collection_used_bytes", "pool", ".*(Old|Tenured).*")
+                .sum();
+        if (now.values("jvm_memory_bytes_max", "area", "heap").anyMatch(max -> old / max > 0.85)) {
+            all.add(warning(
+                    "MemoryTight",
+                    "The heap is almost full after garbage collections.",
+                    "Raise -Xmx, or remove data."));
+        }
+        if (now.value("open_file_descriptor_count") / now.value("max_file_descriptor_count") > 0.8) {
+            all.add(warning(
+                    "FilesRunningOut",
+                    "This server has almost as many open files as the system allows.",
+                    "Raise the limit, or find the client with too many connections."));
+        }
+    }
+
+    /** Returns true if the 99th percentile of the writes is above the bound of a bucket. */
+    private boolean isSlowerThan(MetricSamples now, String histogram, String bound) {
+        Map<String, Double> counts = new HashMap<>();
+        now.series(histogram)
+                .filter(series -> series.label("op").matches("|write|multi"))
+                .forEach(series -> counts.merge(series.label("le"), increase(now, series), Double::sum));
+        return counts.getOrDefault(bound, 0.0) < 0.99 * counts.getOrDefault("+Inf", 0.0);
+    }
+
+    private Stream<String> growing(MetricSamples now, String counter, String label) {
+        return now.series(counter).filter(series -> increase(now, series) > 0).map(series -> series.label(label));
+    }
+
+    private double increase(MetricSamples now, Series series) {
+        double before = counters.before(series, RATE_MINUTES);
+        // Some counters start again when the server reloads its data.
+        return now.value(series) < before ? now.value(series) : now.value(series) - before;
+    }
+
+    private static Stream<String> labels(MetricSamples now, String gauge, String label, DoublePredicate applies) {
+        return now.series(gauge)
+                .filter(series -> applies.test(now.value(series)))
+                .map(series -> series.label(label));
+    }
+
+    private static Alert warning(String name, String text, String advice) {
+        return new Alert(name, false, text, advice);
+    }
+}
