@@ -43,12 +43,12 @@ final class MonitoringToolsTest extends ServersTestCase {
         return List.of(text.strip().split("\\s+", -1));
     }
 
-    /** Item 45: Telegraf and OpenTelemetry need a word as the key, and the exporter needs a number as the value. */
+    /** Item 45: Telegraf needs a word with "-" and "." as the key, and the exporter needs a number as the value. */
     private static String checkedMntr(Server server) throws IOException {
         String reply = FourLetters.ask(server.clientPort(), "mntr");
         assertThat(reply.lines())
-                .allMatch(
-                        line -> line.matches("zk_(version|server_state|peer_state)\t\\w.*|zk_\\w+\t-?\\d+(\\.\\d+)?"));
+                .allMatch(line ->
+                        line.matches("zk_(version|server_state|peer_state)\t\\w.*|zk_[\\w.-]+\t-?\\d+(\\.\\d+)?"));
         return reply;
     }
 
@@ -56,9 +56,15 @@ final class MonitoringToolsTest extends ServersTestCase {
     void nameOfAZnodeDoesNotBreakMntr() throws IOException {
         Server server = alone("4lw.commands.whitelist=mntr\n");
         try (Wire wire = session(server)) {
-            writeWithQuota(wire, "/my-app v1.0");
+            for (String path : List.of("/my-app v1.0", "/a-b", "/a_b", "/solr-9.1")) {
+                writeWithQuota(wire, path);
+            }
         }
-        assertThat(checkedMntr(server)).contains("\nzk_my_app_v1_0_quota_count_limit_per_namespace\t10\n");
+        String suffix = "_quota_count_limit_per_namespace\t10";
+        assertThat(checkedMntr(server).lines().filter(line -> line.endsWith(suffix)))
+                .map(line -> line.replace(suffix, ""))
+                .containsExactlyInAnyOrder(
+                        "zk_my-app_v1.0", "zk_my_app_v1_0", "zk_a-b", "zk_a_b", "zk_solr-9.1", "zk_solr_9_1");
     }
 
     /** Items 45, 52 and 58, with one ensemble. */

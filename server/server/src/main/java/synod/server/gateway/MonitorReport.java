@@ -13,6 +13,8 @@ import synod.server.metrics.Latencies;
  */
 final class MonitorReport {
     /** The names of quotas contain znode names. Telegraf drops the whole reply if a name has such a character. */
+    private static final Pattern UNREADABLE = Pattern.compile("[^\\w.-]");
+
     private static final Pattern NO_WORD = Pattern.compile("\\W");
 
     private final ClientGateway gateway;
@@ -26,13 +28,16 @@ final class MonitorReport {
 
     /** Returns one metric per line: {@code zk_} with its name, a tab and its value. */
     static String text(ClientGateway gateway, FourLetterData data) {
+        Map<String, Object> metrics = metrics(gateway, data, true);
+        Map<String, Object> lines = new LinkedHashMap<>(metrics);
+        lines.keySet().removeIf(UNREADABLE.asPredicate());
+        // Some tools read only words, so a name with "-" or "." has a second spelling. It never hides another znode.
+        metrics.forEach((name, value) -> {
+            lines.putIfAbsent(UNREADABLE.matcher(name).replaceAll("_"), value);
+            lines.putIfAbsent(NO_WORD.matcher(name).replaceAll("_"), value);
+        });
         StringBuilder out = new StringBuilder();
-        metrics(gateway, data, true)
-                .forEach((name, value) -> out.append("zk_")
-                        .append(NO_WORD.matcher(name).replaceAll("_"))
-                        .append('\t')
-                        .append(value)
-                        .append('\n'));
+        lines.forEach((name, value) -> out.append("zk_" + name + "\t" + value + "\n"));
         return out.toString();
     }
 
