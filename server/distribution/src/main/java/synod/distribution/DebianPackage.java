@@ -25,6 +25,7 @@ final class DebianPackage {
     static byte[] build(ReleaseContents contents, String version) throws IOException {
         FileTree data = contents.allIn("usr/share/synod")
                 .link("usr/bin/synod", "../share/synod/bin/synod")
+                .add("usr/share", contents.commandHelp())
                 .copy("usr/share/doc/synod/copyright", contents.source("LICENSE"))
                 .copy("usr/lib/systemd/system/synod.service", contents.source("deploy/systemd/synod.service"))
                 .copy("etc/synod/zoo.cfg", contents.source("conf/zoo_sample.cfg"))

@@ -22,8 +22,7 @@ final class ExternalProgram {
         try {
             process = builder.start();
         } catch (IOException e) {
-            throw new IOException(
-                    "cannot run " + command.get(0) + ". The image needs Debian with mmdebstrap, and a JDK", e);
+            throw new IOException("cannot run " + command.get(0), e);
         }
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

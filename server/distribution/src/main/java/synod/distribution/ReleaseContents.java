@@ -1,6 +1,7 @@
 package synod.distribution;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -11,6 +12,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import synod.cli.Verbs;
 
 /** The files of an installed Synod, relative to its folder. The tarball, the package and the image all contain them. */
 final class ReleaseContents {
@@ -88,7 +92,7 @@ final class ReleaseContents {
 
     /** Returns the documentation, the site with the playground, and the sample files. The image does not contain them. */
     FileTree documents() throws IOException {
-        FileTree documents = new FileTree().add("site", site);
+        FileTree documents = new FileTree().add("site", site).add("share", commandHelp());
         for (String name : List.of(
                 "README.md",
                 "ARCHITECTURE.md",
@@ -101,6 +105,15 @@ final class ReleaseContents {
             documents.copy(name, project.resolve(name));
         }
         return documents;
+    }
+
+    /** Returns the manual page and the completion, at the places below {@code share} where man and bash look for them. */
+    FileTree commandHelp() throws IOException {
+        CommandLine commands = synod.cli.Main.line(Verbs.ALL);
+        byte[] page = ManualPage.of(commands, version, time).getBytes(StandardCharsets.UTF_8);
+        return new FileTree()
+                .file("man/man1/synod.1.gz", Encodings.gzip(page))
+                .file("bash-completion/completions/synod", AutoComplete.bash("synod", commands));
     }
 
     /** Returns all files below a folder. */

@@ -81,7 +81,7 @@ public enum Part {
                     "BENCHMARKS",
                     "LOCK_VERIFIER")),
     /** The program that builds a release. */
-    DISTRIBUTION(List.of("synod.distribution"), Set.of()),
+    DISTRIBUTION(List.of("synod.distribution"), Set.of("CLI")),
     /** Servers and clients for tests only. */
     TESTKIT(List.of("synod.testkit"), Set.of()),
     /** Rules of this module, for tests only. */
