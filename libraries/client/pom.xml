@@ -10,6 +10,10 @@
   <artifactId>client</artifactId>
   <name>Synod: client</name>
 
+  <properties>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

@@ -10,6 +10,10 @@
   <artifactId>jta</artifactId>
   <name>Synod: transaction manager</name>
 
+  <properties>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

@@ -10,6 +10,11 @@
   <artifactId>lock-client</artifactId>
   <name>Synod: lock client</name>
 
+  <properties>
+    <module.name>synod.lock.client</module.name>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

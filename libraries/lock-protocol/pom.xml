@@ -12,6 +12,8 @@
   <description>The protobuf schema of the lock service and the classes that protoc generates from it.</description>
 
   <properties>
+    <module.name>synod.lock.protocol</module.name>
+    <library.skip>false</library.skip>
     <!-- There is no code except what protoc generates. -->
     <maven.test.skip>true</maven.test.skip>
   </properties>

@@ -10,6 +10,11 @@
   <artifactId>lock-verifier</artifactId>
   <name>Synod: lock verifier</name>
 
+  <properties>
+    <module.name>synod.lock.verifier</module.name>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

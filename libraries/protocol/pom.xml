@@ -10,6 +10,10 @@
   <artifactId>protocol</artifactId>
   <name>Synod: protocol</name>
 
+  <properties>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.code-intelligence</groupId>

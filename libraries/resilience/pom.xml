@@ -10,6 +10,10 @@
   <artifactId>resilience</artifactId>
   <name>Synod: resilience</name>
 
+  <properties>
+    <library.skip>false</library.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.github.resilience4j</groupId>

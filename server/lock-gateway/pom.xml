@@ -11,6 +11,10 @@
   <name>Synod: lock gateway</name>
   <description>The gRPC port of the lock service. A server without this port does not need this library.</description>
 
+  <properties>
+    <module.name>synod.lock.gateway</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

@@ -11,6 +11,10 @@
   <name>Synod: code rules</name>
 
   <!-- Other modules run ArchitectureTest on their own classes, so it is main code here, and so are its libraries. -->
+  <properties>
+    <module.name>synod.rules</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -11,6 +11,7 @@
   <name>Synod: transaction manager with real resources</name>
 
   <properties>
+    <module.name>synod.jtatests</module.name>
     <!-- Artemis needs Netty 4.1. The Synod servers of these tests are processes with their own libraries. -->
     <netty.version>4.1.137.Final</netty.version>
     <!-- All tests share one set of servers. -->

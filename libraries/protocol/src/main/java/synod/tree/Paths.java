@@ -184,7 +184,7 @@ public final class Paths {
         return path;
     }
 
-    /** Compares valid paths in the order of {@link synod.service.zookeeper.tree.TreeRows#next}: a znode, then its descendants, then its next sibling. */
+    /** Compares valid paths in the order of {@code TreeRows.next}: a znode, then its descendants, then its next sibling. */
     public static int compare(Bytes one, Bytes other) {
         int start = 1;
         while (start < one.length() && start < other.length()) {
