@@ -118,7 +118,7 @@ final class DemoVerb implements Callable<Integer> {
         if (crash != null) {
             int at = crash.indexOf('@');
             victim = victim(chosen, at < 0 ? "" : crash.substring(0, at));
-            point = crash.substring(at + 1);
+            point = DemoProtocol.presentName(crash.substring(at + 1));
             if (!chosen.crashPoints().contains(point)) {
                 throw wrong(
                         "unknown crash point \"" + point + "\" of " + protocol + "; --crash list prints all points");

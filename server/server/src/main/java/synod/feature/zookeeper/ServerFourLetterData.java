@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
+import synod.kernel.NodeId;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.ReplicaStats;
@@ -257,6 +258,18 @@ public final class ServerFourLetterData implements FourLetterData {
             putQuotas(figures, replica.tree().quotaFigures());
         }
         return figures;
+    }
+
+    @Override
+    public Map<String, String> earlierMetrics() {
+        Map<String, String> texts = new LinkedHashMap<>();
+        Status status = node.status();
+        if (status != null) {
+            NodeId leader = status.leader();
+            texts.put("synod_ballot", status.round() + "." + (leader == null ? 0 : leader.value()));
+            texts.put("synod_voting", Boolean.toString(status.voting()));
+        }
+        return texts;
     }
 
     private static void putMemory(Map<String, Number> figures, String use, ClientMemory.Use memory) {

@@ -9,7 +9,7 @@ import synod.server.metrics.Latencies;
 
 /**
  * Metrics of the four-letter command {@code mntr}. All values are numbers, except the three texts that ZooKeeper has
- * too. The type of a value never changes, because many tools then fail to read the whole reply.
+ * too, and {@link FourLetterData#earlierMetrics}. The type of a value never changes, because many tools then fail to read the whole reply.
  */
 final class MonitorReport {
     /** The names of quotas contain znode names. Telegraf drops the whole reply if a name has such a character. */
@@ -59,6 +59,7 @@ final class MonitorReport {
             report.ofLeader(node);
         }
         report.metrics.putAll(data.metrics());
+        report.metrics.putAll(data.earlierMetrics());
         return report.metrics;
     }
 

@@ -36,7 +36,8 @@ import synod.testkit.Shape;
 @ExtendWith(ClusterLogs.class)
 class MonitoringIT {
     /** Metrics that are not numbers. */
-    private static final List<String> TEXTS = List.of("version", "server_state", "peer_state");
+    private static final List<String> TEXTS =
+            List.of("version", "server_state", "peer_state", "synod_ballot", "synod_voting");
 
     /** Metrics that public alert rules use, in addition to those of item 205. */
     private static final List<String> ASKED_FOR = List.of(
@@ -161,6 +162,11 @@ class MonitoringIT {
                     assertThat(figures(server)).containsKeys(names.split(" ", -1));
                 }
                 assertThat(number(server, "cnt_election_time")).isPositive();
+                if (server.product() == Product.SYNOD) {
+                    assertThat(figures(server).get("synod_ballot")).matches("[1-9]\\d*\\.\\d+");
+                    assertThat(figures(server).get("synod_voting"))
+                            .isEqualTo(number(server, "synod_votes") == 1 ? "true" : "false");
+                }
                 assertThat(failing(server)).isEmpty();
                 HttpResponse<String> head = ask(server, "HEAD", "monitor");
                 assertThat(head.statusCode()).isEqualTo(200);

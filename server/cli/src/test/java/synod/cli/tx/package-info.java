@@ -1,0 +1,4 @@
+@NullMarked
+package synod.cli.tx;
+
+import org.jspecify.annotations.NullMarked;
