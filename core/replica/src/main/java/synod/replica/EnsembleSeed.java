@@ -3,9 +3,9 @@ package synod.replica;
 import synod.journal.Disk;
 import synod.journal.DiskFile;
 import synod.kernel.Bytes;
+import synod.replica.formatone.FormatOneSnapshot;
 import synod.replica.snapshot.SnapshotHeader;
 import synod.service.zookeeper.commands.ZooKeeperState;
-import synod.snapshot.SnapshotFile;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
 import synod.snapshot.Writer;
@@ -40,7 +40,7 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
         EnsembleSeed seed = check(from, name);
         Writer writer = SnapshotStore.open(to)
                 .begin(SnapshotInfo.of(seed.slot, 1, new SnapshotHeader(null, Bytes.EMPTY).encode()));
-        SnapshotFile.read(from, name, writer::write);
+        FormatOneSnapshot.read(from, name, writer::write);
         writer.commit();
         return seed;
     }

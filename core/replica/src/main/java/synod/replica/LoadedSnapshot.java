@@ -3,13 +3,13 @@ package synod.replica;
 import java.util.function.Consumer;
 import synod.journal.DiskFile;
 import synod.kernel.FeatureLevel;
+import synod.replica.formatone.FormatOneSnapshot;
 import synod.replica.log.LogApplier;
 import synod.replica.snapshot.StateLoader;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZnodeScan;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.StoredZnode;
-import synod.snapshot.SnapshotFile;
 import synod.snapshot.SnapshotInfo;
 
 /**
@@ -33,22 +33,22 @@ public record LoadedSnapshot(LogApplier applier, ZooKeeperState zookeeper) {
      */
     public static LoadedSnapshot read(DiskFile from, String name) {
         // The first pass finds damage. The loader must only see blocks that are good.
-        SnapshotInfo info = SnapshotFile.read(from, name, block -> {});
+        SnapshotInfo info = FormatOneSnapshot.read(from, name, block -> {});
         Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
         StateLoader loader = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
         loader.begin(info);
-        SnapshotFile.read(from, name, loader::block);
+        FormatOneSnapshot.read(from, name, loader::block);
         return new LoadedSnapshot(loader.finish(), services.zookeeper());
     }
 
     /** Visits the znodes of a snapshot file with little memory, or none if the file is damaged. Fails as {@link #read} does. */
     public static void visitZnodes(DiskFile from, String name, Consumer<StoredZnode> visitor) {
-        SnapshotInfo info = SnapshotFile.read(from, name, block -> {});
+        SnapshotInfo info = FormatOneSnapshot.read(from, name, block -> {});
         Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
         StateLoader head = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
         head.begin(info);
         ZnodeScan znodes = new ZnodeScan(visitor);
-        SnapshotFile.read(from, name, block -> {
+        FormatOneSnapshot.read(from, name, block -> {
             if (head.hasHead()) {
                 znodes.accept(block);
             } else {

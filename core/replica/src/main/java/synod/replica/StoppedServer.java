@@ -161,7 +161,8 @@ public final class StoppedServer implements DiskReader {
         }
         try {
             ByteReader in = new ByteReader(command.bytes());
-            return in.readByte() == BATCHES ? in.readLong() : 0;
+            int kind = in.readByte();
+            return kind == BATCHES || kind == LogApplier.CONVERTED_BATCHES ? in.readLong() : 0;
         } catch (MalformedBytesException e) {
             return 0;
         }

@@ -13,7 +13,7 @@ package synod.kernel;
  * behaviour stays in the code, because journals of earlier releases must have the same result as before.
  */
 public final class FeatureLevel {
-    /** The state of a new ensemble before its first leader has chosen a level. No other command is applied at this level. */
+    /** The state before the first leader has chosen a level. Only commands from data folders of format 1 are applied at this level. */
     public static final int NONE = 0;
 
     /** Everything that the first release can do. */

@@ -21,9 +21,13 @@ import synod.replica.wire.peer.ValueCodec;
  * batches     = 1:1  timeMillis:8  request batch*
  * raise       = 2:1  feature level:4
  * end     = 3:1 slot:8 bytes
+ * converted   = 4:1  as batches, but also before the first feature level
  * </pre>
  */
 public final class LogApplier implements Turn {
+    /** The kind of request batches from a journal of format 1. No server proposes a new one. */
+    public static final int CONVERTED_BATCHES = 4;
+
     private static final int BATCHES = 1;
     private static final int RAISE = 2;
     private static final int END = 3;
@@ -198,8 +202,8 @@ public final class LogApplier implements Turn {
         try {
             int kind = in.readByte();
             switch (kind) {
-                case BATCHES -> {
-                    if (featureLevel == FeatureLevel.NONE) {
+                case BATCHES, CONVERTED_BATCHES -> {
+                    if (kind == BATCHES && featureLevel == FeatureLevel.NONE) {
                         throw new UnusableStateException("the log has requests before its first feature level: a"
                                 + " development version of Synod wrote it. Start with an empty data folder");
                     }

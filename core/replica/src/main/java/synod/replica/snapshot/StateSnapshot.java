@@ -27,7 +27,7 @@ import synod.replica.wire.peer.NodeIdCodec;
  */
 public final class StateSnapshot {
     /** The format of the first feature level. The position of a section identifies its service. */
-    static final int BY_POSITION = 3;
+    public static final int BY_POSITION = 3;
 
     /** The format from the second feature level on. The first block lists the services of the sections. */
     static final int BY_ID = 4;

@@ -11,11 +11,13 @@ import synod.server.config.KeyGroup;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.http.Route;
+import synod.server.loop.settings.NodeConfiguration;
 
 /** The move from Apache ZooKeeper and back: its data folders, and the switch of the protocol. */
 public final class MigrationFeature implements Feature {
     /**
      * Opens the data folder of a server. If the configuration asks for it, this first takes over the data of Apache ZooKeeper.
+     * It converts a folder of format 1.
      *
      * @throws DataFolderException if the folder must not be used
      */
@@ -24,10 +26,13 @@ public final class MigrationFeature implements Feature {
         Ensemble ensemble = configuration.ensemble();
         return ensemble != null && configuration.protocol() == ServerProtocol.ZAB
                 ? ServerReplacement.open(configuration, ensemble)
-                : DataFolder.open(
+                : DataFolder.openAndConvert(
                         configuration.dataDirectory(),
                         configuration.journalDirectory(),
-                        ensemble == null ? null : ensemble.self());
+                        ensemble == null ? null : ensemble.self(),
+                        new DataFolder.Conversion(
+                                ensemble == null ? null : ensemble.list().membership(),
+                                () -> NodeConfiguration.journal(configuration)));
     }
 
     @Override

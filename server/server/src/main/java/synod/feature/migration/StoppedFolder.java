@@ -19,6 +19,8 @@ import synod.multipaxos.VoterList;
 import synod.replica.StoppedServer;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.RecoveryPlan;
+import synod.server.data.DataFolder;
+import synod.server.disk.UnchangedDisk;
 import synod.server.files.TransferException;
 
 /**
@@ -47,13 +49,14 @@ public record StoppedFolder(int server, StoppedServer content) {
                     "there is no folder " + journal + ": name the dataLogDir of the server with --data-log-dir");
         }
         refuseRunning(root.resolve("lock"));
+        int server = number(root.resolve("format"));
         JournalSettings defaults = JournalSettings.defaults();
         JournalSettings settings = new JournalSettings(
                 defaults.segmentBytes(), defaults.bufferBytes(), MAX_BODY_BYTES, defaults.identity());
         try {
             StoppedServer content = StoppedServer.read(
                     new UnchangedDisk(journal), new UnchangedDisk(root.resolve("snapshots")), settings);
-            return new StoppedFolder(number(root.resolve("format")), content);
+            return new StoppedFolder(server, content);
         } catch (UnusableFormatException | UnusableStateException | DiskFailureException e) {
             throw new TransferException(dataDirectory + " cannot be read: " + e.getMessage());
         }
@@ -63,6 +66,10 @@ public record StoppedFolder(int server, StoppedServer content) {
         try {
             List<String> lines = Files.readAllLines(format);
             Matcher line = SERVER.matcher(lines.size() < 3 ? "" : lines.get(2));
+            if (line.matches() && DataFolder.needsConversion(lines.get(1))) {
+                throw new TransferException(
+                        DataFolder.conversionAdvice(format.resolveSibling(".").normalize()));
+            }
             if (line.matches()) {
                 return Integer.parseInt(line.group(1));
             }

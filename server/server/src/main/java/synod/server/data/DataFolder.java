@@ -13,9 +13,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.client.text.TypedText;
+import synod.journal.JournalSettings;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
@@ -29,6 +32,7 @@ import synod.server.files.TransferException;
  * dataDir/synod/format           "synod data folder", "format 3", "server N"
  * dataDir/synod/snapshots/       snapshots of the state
  * dataLogDir/synod/journal/      promises and accepted values; dataLogDir has its own lock if it is another folder
+ * *.format-1/                    the journal and the snapshots from before a conversion; no server reads them
  * dataLogDir/synod/changes/      the change log, if this ensemble has mirrors or readers of changes
  * dataLogDir/synod/relay/        the relay logs, if this ensemble is a mirror
  * </pre>
@@ -64,16 +68,39 @@ public final class DataFolder implements AutoCloseable {
      * @throws DataFolderException if the folders are in use, cannot be accessed, or belong to another server or format
      */
     public static DataFolder open(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
+        return openAndConvert(dataDirectory, journalDirectory, expected, null);
+    }
+
+    /**
+     * The configuration that the conversion of a folder needs.
+     *
+     * @param members the members of the ensemble; null for a server alone
+     * @param journal supplies the settings of the new journal
+     */
+    public record Conversion(@Nullable Membership members, Supplier<JournalSettings> journal) {}
+
+    /**
+     * Opens the folders as {@link #open} does, and converts them if they have format 1.
+     *
+     * @param conversion null to refuse format 1
+     */
+    public static DataFolder openAndConvert(
+            Path dataDirectory, Path journalDirectory, @Nullable NodeId expected, @Nullable Conversion conversion) {
         try {
             refuseApacheData(dataDirectory, expected != null);
         } catch (IOException | TransferException e) {
             throw new DataFolderException("the data folder " + dataDirectory + " cannot be opened: " + e);
         }
-        return openBesideApache(dataDirectory, journalDirectory, expected);
+        return lockAndOpen(dataDirectory, journalDirectory, expected, conversion);
     }
 
     /** Opens the folders as {@link #open} does, also if they have data of Apache ZooKeeper. */
     public static DataFolder openBesideApache(Path dataDirectory, Path journalDirectory, @Nullable NodeId expected) {
+        return lockAndOpen(dataDirectory, journalDirectory, expected, null);
+    }
+
+    private static DataFolder lockAndOpen(
+            Path dataDirectory, Path journalDirectory, @Nullable NodeId expected, @Nullable Conversion conversion) {
         List<FileChannel> locks = new ArrayList<>();
         try {
             Path root = dataDirectory.resolve("synod");
@@ -85,7 +112,7 @@ public final class DataFolder implements AutoCloseable {
                 locks.add(lock(journalRoot));
             }
             refuseStrayJournal(root, journalRoot);
-            NodeId server = checkFormat(root, expected);
+            NodeId server = checkFormat(root, journalRoot, expected, conversion);
             Path snapshots = Files.createDirectories(root.resolve("snapshots"));
             Path journal = Files.createDirectories(journalRoot.resolve("journal"));
             return new DataFolder(root, server, snapshots, journal, locks);
@@ -230,12 +257,14 @@ public final class DataFolder implements AutoCloseable {
         return channel;
     }
 
-    /** Returns the number of the server that the folder belongs to. */
-    private static NodeId checkFormat(Path root, @Nullable NodeId expected) throws IOException {
+    /** Leaves a folder of the present format, and returns the number of the server that it belongs to. */
+    private static NodeId checkFormat(
+            Path root, Path journalRoot, @Nullable NodeId expected, @Nullable Conversion conversion)
+            throws IOException {
         Path file = root.resolve("format");
         if (!Files.exists(file)) {
             NodeId server = expected == null ? ALONE : expected;
-            DurableFile.of(file).replace(TITLE + "\nformat " + FORMAT + "\nserver " + server.value() + "\n");
+            writeFormat(root, "format " + FORMAT, server);
             return server;
         }
         List<String> lines =
@@ -246,11 +275,10 @@ public final class DataFolder implements AutoCloseable {
                             + "\" and \"server " + (expected == null ? "N" : expected.value())
                             + "\". Restore them if the folder belongs to this server");
         }
-        if (!("format " + FORMAT).equals(lines.get(1))) {
+        if (!("format " + FORMAT).equals(lines.get(1)) && !needsConversion(lines.get(1))) {
             throw new DataFolderException("the data folder " + root + " has " + lines.get(1)
-                    + ", but this release reads format " + FORMAT
-                    + " only. Start the release that wrote it. To move the data to this release, take a backup there and"
-                    + " use bin/synod seed here");
+                    + ", but this release reads the formats 1 and " + FORMAT
+                    + " only. Start the release that wrote it");
         }
         NodeId server = NodeId.of(Integer.parseInt(lines.get(2).substring("server ".length())));
         if (expected != null && !server.equals(expected)) {
@@ -258,7 +286,30 @@ public final class DataFolder implements AutoCloseable {
                     + ", but this is server " + expected.value()
                     + ": correct myid, or choose another dataDir. A server must not use the journal of another one");
         }
+        if (needsConversion(lines.get(1))) {
+            if (conversion == null) {
+                throw new DataFolderException(conversionAdvice(root));
+            }
+            new FolderConversion(root, journalRoot.resolve("journal"), root.resolve("snapshots"), server)
+                    .run(lines.get(1), conversion);
+        }
         return server;
+    }
+
+    static void writeFormat(Path root, String format, NodeId server) throws IOException {
+        DurableFile.of(root.resolve("format")).replace(TITLE + "\n" + format + "\nserver " + server.value() + "\n");
+    }
+
+    /** Returns true if a folder with this second line in its file {@code format} is converted at the start of its server. */
+    public static boolean needsConversion(String format) {
+        return format.equals(FolderConversion.OLD) || format.equals(FolderConversion.DECIDED);
+    }
+
+    /** Returns the message of a program that cannot convert a folder. */
+    public static String conversionAdvice(Path root) {
+        return "the data folder " + root
+                + " has format 1. Start its server once with this release and without synod.protocol=zab:"
+                + " it converts the folder, also without a quorum";
     }
 
     /** Returns the number of the server that the folder belongs to. */

@@ -64,8 +64,7 @@ final class DataFolderTest {
             Files.writeString(folder.resolve("synod/format"), "synod data folder\nformat " + format + "\nserver 1\n");
             assertThatThrownBy(() -> DataFolder.open(folder, folder, server(1)))
                     .hasMessageContaining("has format " + format)
-                    .hasMessageContaining("Start the release that wrote it")
-                    .hasMessageContaining("take a backup there and use bin/synod seed here");
+                    .hasMessageContaining("Start the release that wrote it");
         }
     }
 

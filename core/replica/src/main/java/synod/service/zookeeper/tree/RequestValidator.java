@@ -3,6 +3,7 @@ package synod.service.zookeeper.tree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.service.zookeeper.access.AccessControl;
 import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.tree.storage.Directory;
@@ -99,6 +100,9 @@ final class RequestValidator {
 
     /** Checks a new znode against the rules for fences, limits and guards. */
     private ErrorCode checkNew(Bytes full, Request.Create request, Caller caller, OutstandingChanges pending) {
+        if (isOfFormatOne(caller)) {
+            return ErrorCode.OK;
+        }
         if (FencePaths.isForbidden(full, caller)) {
             return ErrorCode.NO_AUTH;
         }
@@ -121,6 +125,9 @@ final class RequestValidator {
 
     /** Checks a change of a znode against the rules for fences, limits and guards. */
     private ErrorCode checkChange(Bytes wanted, Caller caller, OutstandingChanges pending) {
+        if (isOfFormatOne(caller)) {
+            return ErrorCode.OK;
+        }
         boolean needsSuper = LimitPaths.contains(wanted) || Guards.contains(wanted);
         if (FencePaths.isForbidden(wanted, caller) || (needsSuper && !AccessControl.isSuper(caller.identities()))) {
             return ErrorCode.NO_AUTH;
@@ -148,7 +155,7 @@ final class RequestValidator {
             return refusal;
         }
         // The parent of "//x" is the root too, but a znode must have only one path.
-        if (Paths.lastSlash(wanted) == 1 || !lookAtChild(wanted, pending)) {
+        if ((Paths.lastSlash(wanted) == 1 && !isOfFormatOne(caller)) || !lookAtChild(wanted, pending)) {
             return ErrorCode.NO_NODE;
         }
         if (isOther(request.version(), version)) {
@@ -169,11 +176,11 @@ final class RequestValidator {
         if (code != ErrorCode.OK) {
             return code;
         }
-        if (Guards.contains(request.path())) {
+        if (Guards.contains(request.path()) && !isOfFormatOne(caller)) {
             // A multi with a delete and a create replaces a guard.
             return ErrorCode.BAD_ARGUMENTS;
         }
-        if (LimitPaths.contains(request.path())) {
+        if (LimitPaths.contains(request.path()) && !isOfFormatOne(caller)) {
             ErrorCode refusal = LimitPaths.check(request.path(), request.data(), caller);
             if (refusal != ErrorCode.OK) {
                 return refusal;
@@ -184,6 +191,11 @@ final class RequestValidator {
         }
         newVersion = version + 1;
         return isOther(request.version(), version) ? ErrorCode.BAD_VERSION : ErrorCode.OK;
+    }
+
+    /** A request from a journal of format 1 keeps its result. That format had no rules for the znodes below {@code /synod}. */
+    private static boolean isOfFormatOne(Caller caller) {
+        return caller.featureLevel() == FeatureLevel.NONE;
     }
 
     private static int length(@Nullable Bytes data) {

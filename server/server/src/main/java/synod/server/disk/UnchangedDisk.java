@@ -1,4 +1,4 @@
-package synod.feature.migration;
+package synod.server.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,18 +15,17 @@ import java.util.stream.Stream;
 import synod.journal.Disk;
 import synod.journal.DiskFailureException;
 import synod.journal.DiskFile;
-import synod.server.disk.FileDisk;
 
 /**
  * Folder whose files stay as they are: all changes go to memory and are lost in the end. A journal that was not closed
  * properly can be opened with it without a repair of the files.
  */
-final class UnchangedDisk implements Disk {
+public final class UnchangedDisk implements Disk {
     private final Path folder;
     private final TreeMap<String, Changed> changed = new TreeMap<>();
     private final Set<String> deleted = new HashSet<>();
 
-    UnchangedDisk(Path folder) {
+    public UnchangedDisk(Path folder) {
         this.folder = folder;
     }
 
