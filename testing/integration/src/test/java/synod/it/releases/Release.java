@@ -1,0 +1,147 @@
+package synod.it.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/**
+ * A released commit. Its server is compiled with javac alone, against the libraries of the tests, and stays in {@code
+ * target/releases} for later runs.
+ */
+enum Release {
+    /** Its data folders have format 1. */
+    FORMAT_ONE("2c2361142cd4993a165ee81c36b0c13b11b332e4"),
+    /** It supports only feature level 1. */
+    LEVEL_ONE("ac03590dd2c11fb077092d2e8451aa9b3cadcdbd");
+
+    private static final Path ROOT = Path.of("../..");
+    private static final List<String> MODULES = List.of(
+            "consensus",
+            "coordination",
+            "storage",
+            "wire",
+            "replica",
+            "server",
+            "client",
+            "resilience",
+            "lock-verifier",
+            "lock-gateway");
+
+    private final String commit;
+
+    Release(String commit) {
+        this.commit = commit;
+    }
+
+    /** Returns the class path of the server, and builds it if necessary. */
+    String classpath() throws IOException, InterruptedException {
+        Path home = Path.of("target", "releases", commit).toAbsolutePath();
+        String libraries = libraries();
+        if (!Files.isDirectory(home)) {
+            // Another process of the tests may build it at the same time.
+            Path draft = Files.createTempDirectory(Files.createDirectories(home.resolveSibling("drafts")), commit);
+            build(draft, libraries);
+            if (!Files.isDirectory(home)) {
+                Files.move(draft, home, StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        return String.join(
+                File.pathSeparator,
+                home.resolve("classes").toString(),
+                home.resolve("resources").toString(),
+                libraries);
+    }
+
+    private void build(Path home, String libraries) throws IOException, InterruptedException {
+        Path archive = home.resolve("sources.zip");
+        run(
+                home,
+                "git cannot export the released commit " + commit + ". This test needs a clone with the whole history:"
+                        + " in a shallow clone, run git fetch --unshallow",
+                List.of("git", "archive", "--format=zip", "-0", "--output=" + archive, commit));
+        List<String> javac = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "javac").toString(),
+                "-J-XX:+UseSerialGC",
+                "-J-XX:TieredStopAtLevel=1",
+                "-proc:none",
+                "-nowarn",
+                "-Xprefer:source",
+                "-encoding",
+                "UTF-8",
+                "-cp",
+                libraries,
+                "-sourcepath",
+                home.resolve("java").toString(),
+                "-d",
+                home.resolve("classes").toString()));
+        javac.addAll(unpack(archive, home));
+        Files.delete(archive);
+        run(home, "the released commit " + commit + " does not compile", javac);
+    }
+
+    /** Merges the sources and the resources of the modules, and returns the sources to compile. */
+    private List<String> unpack(Path archive, Path home) throws IOException {
+        List<String> sources = new ArrayList<>();
+        try (ZipFile zip = new ZipFile(archive.toFile())) {
+            for (ZipEntry entry : Collections.list(zip.entries())) {
+                String[] parts = entry.getName().split("/src/main/", 2);
+                if (parts.length == 2 && MODULES.contains(parts[0]) && !entry.isDirectory()) {
+                    Path file = home.resolve(parts[1]);
+                    Files.createDirectories(file.getParent());
+                    try (InputStream in = zip.getInputStream(entry)) {
+                        Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
+                    }
+                    // The compiler adds the sources that these use.
+                    if (parts[1].equals("java/synod/server/Main.java")
+                            || parts[1].startsWith("java/synod/lockgateway/")) {
+                        sources.add(file.toString());
+                    }
+                }
+            }
+        }
+        return sources;
+    }
+
+    private static void run(Path home, String failure, List<String> command) throws IOException, InterruptedException {
+        Path log = home.resolve("log");
+        int code = new ProcessBuilder(command)
+                .directory(ROOT.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start()
+                .waitFor();
+        assertThat(code)
+                .withFailMessage("%s%n%s", failure, Files.readString(log))
+                .isZero();
+    }
+
+    /** Returns the jars of other projects, and the classes that protoc generates from the schema of the lock service. */
+    private static String libraries() throws IOException {
+        List<String> libraries = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (entry.matches(".*/lock-protocol(-[^/]*\\.jar|/target/classes/?)") || isOfAnotherProject(entry)) {
+                libraries.add(entry);
+            }
+        }
+        return String.join(File.pathSeparator, libraries);
+    }
+
+    private static boolean isOfAnotherProject(String entry) throws IOException {
+        if (!entry.endsWith(".jar")) {
+            return false;
+        }
+        try (ZipFile jar = new ZipFile(entry)) {
+            return jar.stream().noneMatch(file -> file.getName().startsWith("synod/"));
+        }
+    }
+}
