@@ -29,6 +29,7 @@ import synod.server.disk.SnapshotThread;
 import synod.server.loop.notes.NodeStats;
 import synod.server.loop.notes.PeerProgress;
 import synod.server.loop.notes.SessionHistory;
+import synod.server.peers.PeerLinks;
 import synod.service.zookeeper.WriteLimit;
 import synod.service.zookeeper.tree.Znode;
 import synod.tree.Paths;
@@ -133,6 +134,16 @@ public final class NodeView {
     /** Passes a request about a migration to the node, if there is one. */
     public void migrate(Consumer<Switcher> request) {
         loop().take("migrate", 0, node -> request.accept(node.switcher()));
+    }
+
+    /** Asks the node to end a session as if its client were silent. It has an effect only on the leader. */
+    public void expireSession(long session) {
+        loop().take("expire session", session, node -> node.front().clients().expire(session));
+    }
+
+    /** Returns the port for the peers of Multi-Paxos; -1 if there is none. For the thread that has started the server. */
+    public int peerPort() {
+        return state().protocol().links() instanceof PeerLinks links ? links.port() : -1;
     }
 
     /** Asks the leader to raise the feature level, see {@link Node#finishUpgrade}. */

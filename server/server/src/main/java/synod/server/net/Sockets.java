@@ -7,7 +7,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.SingleThreadIoEventLoop;
@@ -41,7 +40,6 @@ public final class Sockets implements AutoCloseable {
         NIO
     }
 
-    private final MultiThreadIoEventLoopGroup group;
     private final SingleThreadIoEventLoop loop;
     private final boolean isEpoll;
 
@@ -49,8 +47,8 @@ public final class Sockets implements AutoCloseable {
         this.isEpoll = isEpoll;
         // Netty caches buffers faster for threads of this class.
         ThreadFactory threads = work -> new FastThreadLocalThread(work, name);
-        this.group = new MultiThreadIoEventLoopGroup(1, threads, factory);
-        this.loop = (SingleThreadIoEventLoop) group.next();
+        // No group: its end would start a global thread of Netty, which outlives the server.
+        this.loop = new SingleThreadIoEventLoop(null, threads, factory);
     }
 
     /**
@@ -115,7 +113,7 @@ public final class Sockets implements AutoCloseable {
     public ChannelFuture listen(
             HostPort address, int backlog, @Nullable ChannelHandler accepting, ChannelHandler accepted) {
         ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(group)
+                .group(loop)
                 .channel(listener())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
@@ -162,6 +160,6 @@ public final class Sockets implements AutoCloseable {
     /** Ends the event loop after its waiting tasks, and waits for the end. Not for the event loop. */
     @Override
     public void close() {
-        group.shutdownGracefully(0, 2, TimeUnit.SECONDS).syncUninterruptibly();
+        loop.shutdownGracefully(0, 2, TimeUnit.SECONDS).syncUninterruptibly();
     }
 }

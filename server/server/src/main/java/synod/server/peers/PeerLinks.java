@@ -44,7 +44,7 @@ import synod.server.process.RateLimitedLog;
  * <p>A message to a peer without a connection is dropped. The protocol repeats important messages. If a peer does not
  * read its messages, this server closes the connection, and the peer starts again with a new one.
  *
- * <p>Only the event loop may call these methods, except {@link #start} and {@link #stop}.
+ * <p>Only the event loop may call these methods, except {@link #start}, {@link #port} and {@link #stop}.
  */
 // Ignore these futures: a failed write or close also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -144,7 +144,13 @@ public final class PeerLinks implements ServerLinks {
         }
         listener = bound.channel();
         sockets.loop().execute(() -> links.forEach(this::begin));
-        return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+        return port();
+    }
+
+    /** Returns the port on which this server listens; -1 before {@link #start}. */
+    public int port() {
+        Channel open = listener;
+        return open == null ? -1 : ((InetSocketAddress) open.localAddress()).getPort();
     }
 
     /** Closes the listener and all connections. Not for the event loop. */

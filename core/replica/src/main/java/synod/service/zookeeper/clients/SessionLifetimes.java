@@ -70,6 +70,13 @@ final class SessionLifetimes {
         });
     }
 
+    /** See {@link ZooKeeperClients#expire}. */
+    void expireNow(long session) {
+        if (server.isLeading && server.state.sessions().contains(session)) {
+            duties.expire(session, server.state.sessions().attachment(session));
+        }
+    }
+
     /** Reports the sessions whose clients were heard, if it is time. */
     void report() {
         if (server.now - touchedAtNanos >= server.settings.touchNanos()) {

@@ -269,6 +269,11 @@ public final class ZooKeeperClients implements ClientSide {
         lifetimes.onLeading(isLeading);
     }
 
+    /** Lets a session of the ensemble expire before its timeout, if this server leads. The caller must check the result. */
+    public void expire(long session) {
+        lifetimes.expireNow(session);
+    }
+
     @Override
     public void onTick(boolean isLeaseValid) {
         lifetimes.expire(isLeaseValid);

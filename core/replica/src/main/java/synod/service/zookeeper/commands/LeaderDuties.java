@@ -41,8 +41,7 @@ public final class LeaderDuties {
         sessions.onTick(now, isLeaseValid, (session, attachment, silentMillis) -> {
             int timeoutMillis = state.sessions().timeoutMillis(session);
             port.note(new ClientNote.SessionSilent(session, timeoutMillis, silentMillis));
-            RequestWriter.expireSession(log.begin(), log.turn().leadership(), session, attachment);
-            log.submit(0);
+            expire(session, attachment);
         });
         hadLease = isLeaseValid;
         if (isLeaseValid) {
@@ -53,6 +52,12 @@ public final class LeaderDuties {
                 }
             });
         }
+    }
+
+    /** Submits the end of a session. It has no effect if the leader or the attachment of the session changes first. */
+    public void expire(long session, long attachment) {
+        RequestWriter.expireSession(log.begin(), log.turn().leadership(), session, attachment);
+        log.submit(0);
     }
 
     public long deadline(long now) {

@@ -59,7 +59,7 @@ public final class NodeConfiguration {
         return new NodeSettings(
                 replica,
                 journal(configuration),
-                peers(configuration.ensemble(), security, configuration.memory()),
+                peers(configuration.ensemble(), security, configuration.memory(), environment),
                 folder.journal(),
                 folder.snapshots(),
                 folder.root(),
@@ -148,7 +148,7 @@ public final class NodeConfiguration {
     }
 
     private static @Nullable PeerSettings peers(
-            @Nullable Ensemble ensemble, PeerSecurity security, MemoryBudget memory) {
+            @Nullable Ensemble ensemble, PeerSecurity security, MemoryBudget memory, HostEnvironment environment) {
         if (ensemble == null) {
             return null;
         }
@@ -158,6 +158,7 @@ public final class NodeConfiguration {
                 others.put(server.id(), server.peerAddress());
             }
         }
-        return PeerSettings.of(ensemble.self(), ensemble.listenForPeers(), others, memory, security);
+        HostPort listen = environment.peerAddress().apply(ensemble.listenForPeers());
+        return PeerSettings.of(ensemble.self(), listen, others, memory, security);
     }
 }
