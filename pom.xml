@@ -33,6 +33,7 @@
     <module>teaching/lab</module>
     <module>server/server</module>
     <module>server/lock-gateway</module>
+    <module>server/embedded</module>
     <module>testing/benchmarks</module>
     <module>server/cli</module>
     <module>testing/jta-tests</module>

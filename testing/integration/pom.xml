@@ -210,6 +210,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Its jar has a copy of the server, so it must not be on the class path. -->
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>embedded</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>synod</groupId>
       <artifactId>third-party-solr</artifactId>

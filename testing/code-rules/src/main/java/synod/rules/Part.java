@@ -49,6 +49,8 @@ public enum Part {
     LOCK_GATEWAY(
             List.of("synod.lockgateway"),
             Set.of("KERNEL", "PROTOCOL", "SERVICES", "REPLICA", "SERVER", "LOCK_PROTOCOL", "LOCK_VERIFIER")),
+    /** Servers that run in the tests of applications. */
+    EMBEDDED(List.of("synod.embedded"), Set.of("KERNEL", "PROTOCOL", "STORAGE", "SERVICES", "REPLICA", "SERVER")),
     /** Benchmarks. */
     BENCHMARKS(
             List.of("synod.bench"),

@@ -6,6 +6,7 @@ import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
+import japicmp.filter.JavadocLikePackageFilter;
 import japicmp.model.JApiClass;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.File;
@@ -44,10 +45,12 @@ class LibraryApiIT {
 
     @Test
     void recordedClassesAndMembersAreUnchanged() throws IOException {
-        Map<String, JApiClass> known = classesOf(LIBRARIES);
+        Map<String, JApiClass> known =
+                classesOf(LIBRARIES.stream().map(LibraryApiIT::jar).toList());
+        known.putAll(classesOf(List.of(embeddedJar())));
         Deque<String> open = new ArrayDeque<>(known.keySet());
         Set<String> seen = new TreeSet<>(open);
-        known.putAll(classesOf(List.of(SHARED)));
+        known.putAll(classesOf(List.of(jar(SHARED))));
         Promises present = new Promises();
         while (!open.isEmpty()) {
             String name = open.pop();
@@ -68,16 +71,27 @@ class LibraryApiIT {
         present.assertIncludes("libraries");
     }
 
-    private static Map<String, JApiClass> classesOf(List<String> modules) {
+    private static Map<String, JApiClass> classesOf(List<JApiCmpArchive> jars) {
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setNoAnnotations(true);
         // The test does not need the optional dependencies of the libraries.
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
+        // The jar of embedded contains the server and Netty, which are no API.
+        for (String hidden : List.of("synod.server", "synod.feature", "synod.shaded")) {
+            options.getFilters().getExcludes().add(new JavadocLikePackageFilter(hidden, false));
+        }
         Map<String, JApiClass> classes = new TreeMap<>();
         new JarArchiveComparator(options)
-                .compare(List.of(), modules.stream().map(LibraryApiIT::jar).toList())
+                .compare(List.of(), jars)
                 .forEach(type -> classes.put(type.getFullyQualifiedName(), type));
         return classes;
+    }
+
+    private static JApiCmpArchive embeddedJar() {
+        File[] jars = new File("../../server/embedded/target")
+                .listFiles((folder, name) -> name.matches("embedded-[\\d.]+(-SNAPSHOT)?\\.jar"));
+        assertThat(jars).as("jars of embedded").hasSize(1);
+        return new JApiCmpArchive(jars[0], "present");
     }
 
     private static JApiCmpArchive jar(String module) {

@@ -1,0 +1,171 @@
+package synod.embedded;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import synod.feature.FeatureContext;
+import synod.feature.OpenFeature;
+import synod.kernel.HostPort;
+import synod.server.Features;
+import synod.server.Server;
+import synod.server.config.ServerConfiguration;
+import synod.server.loop.NodeView;
+import synod.server.process.ExitCode;
+import synod.server.process.HostEnvironment;
+
+/** One server behind its relays, through all its restarts. */
+final class RelayedServer {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+    private static final HostEnvironment ENVIRONMENT = new HostEnvironment(UnsyncedDisk::new, System::currentTimeMillis)
+            .withPeerAddress(new HostPort(Relay.HOST, 0));
+
+    private record Run(Server server, FeatureContext parts) {}
+
+    private final int number;
+    private final Relay clients;
+    private final @Nullable Relay peers;
+    private final PeerNetwork network;
+    private final Consumer<IllegalStateException> failures;
+    private final ServerConfiguration configuration;
+    private @Nullable Run run;
+
+    /** The event loop of a paused server waits for it. */
+    private @Nullable CompletableFuture<Boolean> endOfPause;
+
+    private boolean isClosed;
+
+    /**
+     * @param peers null for a standalone server
+     * @param failures receives the errors that would end a server process, on a thread of the server
+     */
+    RelayedServer(
+            int number,
+            ServerConfiguration configuration,
+            Relay clients,
+            @Nullable Relay peers,
+            PeerNetwork network,
+            Consumer<IllegalStateException> failures) {
+        this.number = number;
+        this.configuration = configuration;
+        this.clients = clients;
+        this.peers = peers;
+        this.network = network;
+        this.failures = failures;
+    }
+
+    int number() {
+        return number;
+    }
+
+    int port() {
+        return clients.port();
+    }
+
+    String connectString() {
+        return Relay.HOST + ":" + port();
+    }
+
+    /** Kills the server if it runs, and starts it. It does not serve clients yet. */
+    synchronized void restart() {
+        if (isClosed) {
+            throw new IllegalStateException("server " + number + " is closed");
+        }
+        kill();
+        AtomicReference<FeatureContext> opened = new AtomicReference<>();
+        Features features = Features.ALL.with(context -> {
+            opened.set(context);
+            return OpenFeature.OFF;
+        });
+        network.onStarted(number);
+        try {
+            Server server = Server.start(configuration, features, this::onFatalError, ENVIRONMENT);
+            FeatureContext parts = Objects.requireNonNull(opened.get());
+            run = new Run(server, parts);
+            clients.open(server.clientPort());
+            if (peers != null) {
+                peers.open(parts.node().peerPort());
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalStateException("server " + number + " cannot start: " + e.getMessage(), e);
+        }
+    }
+
+    /** Takes no lock of this object, because its holder may wait for the calling thread. */
+    private void onFatalError(ExitCode code, String line, @Nullable Throwable cause) {
+        String message = "server " + number + " has failed with exit code " + code.code() + ": " + line;
+        log.error("{}", message, cause);
+        failures.accept(new IllegalStateException(message, cause));
+        disconnect();
+    }
+
+    private void disconnect() {
+        clients.cut();
+        network.onCrashed(number);
+        if (peers != null) {
+            peers.cut();
+        }
+    }
+
+    synchronized void kill() {
+        // Disconnect first: a crashed server sends nothing more.
+        disconnect();
+        resume();
+        Run last = run;
+        run = null;
+        if (last != null) {
+            // Stop the node first, or it would try to hand the leadership over.
+            last.parts().host().stop();
+            last.server().close();
+        }
+    }
+
+    /** Kills the server for good. */
+    synchronized void close() {
+        isClosed = true;
+        kill();
+    }
+
+    synchronized void pause() {
+        if (run == null) {
+            throw new IllegalStateException("server " + number + " does not run");
+        }
+        if (endOfPause == null) {
+            CompletableFuture<Boolean> begun = new CompletableFuture<>();
+            CompletableFuture<Boolean> end = new CompletableFuture<>();
+            run.parts().loop().execute(() -> {
+                begun.complete(true);
+                end.join();
+            });
+            endOfPause = end;
+            begun.join();
+        }
+    }
+
+    synchronized void resume() {
+        if (endOfPause != null) {
+            endOfPause.complete(true);
+            endOfPause = null;
+        }
+    }
+
+    /** Returns true if the server runs and is not paused. */
+    synchronized boolean isActive() {
+        return run != null && endOfPause == null;
+    }
+
+    /** Runs a function on the event loop and returns its result; null if the server is not active. */
+    synchronized <T> @Nullable T ask(Function<NodeView, @Nullable T> question) {
+        if (run == null || endOfPause != null) {
+            return null;
+        }
+        FeatureContext parts = run.parts();
+        return CompletableFuture.supplyAsync(() -> question.apply(parts.node()), parts.loop())
+                .join();
+    }
+}

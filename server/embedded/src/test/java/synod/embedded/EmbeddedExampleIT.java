@@ -1,0 +1,98 @@
+package synod.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses the built jar as an application does: with JUnit 5, the older Netty of Apache's client, and no logging backend. */
+class EmbeddedExampleIT {
+    private static final Path EXAMPLE = Path.of("../../examples/testing/LeaderElectionTest.java");
+
+    /** The jars that the pom does not pass on, or that the application has in another version. */
+    private static final String NOT_PASSED_ON =
+            "(server|embedded|code-rules|netty|logback|junit|opentest4j|surefire)-.*";
+
+    @Test
+    void jarBringsNothingThatCouldReplaceAPartOfTheApplication() throws IOException {
+        try (JarFile jar = new JarFile(jar().toFile())) {
+            assertThat(jar.stream().map(JarEntry::getName))
+                    .contains("synod/server/Server.class", "synod/shaded/io/netty/channel/Channel.class")
+                    .allMatch(name -> name.startsWith("synod/") || name.startsWith("META-INF/"))
+                    .noneMatch(name -> name.startsWith("META-INF/services/"));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void examplePasses(@TempDir Path folder) throws Exception {
+        String classPath = classPath(folder);
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-cp",
+                                classPath,
+                                "-d",
+                                folder.toString(),
+                                EXAMPLE.toString()))
+                .isZero();
+        Path output = folder.resolve("output");
+        Process test = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx256m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        classPath,
+                        "org.junit.platform.console.ConsoleLauncher",
+                        "execute",
+                        "--select-class=LeaderElectionTest")
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            boolean hasEnded = test.waitFor(5, TimeUnit.MINUTES);
+            assertThat(Files.readString(output)).contains(" 4 tests successful", "No SLF4J providers were found");
+            assertThat(hasEnded).isTrue();
+            assertThat(test.exitValue()).isZero();
+        } finally {
+            test.destroyForcibly();
+        }
+    }
+
+    private static Path jar() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("target"))) {
+            return files.filter(file -> file.toFile().getName().matches("embedded-[\\d.]+(-SNAPSHOT)?\\.jar"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** The libraries of the application come first, as with a build that has chosen their versions. */
+    private static String classPath(Path classes) throws IOException {
+        List<String> entries = new ArrayList<>(List.of(classes.toString()));
+        try (Stream<Path> files = Files.list(Path.of("target/application-lib"))) {
+            files.map(Path::toString).forEach(entries::add);
+        }
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry ->
+                        entry.endsWith(".jar") && !new File(entry).getName().matches(NOT_PASSED_ON))
+                .forEach(entries::add);
+        entries.add(jar().toString());
+        return String.join(File.pathSeparator, entries);
+    }
+}
