@@ -1,6 +1,7 @@
 package synod.cli;
 
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
@@ -26,10 +27,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.cli.admin.LoginVerb;
+import synod.cli.client.LocalEnsemble;
+import synod.cli.output.HumanText;
 import synod.feature.console.LoginLinks;
 import synod.kernel.HostPort;
 import synod.server.files.DurableFile;
 import synod.server.http.AdminRole;
+import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
 
 /** Implements {@code synod ensemble}, which runs several servers on this machine, each in its own process. */
@@ -42,6 +46,7 @@ import synod.server.http.TokenFile;
             "Server N uses port P+N-1 for clients, P+100+N-1 for locks, P+200+N-1 for the",
             "web console and other HTTP requests, and P+1000+N-1 for the other servers.",
             "Only programs on this machine can connect, unless you set --listen.",
+            "While it runs, your other commands need no login for its HTTP ports.",
             "If you start the command again with the same folder, it keeps the data.",
             "To start a killed server again: synod server DIR/N/zoo.cfg",
             "",
@@ -108,6 +113,7 @@ final class EnsembleVerb implements Callable<Integer> {
     private final List<Process> processes = new CopyOnWriteArrayList<>();
     private final List<Thread> readers = new CopyOnWriteArrayList<>();
     private volatile boolean isStopping;
+    private volatile Closeable announcement = () -> {};
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -122,6 +128,7 @@ final class EnsembleVerb implements Callable<Integer> {
         refusePortsInUse();
         PrintWriter out = spec.commandLine().getOut();
         CountDownLatch ready = new CountDownLatch(servers);
+        announce(out);
         Runtime.getRuntime().addShutdownHook(new Thread(this::stopAll, "synod-ensemble-stop"));
         for (int number = 1; number <= servers; number++) {
             start(number, ready, out);
@@ -172,6 +179,29 @@ final class EnsembleVerb implements Callable<Integer> {
         }
     }
 
+    private boolean hasUsualAdminPorts() {
+        return lines.stream().noneMatch(line -> line.matches(OWN_ADMIN_PORT));
+    }
+
+    /** Gives the other commands of this user the addresses and a new token. */
+    private void announce(PrintWriter out) throws IOException {
+        Files.createDirectories(folder);
+        TokenFile tokens = new TokenFile(tokenFile());
+        AdminTokens.Created created = tokens.read().with("ensemble", AdminRole.ADMIN);
+        tokens.write(created.all());
+        try {
+            announcement = new LocalEnsemble(
+                            addresses(0),
+                            hasUsualAdminPorts() ? addresses(ADMIN_DISTANCE) : List.of(),
+                            tokenFile(),
+                            created.secret(),
+                            listen.isLoopbackAddress())
+                    .announce();
+        } catch (IOException e) {
+            out.println("Other commands need --auth-file, because the login cannot be saved: " + e);
+        }
+    }
+
     private void printSummary(PrintWriter out) throws IOException {
         Path home = folder.toAbsolutePath().normalize();
         Path last = home.resolve(Integer.toString(servers));
@@ -180,7 +210,7 @@ final class EnsembleVerb implements Callable<Integer> {
                 "The ensemble is ready.",
                 "  connect string   " + connectString(),
                 "  use it           export SYNOD_SERVER=" + connectString()));
-        if (lines.stream().noneMatch(line -> line.matches(OWN_ADMIN_PORT))) {
+        if (hasUsualAdminPorts()) {
             String admin = address(basePort + ADMIN_DISTANCE);
             String link = new LoginLinks(tokenFile())
                     .create("http://" + admin, "ensemble" + LoginVerb.SUFFIX, AdminRole.ADMIN, Instant.now());
@@ -221,11 +251,13 @@ final class EnsembleVerb implements Callable<Integer> {
     }
 
     private String connectString() {
-        List<String> addresses = new ArrayList<>();
-        for (int number = 1; number <= servers; number++) {
-            addresses.add(address(basePort + number - 1));
-        }
-        return String.join(",", addresses);
+        return String.join(",", addresses(0));
+    }
+
+    private List<String> addresses(int distance) {
+        return IntStream.range(0, servers)
+                .mapToObj(i -> address(basePort + distance + i))
+                .toList();
     }
 
     private void start(int number, CountDownLatch ready, PrintWriter out) throws IOException {
@@ -255,7 +287,7 @@ final class EnsembleVerb implements Callable<Integer> {
     private String configuration(Path home, int number) {
         StringBuilder text =
                 new StringBuilder("# Written by synod ensemble, which replaces this file at its next start.\n");
-        text.append("tickTime=2000\ninitLimit=10\nsyncLimit=5\n");
+        text.append("tickTime=2000\n");
         text.append("dataDir=").append(home.toString().replace("\\", "\\\\")).append('\n');
         for (String key : addressKeys()) {
             text.append(key).append('=').append(listen.getHostAddress()).append('\n');
@@ -351,7 +383,7 @@ final class EnsembleVerb implements Callable<Integer> {
 
     private static void print(PrintWriter out, int number, String line) {
         synchronized (out) {
-            out.println("[" + number + "] " + line);
+            out.println("[" + number + "] " + HumanText.escaped(line));
             out.flush();
         }
     }
@@ -359,6 +391,11 @@ final class EnsembleVerb implements Callable<Integer> {
     /** Stops all servers. Ctrl-C reaches them directly, but a SIGTERM reaches only this process. */
     private void stopAll() {
         isStopping = true;
+        try {
+            announcement.close();
+        } catch (IOException e) {
+            spec.commandLine().getErr().println("synod: cannot delete the saved login: " + e);
+        }
         for (Process process : processes) {
             // Process.destroy() would close the pipe with the last log lines of the server.
             process.toHandle().destroy();

@@ -1,7 +1,11 @@
 package synod.cli;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +18,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
+import synod.cli.output.TerminalStream;
 import synod.cli.shell.ClientCommands;
 import synod.cli.shell.UnknownVerb;
 import synod.server.Logs;
@@ -40,6 +45,7 @@ import synod.server.state.Release;
             "  synod lab                            draw protocol runs",
             "  synod tx demo --crash list           transactions with a killed process",
             "",
+            "SYNOD_SERVER has the servers for all commands, and SYNOD_AUTH_FILE your login.",
             "SYNOD_OPTS contains options for Java. JAVA_HOME selects the Java installation."
         })
 public final class Main implements Runnable {
@@ -59,7 +65,21 @@ public final class Main implements Runnable {
         if (args.length == 0 || !List.of("server", "ensemble").contains(args[0])) {
             OutOfMemory.watchThreads();
         }
+        escapeForTerminals();
         System.exit(run(args));
+    }
+
+    private static void escapeForTerminals() {
+        if (TerminalStream.isTerminal('o')) {
+            System.setOut(new PrintStream(
+                    TerminalStream.of(new FileOutputStream(FileDescriptor.out), true), true, StandardCharsets.UTF_8));
+        }
+        if (TerminalStream.isTerminal('e')) {
+            System.setErr(new PrintStream(
+                    TerminalStream.of(new FileOutputStream(FileDescriptor.err), true), true, StandardCharsets.UTF_8));
+        }
+        // The colours of the help would be escaped too.
+        System.setProperty("picocli.ansi", "false");
     }
 
     static int run(String... args) {
@@ -75,7 +95,11 @@ public final class Main implements Runnable {
         // A single command starts faster if the other commands are not created.
         List<Verb> needed = named == null || named.kind() == Verb.Kind.ABOUT_OTHERS ? Verbs.ALL : List.of(named);
         try (ClientCommands commands = new ClientCommands(Verbs.ofShell(Verbs.ALL))) {
-            return line(needed, commands).execute(args);
+            // In the encoding of the locale, a name could lose characters.
+            return line(needed, commands)
+                    .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+                    .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
+                    .execute(args);
         } catch (UncheckedIOException e) {
             // The reader has closed the pipe, for example "| head".
             System.err.println("synod: " + e.getMessage());

@@ -13,8 +13,8 @@ import synod.cli.backup.RecoverVerb;
 import synod.cli.backup.SeedVerb;
 import synod.cli.backup.SnapshotVerb;
 import synod.cli.client.VerbContext;
-import synod.cli.flow.LadderVerb;
 import synod.cli.flow.LimitsVerb;
+import synod.cli.flow.OverloadVerb;
 import synod.cli.locks.LockVerb;
 import synod.cli.locks.LocksVerb;
 import synod.cli.members.MemberVerb;
@@ -24,6 +24,7 @@ import synod.cli.mirror.MirrorVerb;
 import synod.cli.sessions.AddAuthVerb;
 import synod.cli.sessions.EphemeralsVerb;
 import synod.cli.sessions.SessionVerb;
+import synod.cli.sessions.SessionsVerb;
 import synod.cli.sessions.WhoAmIVerb;
 import synod.cli.status.DoctorVerb;
 import synod.cli.status.StatusVerb;
@@ -39,6 +40,7 @@ import synod.cli.znodes.GuardVerb;
 import synod.cli.znodes.ImportVerb;
 import synod.cli.znodes.LsVerb;
 import synod.cli.znodes.MultiVerb;
+import synod.cli.znodes.QuotaVerb;
 import synod.cli.znodes.RestoreVerb;
 import synod.cli.znodes.SetVerb;
 import synod.cli.znodes.StatVerb;
@@ -61,6 +63,7 @@ public final class Verbs {
             Verb.inSession("stat", Group.ZNODES, StatVerb::new),
             Verb.inSession("count", Group.ZNODES, CountVerb::new),
             Verb.inSession("acl", Group.ZNODES, AclVerb::new),
+            Verb.inSession("quota", Group.ZNODES, QuotaVerb::new),
             Verb.inSession("guard", Group.LOCKS, GuardVerb::new),
             Verb.inSession("watch", Group.ZNODES, WatchVerb::new),
             Verb.inSession("multi", Group.ZNODES, MultiVerb::new),
@@ -87,8 +90,10 @@ public final class Verbs {
             Verb.of("mirror", Group.SERVERS, MirrorVerb.class),
             Verb.of("upgrade", Group.SERVERS, UpgradeVerb.class),
             Verb.of("limits", Group.SERVERS, LimitsVerb.class),
-            Verb.of("ladder", Group.SERVERS, LadderVerb.class),
+            Verb.of("overload", Group.SERVERS, OverloadVerb.class),
+            Verb.of("ladder", Group.SERVERS, OverloadVerb.Ladder.class),
             Verb.of("top", Group.SERVERS, TopVerb.class),
+            Verb.of("sessions", Group.SERVERS, SessionsVerb.class),
             Verb.of("token", Group.SERVERS, TokenVerb.class),
             Verb.of("sim", Group.PROTOCOLS, SimVerb.class),
             Verb.of("lab", Group.PROTOCOLS, LabVerb.class),

@@ -120,6 +120,7 @@ public final class Server implements AutoCloseable {
             for (OpenFeature feature : features) {
                 feature.start();
             }
+            data.onOtherPortsOpen(http == null ? -1 : http.adminPort());
             lifecycle.start(gateway);
             this.ports = gateway.start();
             tls.watch(sockets, background);

@@ -32,7 +32,7 @@ class EnsembleIT {
     private Path folder;
 
     /** Finds a first client port for which all ports of the ensemble are free. */
-    private static int basePort() {
+    static int basePort() {
         while (true) {
             int base = Ports.free();
             boolean isFree = true;

@@ -3,17 +3,30 @@ package synod.cli.admin;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import synod.cli.client.ConnectionOptions;
+import synod.cli.client.LocalEnsemble;
+import synod.cli.client.ServerOption;
 import synod.cli.client.TlsOptions;
 import synod.cli.client.UsageException;
+import synod.client.Servers;
 import synod.client.text.TypedText;
 
-/** Options for the HTTP ports of any number of servers: the login and TLS. */
+/** Options for the HTTP ports of any number of servers: the client ports from which to find them, the login and TLS. */
 public final class AdminLogin {
-    @Option(names = "--auth-file", paramLabel = "FILE", description = "File with your login, from synod token create.")
+    @Mixin
+    private ServerOption ensemble = new ServerOption();
+
+    @Option(
+            names = "--auth-file",
+            paramLabel = "FILE",
+            description = "File with your login, from synod token create. Default: SYNOD_AUTH_FILE.")
     private @Nullable Path authFile;
 
     @Mixin
@@ -24,35 +37,77 @@ public final class AdminLogin {
 
     private @Nullable HttpClient http;
 
+    /** Returns the option {@code --server}. */
+    public ServerOption ensemble() {
+        return ensemble;
+    }
+
     /** Returns these options as the end of a command line. */
     String text() {
-        return " --auth-file " + (authFile == null ? "FILE" : authFile) + tls.text();
+        String login = ConnectionOptions.defaultAuthFile() == null ? " --auth-file FILE" : "";
+        return ensemble.text() + (authFile == null ? login : " --auth-file " + authFile) + tls.text();
+    }
+
+    /** Returns a client for the first server of {@code --server} that names its HTTP port. */
+    AdminClient anyClient() {
+        return client(
+                checked(() -> new AdminFinder(tls).first(ensemble.servers().all(), !ensemble.isNamed())));
+    }
+
+    /**
+     * Returns a source of clients for each server, by the address that the user knows. A source throws {@link AdminException} if it
+     * cannot find the port.
+     *
+     * @param addresses the HTTP ports; empty to find those of {@code --server}
+     */
+    public Map<String, Supplier<AdminClient>> clients(List<String> addresses) {
+        Map<String, Supplier<AdminClient>> all = new LinkedHashMap<>();
+        addresses.forEach(address -> all.put(address, () -> client(address)));
+        if (addresses.isEmpty()) {
+            List<Servers.Address> servers = checked(ensemble::servers).all();
+            boolean isDefault = !ensemble.isNamed() && servers.size() == 1;
+            for (Servers.Address server : servers) {
+                all.put(
+                        server.toString(),
+                        () -> client(checked(() -> new AdminFinder(tls).first(List.of(server), isDefault))));
+            }
+        }
+        return all;
     }
 
     /** Returns a client for the HTTP port with this address. The TLS options imply {@code https://}. */
-    public AdminClient client(String address) {
+    AdminClient client(String address) {
         if (tls.isUsed() && address.contains("://") && !address.startsWith("https://")) {
             throw new AdminException(AdminException.USAGE, "the TLS options contradict the address " + address);
         }
         HttpClient shared = http;
         if (shared == null) {
-            authorization = authFile == null ? null : authorization(authFile);
-            shared = open();
+            String usual = ConnectionOptions.defaultAuthFile();
+            Path file = authFile == null && usual != null ? Path.of(usual) : authFile;
+            authorization = file == null ? null : authorization(file);
+            HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(AdminClient.TIMEOUT);
+            shared = (tls.isUsed() ? builder.sslContext(checked(tls::forHttp)) : builder).build();
             http = shared;
         }
-        return new AdminClient(shared, tls.isUsed() ? "https://" : "http://", address, authorization);
+        // The login in the environment is meant for other servers than those of synod ensemble.
+        String login = authFile != null
+                ? authorization
+                : LocalEnsemble.withAdmin(address)
+                        .map(own -> "bearer " + own.token())
+                        .orElse(authorization);
+        return new AdminClient(shared, tls.isUsed() ? "https://" : "http://", address, login);
     }
 
-    private HttpClient open() {
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(AdminClient.TIMEOUT);
+    private static <T> T checked(Supplier<T> options) {
         try {
-            return (tls.isUsed() ? builder.sslContext(tls.forHttp()) : builder).build();
+            return options.get();
         } catch (UsageException e) {
             throw new AdminException(AdminException.USAGE, String.valueOf(e.getMessage()));
         }
     }
 
-    private static String authorization(Path file) {
+    /** Returns the token of a file, or else its first other login. The passwords of SASL never leave in a header. */
+    private static @Nullable String authorization(Path file) {
         List<String> lines;
         try {
             lines = TypedText.read(file)
@@ -63,12 +118,18 @@ public final class AdminLogin {
         } catch (IOException e) {
             throw new AdminException(AdminException.USAGE, "cannot read --auth-file: " + e);
         }
+        String chosen = lines.stream()
+                .filter(ConnectionOptions::isToken)
+                .findFirst()
+                .or(() ->
+                        lines.stream().filter(line -> !line.startsWith("sasl:")).findFirst())
+                .orElse(null);
         // Java sends a header as ASCII, and its exception for other characters contains the secret.
-        if (lines.size() != 1 || !lines.get(0).matches("\\w+:[\\t -~]+")) {
+        if (lines.isEmpty() || (chosen != null && !chosen.matches("\\w+:[\\t -~]+"))) {
             throw new AdminException(
                     AdminException.USAGE,
                     file + " must have one line of ASCII, as synod token create prints it, or digest:user:password");
         }
-        return lines.get(0).replaceFirst(":", " ");
+        return chosen == null ? null : chosen.replaceFirst(":", " ");
     }
 }

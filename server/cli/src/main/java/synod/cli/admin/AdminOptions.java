@@ -1,5 +1,6 @@
 package synod.cli.admin;
 
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -8,20 +9,19 @@ public final class AdminOptions {
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            defaultValue = AdminClient.DEFAULT_ADDRESS,
-            description = "HTTP port of any server (${DEFAULT-VALUE}).")
-    private String address = "";
+            description = "HTTP port of any server. Default: that of the first server of --server that answers.")
+    private @Nullable String address;
 
     @Mixin
     private AdminLogin login = new AdminLogin();
 
     /** Returns these options as the end of a command line. */
     public String text() {
-        return (address.equals(AdminClient.DEFAULT_ADDRESS) ? "" : " --admin " + address) + login.text();
+        return (address == null ? "" : " --admin " + address) + login.text();
     }
 
     /** Returns a client for the server. */
     public AdminClient client() {
-        return login.client(address);
+        return address == null ? login.anyClient() : login.client(address);
     }
 }

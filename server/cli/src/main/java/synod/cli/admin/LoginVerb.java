@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -12,6 +14,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.cli.client.ServerOption;
+import synod.cli.client.TlsOptions;
+import synod.cli.client.UsageException;
+import synod.client.Servers;
 import synod.feature.console.LoginLinks;
 import synod.server.http.AdminRole;
 
@@ -57,9 +63,8 @@ public final class LoginVerb implements Callable<Integer> {
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            defaultValue = AdminClient.DEFAULT_ADDRESS,
-            description = "HTTP port of this server, as the browser reaches it (${DEFAULT-VALUE}).")
-    private String address = "";
+            description = "HTTP port of this server, as the browser reaches it. Default: found from --server.")
+    private @Nullable String admin;
 
     @Mixin
     private final TokenVerb.Location location = new TokenVerb.Location();
@@ -78,12 +83,16 @@ public final class LoginVerb implements Callable<Integer> {
                         "--role must be one of " + Arrays.toString(AdminRole.values()) + ", not " + role);
             }
             Path file = location.path();
+            String address = admin == null ? find(location.ensemble) : admin;
             String console = (address.contains("://") ? address : "http://" + address).replaceFirst("/+$", "");
             spec.commandLine()
                     .getOut()
                     .println(new LoginLinks(file).create(console, name + SUFFIX, given, Instant.now()));
             return ExitCode.OK;
-        } catch (IllegalArgumentException e) {
+        } catch (AdminException e) {
+            spec.commandLine().getErr().println("synod: " + e.getMessage());
+            return e.exitCode();
+        } catch (IllegalArgumentException | UsageException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return ExitCode.USAGE;
         } catch (IOException e) {
@@ -92,5 +101,13 @@ public final class LoginVerb implements Callable<Integer> {
                     .println("synod: cannot write the token: " + e + ". Run this as the user of the server");
             return ExitCode.SOFTWARE;
         }
+    }
+
+    /** The token is in a file of this machine, so the other machines of {@code SYNOD_SERVER} would not accept the link. */
+    private static String find(ServerOption ensemble) {
+        List<Servers.Address> servers = ensemble.servers().all().stream()
+                .filter(server -> ensemble.isGiven() || AdminFinder.isThisMachine(server))
+                .toList();
+        return new AdminFinder(new TlsOptions()).first(servers, !ensemble.isGiven());
     }
 }

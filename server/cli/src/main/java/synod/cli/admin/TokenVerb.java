@@ -12,6 +12,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.cli.client.LocalEnsemble;
+import synod.cli.client.ServerOption;
+import synod.cli.client.UsageException;
 import synod.client.text.TypedText;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
@@ -49,7 +52,13 @@ public final class TokenVerb {
 
     /** Options that name the file. */
     static final class Location {
-        @Option(names = "--data-dir", paramLabel = "DIR", description = "dataDir of the server.")
+        @picocli.CommandLine.Mixin
+        final ServerOption ensemble = new ServerOption();
+
+        @Option(
+                names = "--data-dir",
+                paramLabel = "DIR",
+                description = "dataDir of the server. Not needed for the servers of synod ensemble.")
         private @Nullable Path dataDirectory;
 
         @Option(
@@ -62,7 +71,10 @@ public final class TokenVerb {
         Path path() {
             Path path = file == null && dataDirectory != null ? dataDirectory.resolve(TokenFile.NAME) : file;
             if (path == null) {
-                throw new IllegalArgumentException("name the data folder of the server with --data-dir DIR");
+                return ensemble.localEnsemble()
+                        .map(LocalEnsemble::tokenFile)
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("name the data folder of the server with --data-dir DIR"));
             }
             Path parent = path.toAbsolutePath().getParent();
             if (parent == null || !Files.isDirectory(parent)) {
@@ -149,7 +161,7 @@ public final class TokenVerb {
             file.read();
             change.run(file);
             return ExitCode.OK;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | UsageException e) {
             return usage(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             spec.commandLine().getErr().println("synod: cannot read or write " + location.path() + ": " + e);

@@ -36,7 +36,7 @@ import synod.server.files.TransferException;
             "Examples:",
             "  synod token create backup --data-dir /var/lib/synod > auth",
             "  synod backup save /backups --auth-file auth",
-            "  synod backup save today.backup --admin db1:8080 --auth-file auth",
+            "  synod backup save today.backup --server db1 --auth-file auth",
             "  synod backup verify /backups/*.backup",
             "  synod backup list /backups"
         })

@@ -3,6 +3,7 @@ package synod.cli.client;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -21,19 +22,17 @@ public final class ConnectionOptions {
     public static final int REPLY_TIMEOUT_MILLIS = 3_000;
 
     private static final int SESSION_MILLIS = 10_000;
-    private static final String DEFAULT_SERVER = "127.0.0.1:2181";
 
-    @Option(
-            names = "--server",
-            paramLabel = "HOST:PORT[,...]",
-            description = "Servers of one ensemble. Default: SYNOD_SERVER, or " + DEFAULT_SERVER + ".")
-    private @Nullable String server;
+    @Mixin
+    private ServerOption ensemble = new ServerOption();
 
     @Option(
             names = "--timeout",
-            paramLabel = "MILLIS",
-            description = "Session timeout, and maximum time to connect (" + SESSION_MILLIS
-                    + "). For status and session ID: maximum time to wait for a reply (" + REPLY_TIMEOUT_MILLIS + ").")
+            paramLabel = Durations.LABEL,
+            converter = Durations.IntMillis.class,
+            description =
+                    "Session timeout, and maximum time to connect (10s). For status and session ID: maximum time to"
+                            + " wait for a reply (3s)." + Durations.BARE_MILLIS)
     private @Nullable Integer timeoutMillis;
 
     @Option(
@@ -47,7 +46,8 @@ public final class ConnectionOptions {
             names = "--auth-file",
             paramLabel = "FILE",
             description =
-                    "File with identities, one per line. Safer than --auth, because other users can see command lines.")
+                    "File with identities, one per line. Safer than --auth, because other users can see command lines."
+                            + " Default: SYNOD_AUTH_FILE.")
     private @Nullable String authFile;
 
     @Mixin
@@ -60,12 +60,7 @@ public final class ConnectionOptions {
 
     /** Returns the servers of the option or of the environment. */
     public Servers servers() {
-        String text = server;
-        if (text == null) {
-            String configured = System.getenv("SYNOD_SERVER");
-            text = configured == null || configured.isBlank() ? DEFAULT_SERVER : configured;
-        }
-        return parse(text);
+        return ensemble.servers();
     }
 
     public static Servers parse(String text) {
@@ -76,19 +71,39 @@ public final class ConnectionOptions {
         }
     }
 
-    /** Returns the logins of the options {@code --auth} and {@code --auth-file}. */
-    public static List<Auth> credentials(List<String> auths, @Nullable String authFile) throws IOException {
+    /** Returns the file of {@code SYNOD_AUTH_FILE}, or null. */
+    public static @Nullable String defaultAuthFile() {
+        String file = System.getenv("SYNOD_AUTH_FILE");
+        return file == null || file.isBlank() ? null : file;
+    }
+
+    /** Returns true for a token. Only the admin port gets it, so that one file can have the logins for all ports. */
+    public static boolean isToken(String login) {
+        return login.strip().toLowerCase(Locale.ROOT).startsWith("bearer:");
+    }
+
+    /** Returns the logins of the options {@code --auth} and {@code --auth-file}, or else those of {@code SYNOD_AUTH_FILE}. */
+    public static List<String> logins(List<String> auths, @Nullable String authFile) throws IOException {
         List<String> all = new ArrayList<>(auths);
-        if (authFile != null) {
-            TypedText.decode(authFile, InputLimit.ofRequest().read(authFile))
+        String file = authFile == null && auths.isEmpty() ? defaultAuthFile() : authFile;
+        if (file != null) {
+            TypedText.decode(file, InputLimit.ofRequest().read(file))
                     .lines()
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .forEach(all::add);
         }
+        return all;
+    }
+
+    /** Returns the logins that are meant for the client port and the lock port. */
+    public static List<Auth> credentials(List<String> all) {
         if (all.contains("sasl:")) {
             loadJaas();
         }
-        return all.stream().map(ConnectionOptions::credential).toList();
+        return all.stream()
+                .filter(login -> !isToken(login))
+                .map(ConnectionOptions::credential)
+                .toList();
     }
 
     /** Reads the JAAS configuration as a server does. Java's own errors can contain a password. */
@@ -131,7 +146,8 @@ public final class ConnectionOptions {
 
     /** Opens a session with other servers than those of the option. */
     public Client connect(Servers others, Client.Listener listener) throws IOException, InterruptedException {
-        return Client.connect(others, transport(), millis(SESSION_MILLIS), credentials(auths, authFile), listener);
+        return Client.connect(
+                others, transport(), millis(SESSION_MILLIS), credentials(logins(auths, authFile)), listener);
     }
 
     /** Opens a session that stays with one server. */

@@ -82,7 +82,7 @@ public final class Explanation {
                 "the server does not support this operation, or it is disabled (a time to live needs"
                         + " zookeeper.extendedTypesEnabled=true)";
             case QUOTA_EXCEEDED ->
-                "the write to " + path + " exceeds a quota; see /zookeeper/quota"
+                "the write to " + path + " exceeds a quota; see synod quota list "
                         + client.servers().chroot() + path;
             case SESSION_EXPIRED, UNKNOWN_SESSION ->
                 "the session has expired; its ephemeral znodes and watches are deleted";

@@ -67,6 +67,11 @@ public final class FailureHandler implements IExecutionExceptionHandler {
         throw failure;
     }
 
+    /** Reports that the data on the server does not allow a command. Returns the exit code. */
+    public int refuse(String reason, boolean isJson) {
+        return report(REFUSED, "Refused", null, reason, isJson);
+    }
+
     private String explain(ServerErrorException refused, String verb) {
         String ofCredentials = Explanation.ofCredentials(refused.code());
         if (ofCredentials != null) {
@@ -83,10 +88,14 @@ public final class FailureHandler implements IExecutionExceptionHandler {
     }
 
     private int report(int code, @Nullable ServerErrorException refused, String message, boolean isJson) {
+        return report(code, refused == null ? word(code) : refused.code().apiName(), refused, message, isJson);
+    }
+
+    private int report(int code, String name, @Nullable ServerErrorException refused, String message, boolean isJson) {
         Printer err = context.err();
         if (isJson) {
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
-            object.put("error", refused == null ? word(code) : refused.code().apiName());
+            object.put("error", name);
             object.put("code", refused == null ? null : refused.number());
             object.put("path", refused == null ? null : refused.path());
             object.put("message", message);

@@ -48,7 +48,7 @@ public final class TlsOptions {
     private boolean isAnyHost;
 
     /** Returns the transport to the servers: TLS or plain TCP. */
-    Transport transport() {
+    public Transport transport() {
         if (!isUsed()) {
             return Transport.PLAIN;
         }

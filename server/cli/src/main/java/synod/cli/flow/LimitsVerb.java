@@ -29,7 +29,7 @@ import synod.cli.admin.AdminOptions;
             "Examples:",
             "  synod create --parents /synod/limits/default rate=500 --auth-file super.auth",
             "  synod limits",
-            "  synod limits --admin db1:8080 --json"
+            "  synod limits --server db1 --json"
         })
 public final class LimitsVerb implements Callable<Integer> {
     // Picocli sets it before call() is called.

@@ -6,13 +6,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.cli.client.ConnectionOptions;
+import synod.cli.client.Durations;
+import synod.cli.client.ServerOption;
+import synod.cli.client.ServerPorts;
 import synod.cli.client.TlsOptions;
 import synod.client.Auth;
 import synod.client.Servers;
@@ -20,13 +25,11 @@ import synod.client.lock.LockClientSettings;
 
 /** Options for the connection to the lock service. */
 final class LockServers {
-    /** The distance from the client port to the lock port, unless an option says otherwise. */
+    /** The distance from the client port to the lock port, if the server does not name that port. */
     private static final int DISTANCE = 100;
 
     /** The part of the command that fits into the label of a session. */
     private static final int LABEL_CHARS = 56;
-
-    private static final String DEFAULT_SERVERS = "127.0.0.1:" + LockClientSettings.DEFAULT_PORT;
 
     /** This reference keeps the level, because Java's loggers can be collected. */
     private static final Logger LOGGERS = Logger.getLogger("");
@@ -35,15 +38,19 @@ final class LockServers {
             names = "--locks",
             paramLabel = "SERVERS",
             description = "Lock ports as HOST:PORT[,...], or dns:CELL, or dns://DNS_SERVER/CELL."
-                    + " Default: SYNOD_LOCKS, or the servers in SYNOD_SERVER with ports" + " higher by " + DISTANCE
-                    + ", or " + DEFAULT_SERVERS + ".")
+                    + " Default: SYNOD_LOCKS, or the lock ports of --server.")
     private @Nullable String locks;
+
+    @Mixin
+    private ServerOption ensemble = new ServerOption();
 
     @Option(
             names = "--connect-timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "15",
-            description = "Maximum time to find the master of the lock service (${DEFAULT-VALUE}).")
+            paramLabel = Durations.LABEL,
+            converter = Durations.Seconds.class,
+            defaultValue = "15s",
+            description =
+                    "Maximum time to find the master of the lock service (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
     private double connectSeconds = 15;
 
     @Option(
@@ -56,7 +63,8 @@ final class LockServers {
     @Option(
             names = "--auth-file",
             paramLabel = "FILE",
-            description = "File with your login. Safer than --auth, because other users can see command lines.")
+            description = "File with your login. Safer than --auth, because other users can see command lines."
+                    + " Default: SYNOD_AUTH_FILE.")
     private @Nullable String authFile;
 
     @Mixin
@@ -78,18 +86,19 @@ final class LockServers {
                         + command.substring(0, Math.min(LABEL_CHARS, command.length())))
                 .withConnectTimeout(Duration.ofNanos((long) (connectSeconds * 1e9)))
                 .withTls(tls.forLocks());
-        List<Auth> logins = logins();
-        if (logins.size() > 1 || (logins.isEmpty() && authFile != null)) {
+        List<String> lines = logins();
+        List<Auth> logins = ConnectionOptions.credentials(lines);
+        if (logins.size() > 1 || (lines.isEmpty() && authFile != null)) {
             throw new IllegalArgumentException(
                     "the lock service takes one login, but --auth and --auth-file have " + logins.size());
         }
         return logins.isEmpty() ? settings : settings.withAuth(logins.get(0));
     }
 
-    private List<Auth> logins() {
+    private List<String> logins() {
         String typed = auth == null && authFile == null ? System.getenv("SYNOD_LOCKS_AUTH") : auth;
         try {
-            return ConnectionOptions.credentials(typed == null ? List.of() : List.of(typed), authFile);
+            return ConnectionOptions.logins(typed == null ? List.of() : List.of(typed), authFile);
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read --auth-file: " + e, e);
         }
@@ -102,22 +111,45 @@ final class LockServers {
     }
 
     private String servers(@Nullable String cell) {
-        String named = locks == null ? System.getenv("SYNOD_LOCKS") : locks;
+        String named = locks == null && !ensemble.isGiven() ? System.getenv("SYNOD_LOCKS") : locks;
         if (named != null && !named.isBlank()) {
             return named;
         }
-        return cell == null ? beside(System.getenv("SYNOD_SERVER")) : "dns:" + cell;
+        return cell == null || ensemble.isGiven() ? beside(ensemble.servers()) : "dns:" + cell;
     }
 
-    /** Returns the usual lock ports of servers with these client ports. */
-    static String beside(@Nullable String zookeeper) {
-        if (zookeeper == null || zookeeper.isBlank()) {
-            return DEFAULT_SERVERS;
-        }
-        List<Servers.Address> all = Servers.parse(zookeeper).all().stream()
-                .map(server -> new Servers.Address(server.host(), server.port() + DISTANCE))
+    /** Returns the lock ports of servers with these client ports. It asks all at once, so that a dead one delays it only once. */
+    String beside(Servers clientPorts) {
+        // Report a wrong store from this thread.
+        tls.transport();
+        List<CompletableFuture<Integer>> ports = clientPorts.all().stream()
+                .map(server -> CompletableFuture.supplyAsync(
+                        () -> lockPort(server), task -> new Thread(task, "synod-ports").start()))
                 .toList();
-        return new Servers(all).toString();
+        List<String> found = new ArrayList<>();
+        for (int i = 0; i < ports.size(); i++) {
+            int port = ports.get(i).join();
+            if (port != ServerPorts.NONE) {
+                found.add(new Servers.Address(clientPorts.all().get(i).host(), port).toString());
+            }
+        }
+        if (found.isEmpty()) {
+            throw new IllegalArgumentException("there is no lock port at " + clientPorts
+                    + ". Set synod.locks.port in zoo.cfg, or name the port with --locks");
+        }
+        return String.join(",", found);
+    }
+
+    private int lockPort(Servers.Address server) {
+        int usual = server.port() + DISTANCE;
+        int millis = (int) Math.max(1, Math.min(ConnectionOptions.REPLY_TIMEOUT_MILLIS, connectSeconds * 1_000));
+        try {
+            ServerPorts ports = ServerPorts.ask(server, tls, millis);
+            return ports == null || ports.clientPort() != server.port() ? usual : ports.lockPort();
+        } catch (IOException e) {
+            // The server can be back before the client of the lock service gives up. That client reports the failure.
+            return usual;
+        }
     }
 
     private static String host() {

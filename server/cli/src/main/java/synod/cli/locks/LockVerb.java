@@ -16,6 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
 import synod.client.lock.HeldLock;
 import synod.client.lock.LockClient;
@@ -52,7 +53,7 @@ import synod.client.tls.TlsConfigurationException;
             "  synod lock backup -- ./backup.sh",
             "  synod lock --wait 0 jobs/report -- python3 report.py",
             "  synod lock --shared config -- ./read-config.sh",
-            "  synod lock --locks db1:2281,db2:2281 jobs/report -- make report"
+            "  synod lock --server db1,db2,db3 jobs/report -- make report"
         })
 public final class LockVerb implements Callable<Integer> {
     private static final int NOT_FREE = 1;
@@ -69,8 +70,10 @@ public final class LockVerb implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
-            description = "Maximum time to wait for the lock; 0 to try once. Default: no limit.")
+            paramLabel = Durations.LABEL,
+            converter = Durations.Seconds.class,
+            description =
+                    "Maximum time to wait for the lock; 0 to try once. Default: no limit." + Durations.BARE_SECONDS)
     private @Nullable Double waitSeconds;
 
     @Option(names = "--shared", description = "Shares the lock with other commands that also use --shared.")
@@ -78,18 +81,22 @@ public final class LockVerb implements Callable<Integer> {
 
     @Option(
             names = "--lock-delay",
-            paramLabel = "SECONDS",
-            defaultValue = "0",
-            description = "Time that others must wait if this machine fails, 0 to 60 (${DEFAULT-VALUE}). Use it if the"
-                    + " command cannot send the sequencer.")
-    private int lockDelaySeconds;
+            paramLabel = Durations.LABEL,
+            converter = Durations.Seconds.class,
+            defaultValue = "0s",
+            description =
+                    "Time that others must wait if this machine fails, 0s to 60s (${DEFAULT-VALUE}). Use it if the"
+                            + " command cannot send the sequencer." + Durations.BARE_SECONDS)
+    private double lockDelaySeconds;
 
     @Option(
             names = "--lease",
-            paramLabel = "SECONDS",
-            defaultValue = "12",
-            description = "Time after which others get the lock if this machine fails, 1 to 60 (${DEFAULT-VALUE}).")
-    private int leaseSeconds = 12;
+            paramLabel = Durations.LABEL,
+            converter = Durations.Seconds.class,
+            defaultValue = "12s",
+            description = "Time after which others get the lock if this machine fails, 1s to 60s (${DEFAULT-VALUE})."
+                    + Durations.BARE_SECONDS)
+    private double leaseSeconds = 12;
 
     @Option(names = "--keep-running", description = "Does not stop the command if the lock is lost.")
     private boolean keepsRunning;
@@ -128,10 +135,10 @@ public final class LockVerb implements Callable<Integer> {
         LockOptions options;
         try {
             options = (isShared ? LockOptions.SHARED : LockOptions.EXCLUSIVE)
-                    .withLockDelay(Duration.ofSeconds(lockDelaySeconds))
+                    .withLockDelay(Duration.ofMillis(Math.round(lockDelaySeconds * 1_000)))
                     .withFence();
             settings = servers.settings("lock " + name, LockClient.cellOf(name).orElse(null))
-                    .withLease(Duration.ofSeconds(leaseSeconds));
+                    .withLease(Duration.ofMillis(Math.round(leaseSeconds * 1_000)));
         } catch (IllegalArgumentException | TlsConfigurationException | UsageException e) {
             return fail(USAGE, String.valueOf(e.getMessage()));
         }
@@ -221,7 +228,7 @@ public final class LockVerb implements Callable<Integer> {
         } else {
             fail(LOST, "the lock " + name + " may belong to another client now: stopping the command");
             // The command must have ended when the next holder begins.
-            stop(process, Math.min(STOP_MILLIS, MIN_STOP_MILLIS + 1_000L * lockDelaySeconds));
+            stop(process, Math.min(STOP_MILLIS, MIN_STOP_MILLIS + Math.round(lockDelaySeconds * 1_000)));
         }
     }
 

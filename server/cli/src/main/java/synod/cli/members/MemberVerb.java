@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
+import synod.cli.client.Durations;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;
 
@@ -68,9 +69,11 @@ public final class MemberVerb {
 
         @Option(
                 names = "--timeout",
-                paramLabel = "SECONDS",
-                defaultValue = "60",
-                description = "Maximum time for a new server to connect, and again to catch up (${DEFAULT-VALUE}).")
+                paramLabel = Durations.LABEL,
+                converter = Durations.WholeSeconds.class,
+                defaultValue = "60s",
+                description = "Maximum time for a new server to connect, and again to catch up (${DEFAULT-VALUE})."
+                        + Durations.BARE_SECONDS)
         private int seconds;
     }
 
@@ -259,9 +262,10 @@ public final class MemberVerb {
                     boolean untilReady,
             @Option(
                             names = "--timeout",
-                            paramLabel = "SECONDS",
-                            defaultValue = "60",
-                            description = "Maximum time to wait (${DEFAULT-VALUE}).")
+                            paramLabel = Durations.LABEL,
+                            converter = Durations.WholeSeconds.class,
+                            defaultValue = "60s",
+                            description = "Maximum time to wait (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
                     int seconds,
             @Option(names = "--json", description = "Prints the members afterwards, as JSON.") boolean isJson,
             @Mixin AdminOptions server)

@@ -89,11 +89,11 @@ final class UpgradeCheck {
 
     private void checkEnsemble(List<Long> members) {
         if (servers.stream().map(server -> server.info("ensemble")).distinct().count() > 1) {
-            problems.add("the servers belong to different ensembles: correct --admin");
+            problems.add("the servers belong to different ensembles: correct --server or --admin");
         }
         for (long member : members) {
             if (servers.stream().noneMatch(server -> server.info("member").equals(Long.toString(member)))) {
-                problems.add("server " + member + " was not asked: start it, and name it with --admin");
+                problems.add("server " + member + " was not asked: start it, and name it with --server or --admin");
             }
         }
         if (problems.isEmpty()

@@ -1,10 +1,13 @@
 package synod.cli.members;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,6 +17,7 @@ import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
 import synod.cli.admin.AdminOptions;
+import synod.cli.client.Durations;
 
 /** Implements {@code synod upgrade}, which shows and ends a rolling upgrade. */
 @Command(
@@ -31,9 +35,9 @@ import synod.cli.admin.AdminOptions;
             "2 invalid command line, 3 no answer from the server.",
             "",
             "Examples:",
-            "  synod upgrade check --admin db1:8080,db2:8080,db3:8080",
+            "  synod upgrade check --server db1,db2,db3",
             "  synod upgrade status",
-            "  synod upgrade status --admin db1:8080",
+            "  synod upgrade status --server db1",
             "  synod upgrade finish --auth-file admin.auth"
         })
 public final class UpgradeVerb {
@@ -68,20 +72,23 @@ public final class UpgradeVerb {
     int check(
             @Option(
                             names = "--admin",
-                            required = true,
                             split = ",",
                             paramLabel = "HOST:PORT",
-                            description = "HTTP ports of all servers.")
+                            description = "HTTP ports of all servers. Default: those of --server.")
+                    @Nullable
                     List<String> addresses,
             @Mixin AdminLogin login)
             throws InterruptedException {
         return run(() -> {
             Map<String, String> metrics = new LinkedHashMap<>();
-            for (String address : addresses) {
-                metrics.put(address, login.client(address).metrics());
+            List<AdminClient> clients = new ArrayList<>();
+            for (Map.Entry<String, Supplier<AdminClient>> server :
+                    login.clients(addresses == null ? List.of() : addresses).entrySet()) {
+                AdminClient client = server.getValue().get();
+                clients.add(client);
+                metrics.put(server.getKey(), client.metrics());
             }
-            UpgradeStatus status =
-                    UpgradeStatus.of(login.client(addresses.get(0)).run("upgrade"));
+            UpgradeStatus status = UpgradeStatus.of(clients.get(0).run("upgrade"));
             UpgradeCheck check = new UpgradeCheck(
                     metrics,
                     status.servers().stream().map(UpgradeStatus.Server::id).toList());
@@ -117,9 +124,11 @@ public final class UpgradeVerb {
             @Mixin AdminOptions server,
             @Option(
                             names = "--timeout",
-                            paramLabel = "SECONDS",
-                            defaultValue = "30",
-                            description = "Maximum time to wait for the new level (${DEFAULT-VALUE}).")
+                            paramLabel = Durations.LABEL,
+                            converter = Durations.WholeSeconds.class,
+                            defaultValue = "30s",
+                            description = "Maximum time to wait for the new level (${DEFAULT-VALUE})."
+                                    + Durations.BARE_SECONDS)
                     int seconds)
             throws InterruptedException {
         return run(() -> {

@@ -3,6 +3,7 @@ package synod.cli.migration;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.client.ConnectionOptions;
+import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
@@ -41,11 +43,11 @@ import synod.server.files.TransferException;
             "  export SYNOD_SERVER=a:2181,b:2181,c:2181",
             "  synod migrate check --config zoo.cfg",
             "  synod migrate replace --config zoo.cfg",
-            "  synod migrate switch --admin a:8080,b:8080,c:8080 --auth-file admin.auth",
-            "  synod migrate finish --admin a:8080,b:8080,c:8080 --auth-file admin.auth",
+            "  synod migrate switch --auth-file admin.auth",
+            "  synod migrate finish --auth-file admin.auth",
             "",
             "The way back, until finish:",
-            "  synod migrate switch --to zab --admin a:8080,b:8080,c:8080 --auth-file FILE",
+            "  synod migrate switch --to zab --auth-file FILE",
             "  synod migrate replace --back"
         })
 public final class MigrateVerb {
@@ -133,9 +135,10 @@ public final class MigrateVerb {
                     String command,
             @Option(
                             names = "--wait",
-                            paramLabel = "SECONDS",
-                            defaultValue = "1800",
-                            description = "Maximum time for one server (${DEFAULT-VALUE}).")
+                            paramLabel = Durations.LABEL,
+                            converter = Durations.WholeSeconds.class,
+                            defaultValue = "1800s",
+                            description = "Maximum time for one server (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
                     int seconds)
             throws InterruptedException {
         return run(() -> {
@@ -164,8 +167,9 @@ public final class MigrateVerb {
             description = "Prints the protocol of each Synod server, and tells if a switch is possible.",
             mixinStandardHelpOptions = true)
     int status(@Mixin SwitchOptions servers) throws InterruptedException {
-        int code = 0;
-        for (String address : servers.addresses()) {
+        List<String> addresses = new ArrayList<>();
+        int code = run(() -> addresses.addAll(servers.addresses()));
+        for (String address : addresses) {
             code = Math.max(code, run(() -> {
                 SwitchOptions.Report report = servers.ask(address);
                 String state = report.fields().flag("is_serving") ? "serves" : "does not serve";

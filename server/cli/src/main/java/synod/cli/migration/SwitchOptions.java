@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import picocli.CommandLine.Mixin;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Option;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
+import synod.cli.client.Durations;
 import synod.kernel.JsonPart;
 
 /** Options that name the HTTP ports of all servers, and the questions to those ports about a migration. */
@@ -19,10 +21,9 @@ final class SwitchOptions {
 
     @Option(
             names = "--admin",
-            required = true,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "HTTP ports of all servers.")
+            description = "HTTP ports of all servers. Default: those of --server.")
     private List<String> addresses = new ArrayList<>();
 
     @Mixin
@@ -30,9 +31,10 @@ final class SwitchOptions {
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "120",
-            description = "Maximum time to wait for the servers (${DEFAULT-VALUE}).")
+            paramLabel = Durations.LABEL,
+            converter = Durations.WholeSeconds.class,
+            defaultValue = "120s",
+            description = "Maximum time to wait for the servers (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
     private int seconds;
 
     private final Map<String, AdminClient> clients = new LinkedHashMap<>();
@@ -57,23 +59,29 @@ final class SwitchOptions {
     }
 
     List<String> addresses() {
-        return addresses;
+        return List.copyOf(login.clients(addresses).keySet());
     }
 
     Report ask(String address) throws InterruptedException {
-        AdminClient client = clients.computeIfAbsent(address, login::client);
+        AdminClient client = clients.computeIfAbsent(
+                address,
+                name -> Objects.requireNonNull(login.clients(addresses).get(name))
+                        .get());
         return new Report(address, client, client.run("migration"));
     }
 
     /** Asks all members, and fails if one is missing. */
     List<Report> askAll() throws InterruptedException {
         List<Report> all = new ArrayList<>();
-        for (String address : addresses) {
+        for (String address : addresses()) {
             all.add(ask(address));
         }
         for (String member : all.get(0).fields.at("members").texts()) {
             if (all.stream().noneMatch(report -> report.fields.is("id", member))) {
-                throw new AdminException(AdminException.USAGE, "--admin must name every member, also server " + member);
+                throw new AdminException(
+                        AdminException.USAGE,
+                        (addresses.isEmpty() ? "--server" : "--admin") + " must name every member, also server "
+                                + member);
             }
         }
         return all;
@@ -86,7 +94,7 @@ final class SwitchOptions {
      */
     void awaitAll(Predicate<Report> isDone, String command, Map<String, String> arguments) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        List<String> open = new ArrayList<>(addresses);
+        List<String> open = new ArrayList<>(addresses());
         while (!open.isEmpty()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new AdminException(

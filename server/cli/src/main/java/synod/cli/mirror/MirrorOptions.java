@@ -8,15 +8,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
+import synod.cli.client.Durations;
 
 /** The settings of a mirror on the command line, and the formats of its durations and times. */
 final class MirrorOptions {
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,6})([smhd])");
-
     @Option(
             names = "--from",
             required = true,
@@ -92,19 +88,14 @@ final class MirrorOptions {
     }
 
     private static long millis(String duration) {
-        Matcher parts = DURATION.matcher(duration);
-        if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "a duration looks like 90s, 30m, 1h or 2d, not like \"" + duration + "\"");
-        }
-        TimeUnit unit = List.of(TimeUnit.SECONDS, TimeUnit.MINUTES, TimeUnit.HOURS, TimeUnit.DAYS)
-                .get("smhd".indexOf(parts.group(2)));
-        return unit.toMillis(Long.parseLong(parts.group(1)));
+        return Durations.millis(duration)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "a duration looks like 90s, 30m, 1h or 2d, not like \"" + duration + "\""));
     }
 
     /** Returns milliseconds since 1970 for a duration before now, or for a time. A time without an offset is a local one. */
     static long timeMillis(String text) {
-        if (DURATION.matcher(text).matches()) {
+        if (Durations.millis(text).isPresent()) {
             return Math.max(0, System.currentTimeMillis() - millis(text));
         }
         try {

@@ -55,6 +55,34 @@ public final class HumanText {
         return safe.toString();
     }
 
+    /**
+     * Returns text with the codes of all characters that control a terminal, change the direction of text, or are invisible. Line
+     * breaks and tabs stay. The codes are those of JSON, so an escaped line of JSON has the same value.
+     */
+    public static String escaped(String text) {
+        StringBuilder safe = new StringBuilder(text.length());
+        text.codePoints().forEach(point -> {
+            if (!isHidden(point)) {
+                safe.appendCodePoint(point);
+                return;
+            }
+            for (char unit : Character.toChars(point)) {
+                safe.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
+            }
+        });
+        return safe.toString();
+    }
+
+    private static boolean isHidden(int point) {
+        return switch (Character.getType(point)) {
+            case Character.CONTROL -> point != '\n' && point != '\t';
+            // Persian, Indian scripts and emoji need the two joiners.
+            case Character.FORMAT -> point != 0x200c && point != 0x200d;
+            case Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> true;
+            default -> false;
+        };
+    }
+
     private static boolean isHarmless(String text) {
         return text.chars().allMatch(c -> c == '\n' || c == '\t' || !Character.isISOControl(c));
     }

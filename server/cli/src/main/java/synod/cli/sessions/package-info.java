@@ -1,4 +1,4 @@
-/** Commands that show or change a session. Each works on its own and inside {@code synod shell}. */
+/** Commands that show or change sessions. Those for one session also work inside {@code synod shell}. */
 @NullMarked
 package synod.cli.sessions;
 

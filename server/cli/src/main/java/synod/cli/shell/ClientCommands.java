@@ -14,19 +14,13 @@ import synod.cli.client.ConnectionOptions;
 import synod.cli.client.FailureHandler;
 import synod.cli.client.SingleCommand;
 import synod.cli.client.VerbContext;
+import synod.cli.output.TerminalStream;
 
 /** Creates the command lines of the verbs that work in a session: as single commands, and in a shell. */
 public final class ClientCommands implements AutoCloseable {
-    /**
-     * System property with the standard streams that are terminals: some of the letters i, o and e. The script {@code
-     * bin/synod} sets it.
-     */
-    static final String TERMINALS = "synod.terminals";
-
     private static final Map<String, String> EXIT_CODES = exitCodes();
 
     private final Map<String, Function<VerbContext, Object>> inShell;
-    private final String terminals = System.getProperty(TERMINALS, "");
     private final List<SingleCommand> contexts = new ArrayList<>();
 
     /** @param inShell the verbs of a shell by their names, in the order of its help */
@@ -49,15 +43,16 @@ public final class ClientCommands implements AutoCloseable {
         SingleCommand context = new SingleCommand(
                 options,
                 System.in,
-                new FileOutputStream(FileDescriptor.out),
-                new FileOutputStream(FileDescriptor.err),
-                terminals.contains("o"));
+                TerminalStream.of(new FileOutputStream(FileDescriptor.out), TerminalStream.isTerminal('o')),
+                TerminalStream.of(new FileOutputStream(FileDescriptor.err), TerminalStream.isTerminal('e')),
+                TerminalStream.isTerminal('o'));
         return single(verb, options, context);
     }
 
     /** Creates the command that opens a shell. */
     public CommandLine shell() {
-        CommandLine shell = withHelp(new ShellVerb(inShell, terminals.contains("i"), terminals.contains("o")));
+        CommandLine shell =
+                withHelp(new ShellVerb(inShell, TerminalStream.isTerminal('i'), TerminalStream.isTerminal('o')));
         shell.getCommandSpec().usageMessage().abbreviateSynopsis(true);
         describeExitCodes(shell);
         return shell;

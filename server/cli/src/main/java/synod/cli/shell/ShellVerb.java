@@ -16,9 +16,11 @@ import picocli.CommandLine.Option;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.Explanation;
 import synod.cli.client.FailureHandler;
+import synod.cli.client.StateFolder;
 import synod.cli.client.UsageException;
 import synod.cli.client.VerbContext;
 import synod.cli.output.Printer;
+import synod.cli.output.TerminalStream;
 import synod.client.Client;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
@@ -71,8 +73,10 @@ final class ShellVerb implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Printer out = new Printer(new FileOutputStream(FileDescriptor.out));
-        Printer err = new Printer(new FileOutputStream(FileDescriptor.err));
+        Printer out = new Printer(
+                TerminalStream.of(new FileOutputStream(FileDescriptor.out), TerminalStream.isTerminal('o')));
+        Printer err = new Printer(
+                TerminalStream.of(new FileOutputStream(FileDescriptor.err), TerminalStream.isTerminal('e')));
         Shell shell = new Shell(verbs, out, err, isTerminal);
         try (Client client = connection.connect(shell);
                 LineSource lines = lines(shell, client, out)) {
@@ -114,7 +118,6 @@ final class ShellVerb implements Callable<Integer> {
     }
 
     static Path defaultHistory(@Nullable String state, String home) {
-        Path folder = state == null || state.isBlank() ? Path.of(home, ".local", "state") : Path.of(state);
-        return folder.resolve("synod").resolve("history");
+        return StateFolder.of(state, home).resolve("history");
     }
 }

@@ -14,6 +14,7 @@ import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
+import synod.cli.output.HumanText;
 
 /** Lines from a terminal, with editing, completion and history. */
 final class TerminalLines implements LineSource {
@@ -74,7 +75,7 @@ final class TerminalLines implements LineSource {
 
     @Override
     public void print(String text) {
-        reader.printAbove(text);
+        reader.printAbove(HumanText.escaped(text));
     }
 
     @Override
@@ -102,7 +103,13 @@ final class TerminalLines implements LineSource {
             for (Completion.Choice choice :
                     completion.choices(line.words().subList(0, line.wordIndex()), line.word())) {
                 candidates.add(new Candidate(
-                        choice.word(), choice.shown(), null, choice.description(), null, null, choice.isComplete()));
+                        choice.word(),
+                        HumanText.escaped(choice.shown()),
+                        null,
+                        choice.description(),
+                        null,
+                        null,
+                        choice.isComplete()));
             }
         }
     }

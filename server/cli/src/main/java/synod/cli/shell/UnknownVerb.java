@@ -33,12 +33,9 @@ public final class UnknownVerb {
         all.put("getAllChildrenNumber", "count PATH");
         all.put("addWatch", "watch --recursive PATH");
         all.put("config", "get /zookeeper/config");
-        all.put(
-                "setquota",
-                "create --parents /zookeeper/quota/PATH/zookeeper_limits count=N,bytes=N, and then create"
-                        + " /zookeeper/quota/PATH/zookeeper_stats");
-        all.put("listquota", "get /zookeeper/quota/PATH/zookeeper_limits");
-        all.put("delquota", "delete /zookeeper/quota/PATH/zookeeper_limits");
+        all.put("setquota", "quota set PATH --count N --bytes N");
+        all.put("listquota", "quota list PATH");
+        all.put("delquota", "quota remove PATH");
         return all;
     }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import synod.cli.output.HumanText;
 import synod.feature.doctor.CheckArea;
 import synod.feature.doctor.DoctorFinding;
 import synod.feature.doctor.DoctorReport;
@@ -84,6 +85,6 @@ final class DoctorText {
 
     /** Texts come from files and from other machines. They must not control the terminal. */
     private static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", "?");
+        return HumanText.inline(text);
     }
 }

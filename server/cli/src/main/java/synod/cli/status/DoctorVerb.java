@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +21,9 @@ import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
+import synod.cli.client.LocalEnsemble;
+import synod.cli.client.ServerOption;
+import synod.cli.client.UsageException;
 import synod.cli.output.JsonText;
 import synod.client.text.TypedText;
 import synod.feature.doctor.DoctorCommand;
@@ -42,14 +46,15 @@ import synod.server.config.AdminSettings;
         footer = {
             "",
             "Run it on the machine of a server, as the user of the server: before the first",
-            "start, or at any time later. It changes nothing.",
+            "start, or at any time later. It changes nothing. With --server or --ensemble,",
+            "and while synod ensemble runs, it asks the running servers instead.",
             "",
             "Exit codes: 0 no findings, 1 warnings, 2 a server will not work, or invalid",
             "command line.",
             "",
             "Examples:",
             "  synod doctor /etc/synod/zoo.cfg",
-            "  synod doctor --ensemble db1,db2,db3:8081",
+            "  synod doctor --server db1,db2,db3",
             "  kubectl get sts,svc -l app=zk -o json | synod doctor --kubernetes -"
         })
 public final class DoctorVerb implements Callable<Integer> {
@@ -69,9 +74,11 @@ public final class DoctorVerb implements Callable<Integer> {
 
     @Option(
             names = "--ensemble",
+            arity = "0..1",
             split = ",",
             paramLabel = "HOST[:PORT]",
-            description = "Asks running servers at their HTTP ports (8080), and compares them.")
+            description =
+                    "Asks running servers at their HTTP ports (8080), and compares them. Without a value: the servers of --server.")
     private List<String> servers = new ArrayList<>();
 
     @Mixin
@@ -91,28 +98,63 @@ public final class DoctorVerb implements Callable<Integer> {
         List<String> subjects = new ArrayList<>();
         DoctorReport report = DoctorReport.EMPTY;
         try {
-            if (file != null || (servers.isEmpty() && objects == null)) {
+            boolean asksServers = asksServers();
+            if (file != null || (!asksServers && objects == null)) {
                 Path found = file == null ? usualFile() : file;
                 subjects.add(found == null ? "the built-in configuration (no zoo.cfg found)" : found.toString());
                 String options = System.getenv().getOrDefault("SYNOD_OPTS", "");
                 report = DoctorCommand.check(
                         Features.ALL.parser(), found, List.of(options.split("\\s+", -1)), new LocalMachine());
             }
-            if (!servers.isEmpty()) {
-                subjects.add(String.join(", ", servers));
-                report = report.plus(ensemble());
+            if (asksServers) {
+                Map<String, Supplier<AdminClient>> clients = login.clients(adminPorts());
+                subjects.add(String.join(", ", clients.keySet()));
+                report = report.plus(withoutIntended(ensemble(clients)));
             }
             if (objects != null) {
                 subjects.add("the objects of Kubernetes");
                 report = report.plus(kubernetes(objects));
             }
-        } catch (AdminException e) {
+        } catch (AdminException | UsageException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return AdminException.USAGE;
         }
         String text = isJson ? Json.compact(report.fields()) : DoctorText.of(String.join(" and ", subjects), report);
         spec.commandLine().getOut().println(text);
         return report.exitCode();
+    }
+
+    private boolean asksServers() {
+        ServerOption named = login.ensemble();
+        if (named.isGiven() || spec.commandLine().getParseResult().hasMatchedOption("--ensemble")) {
+            return true;
+        }
+        return file == null
+                && objects == null
+                && (named.localEnsemble().isPresent() || (named.isNamed() && usualFile() == null));
+    }
+
+    private List<String> adminPorts() {
+        return servers.stream()
+                .filter(server -> !server.isEmpty())
+                .map(server -> server.matches(".*:[0-9]+") ? server : server + ":" + AdminSettings.DEFAULT_PORT)
+                .toList();
+    }
+
+    /** The servers of {@code synod ensemble} are meant to share a machine, and to let its programs do everything. */
+    private DoctorReport withoutIntended(DoctorReport report) {
+        List<String> ports = adminPorts();
+        LocalEnsemble own = (ports.isEmpty() ? login.ensemble().localEnsemble() : LocalEnsemble.withAdmin(ports.get(0)))
+                .orElse(null);
+        if (own == null) {
+            return report;
+        }
+        return new DoctorReport(
+                report.checked(),
+                report.findings().stream()
+                        .filter(finding -> finding.kind() != FindingKind.SHARED_HOST)
+                        .filter(finding -> finding.kind() != FindingKind.OPEN_ROOT || !own.isLoopback())
+                        .toList());
     }
 
     private static @Nullable Path usualFile() {
@@ -123,19 +165,22 @@ public final class DoctorVerb implements Callable<Integer> {
                 .orElse(null);
     }
 
-    private DoctorReport ensemble() throws InterruptedException {
+    private static DoctorReport ensemble(Map<String, Supplier<AdminClient>> clients) throws InterruptedException {
         List<DoctorAnswer> answers = new ArrayList<>();
         List<DoctorFinding> failures = new ArrayList<>();
-        for (String server : servers) {
-            String address = server.matches(".*:[0-9]+") ? server : server + ":" + AdminSettings.DEFAULT_PORT;
-            AdminClient client = login.client(address);
+        for (Map.Entry<String, Supplier<AdminClient>> server : clients.entrySet()) {
+            String address = server.getKey();
             try {
+                AdminClient client = server.getValue().get();
                 // The second answer comes at once, so it shows the clock of the server exactly.
                 client.page("/doctor");
                 long sent = System.currentTimeMillis();
                 Map<String, @Nullable Object> fields = client.page("/doctor");
                 answers.add(new DoctorAnswer(address, fields, sent, System.currentTimeMillis()));
             } catch (AdminException e) {
+                if (e.exitCode() == AdminException.USAGE) {
+                    throw e;
+                }
                 failures.add(
                         e.getCause() instanceof ConnectException || e.getCause() instanceof HttpTimeoutException
                                 ? FindingKind.NO_ANSWER.of(

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import synod.cli.client.ServerPorts;
 import synod.cli.output.JsonText;
 import synod.client.FourLetterCommand;
 import synod.client.Servers;
@@ -33,14 +34,27 @@ public record ServerStatus(Servers.Address server, @Nullable String error, Map<S
                         ? "not serving clients: it has no connection to a leader"
                         : reply.strip();
             }
-            String more = FourLetterCommand.send(server, transport, "mntr", timeoutMillis);
-            if (more.startsWith("zk_")) {
-                addLines(figures, more, "\t");
+            if (mayAskMonitor(server, transport, timeoutMillis, figures.get("Zookeeper version"))) {
+                String more = FourLetterCommand.send(server, transport, "mntr", timeoutMillis);
+                if (more.startsWith("zk_")) {
+                    addLines(figures, more, "\t");
+                }
             }
         } catch (IOException e) {
             error = error == null ? String.valueOf(e.getMessage()) : error;
         }
         return new ServerStatus(server, error, figures);
+    }
+
+    /** Synod reports a refused command to {@code synod doctor}, so ask it first whether it allows {@code mntr}. */
+    private static boolean mayAskMonitor(
+            Servers.Address server, Transport transport, int timeoutMillis, @Nullable String version)
+            throws IOException {
+        if (version != null && !version.contains("-synod-")) {
+            return true;
+        }
+        ServerPorts ports = ServerPorts.ask(server, transport, timeoutMillis);
+        return ports == null || ports.allowsMonitor();
     }
 
     private static void addLines(Map<String, String> figures, String reply, String separator) {

@@ -134,7 +134,8 @@ final class TopScreen {
         lines.add(
                 failure == null
                         ? new AttributedString(time)
-                        : new AttributedString(HumanText.inline(time + "  OLD: " + failure), AttributedStyle.BOLD));
+                        : new AttributedString(
+                                HumanText.escaped(HumanText.inline(time + "  OLD: " + failure)), AttributedStyle.BOLD));
         List<String> text = TopText.lines(report);
         int tableHeader = report.members().size() + 3;
         for (int i = 0; lines.size() < rows - 1; i++) {

@@ -59,7 +59,7 @@ final class TopText {
                 .filter(member -> member.table().shown("sampling").equals("false"))
                 .forEach(member -> lines.add("Server " + member.id()
                         + " is not in the table: POST /api/v1/top?sampling=true starts its samples."));
-        return lines.stream().map(HumanText::inline).toList();
+        return lines.stream().map(HumanText::inline).map(HumanText::escaped).toList();
     }
 
     private static String title(TopReport report) {

@@ -17,7 +17,9 @@ import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
+import synod.cli.client.Durations;
 import synod.cli.output.HumanText;
+import synod.cli.output.TerminalStream;
 
 /** Implements {@code synod top}, which shows the load of all servers and its sources. */
 @Command(
@@ -63,7 +65,11 @@ public final class TopVerb implements Callable<Integer> {
     @Option(names = "--filter", paramLabel = "TEXT", description = "Shows only rows with this text.")
     private String filter = "";
 
-    @Option(names = "--window", paramLabel = "SECONDS", description = "The period: 10 (default), 60 or 600.")
+    @Option(
+            names = "--window",
+            paramLabel = Durations.LABEL,
+            converter = Durations.WholeSeconds.class,
+            description = "The period: 10s (default), 1m or 10m." + Durations.BARE_SECONDS)
     private int window = 10;
 
     @Option(names = "--depth", paramLabel = "N", description = "Cuts paths after N segments (2).")
@@ -72,7 +78,11 @@ public final class TopVerb implements Callable<Integer> {
     @Option(names = "--limit", paramLabel = "N", description = "Rows without the live view (20).")
     private int limit = 20;
 
-    @Option(names = "--interval", paramLabel = "SECONDS", description = "Time between two reports (2).")
+    @Option(
+            names = "--interval",
+            paramLabel = Durations.LABEL,
+            converter = Durations.Seconds.class,
+            description = "Time between two reports (2s)." + Durations.BARE_SECONDS)
     private double interval = 2;
 
     @Option(names = "--once", description = "Prints one report and ends.")
@@ -85,7 +95,7 @@ public final class TopVerb implements Callable<Integer> {
     public Integer call() throws InterruptedException, IOException {
         require(TopQuery.TABLES.contains(by), "--by must be one of " + TopQuery.TABLES);
         require(TopQuery.ORDERS.contains(order), "--order must be one of " + TopQuery.ORDERS);
-        require(TopQuery.WINDOWS.contains(window), "--window must be one of " + TopQuery.WINDOWS);
+        require(TopQuery.WINDOWS.contains(window), "--window must be one of " + TopQuery.WINDOWS + " seconds");
         require(depth >= 1 && depth <= TopQuery.MAX_DEPTH, "--depth must be from 1 to " + TopQuery.MAX_DEPTH);
         require(limit >= 1 && limit <= MAX_LIMIT, "--limit must be from 1 to " + MAX_LIMIT);
         require(
@@ -94,8 +104,7 @@ public final class TopVerb implements Callable<Integer> {
         try {
             AdminClient client = server.client();
             TopReport first = TopReport.fetch(client, new TopQuery(by, order, filter, window, depth), limit);
-            // bin/synod names the streams that are terminals.
-            boolean isTerminal = System.getProperty("synod.terminals", "").startsWith("io");
+            boolean isTerminal = TerminalStream.isTerminal('i') && TerminalStream.isTerminal('o');
             if (isOnce || isJson || !isTerminal || !showLive(client, first)) {
                 print(client, first);
             }

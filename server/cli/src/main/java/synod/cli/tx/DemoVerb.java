@@ -15,6 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import synod.cli.client.Durations;
 import synod.kernel.NodeId;
 
 /** Command {@code synod tx demo}. */
@@ -86,15 +87,18 @@ final class DemoVerb implements Callable<Integer> {
 
     @Option(
             names = "--down",
-            paramLabel = "MILLIS",
+            paramLabel = Durations.LABEL,
+            converter = Durations.IntMillis.class,
             description = "Time until the crashed process restarts (${DEFAULT-VALUE}).",
-            defaultValue = "1500")
+            defaultValue = "1500ms")
     private int downMillis = 1500;
 
     @Option(
             names = "--folder",
-            paramLabel = "DIR",
-            description = "Folder for the data of the processes; must be new or empty. Default: a temporary folder.")
+            paramLabel = Durations.LABEL,
+            converter = Durations.IntMillis.class,
+            description = "Folder for the data of the processes; must be new or empty. Default: a temporary folder."
+                    + Durations.BARE_MILLIS)
     private @Nullable Path folder;
 
     @Option(names = "--json", description = "Prints the result as one JSON object.")

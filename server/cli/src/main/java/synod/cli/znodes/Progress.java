@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.cli.output.Printer;
+import synod.cli.output.TerminalStream;
 
 /** Prints a counter on standard error during long commands. It appears after half a second. */
 final class Progress {
@@ -18,13 +19,14 @@ final class Progress {
 
     Progress(VerbContext context, String noun) {
         this.err = context.err();
-        this.isShown = context.isTerminal();
+        this.isShown = context.isTerminal() && TerminalStream.isTerminal('e');
         this.noun = noun;
     }
 
     void at(long count) {
         if (isShown && System.nanoTime() - next > 0) {
-            err.text("\r" + HumanText.count(count) + " " + noun + " ...");
+            err.control("\r");
+            err.text(HumanText.count(count) + " " + noun + " ...");
             err.flush();
             next = System.nanoTime() + STEP_NANOS;
             isPrinted = true;
@@ -34,7 +36,7 @@ final class Progress {
     /** Removes the counter from the terminal. */
     void end() {
         if (isPrinted) {
-            err.text("\r\033[K");
+            err.control("\r\033[K");
             err.flush();
         }
     }

@@ -3,6 +3,7 @@ package synod.cli.znodes;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
+import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
 import synod.client.AccessRule;
 import synod.client.CreateOptions;
@@ -26,8 +27,10 @@ final class ZnodeOptions {
 
     @Option(
             names = "--ttl",
-            paramLabel = "MILLIS",
-            description = "The server deletes the znode if it has no children and no new data for this time.")
+            paramLabel = Durations.LABEL,
+            converter = Durations.Millis.class,
+            description = "The server deletes the znode if it has no children and no new data for this time."
+                    + Durations.BARE_MILLIS)
     private long ttlMillis;
 
     @Option(

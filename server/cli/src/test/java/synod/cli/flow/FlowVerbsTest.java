@@ -62,27 +62,34 @@ class FlowVerbsTest {
 
     @Test
     void ladderChangesNothingWithoutARange() {
-        assertThat(run(new LadderVerb())).isZero();
+        assertThat(run(new OverloadVerb())).isZero();
         assertThat(out.toString()).contains("Step 3: bulk reads wait", "loop 93 %", "requests 70");
         assertThat(requests).containsExactly("/commands/flow");
     }
 
     @Test
     void ladderSendsTheRangeWithAnEnd() {
-        assertThat(run(new LadderVerb(), "--at-least=3", "--at-most=4")).isZero();
+        assertThat(run(new OverloadVerb(), "--at-least=3", "--at-most=4")).isZero();
         assertThat(requests).contains("/commands/flow_steps?at_least=3&at_most=4&seconds=600");
     }
 
     @Test
+    void theEarlierNameTakesADuration() {
+        assertThat(run(new OverloadVerb.Ladder(), "--at-least=3", "--for=2m")).isZero();
+
+        assertThat(requests).contains("/commands/flow_steps?at_least=3&seconds=120");
+    }
+
+    @Test
     void ladderRefusesATimeWithoutARange() {
-        assertThat(run(new LadderVerb(), "--seconds=5")).isEqualTo(2);
+        assertThat(run(new OverloadVerb(), "--seconds=5")).isEqualTo(2);
         assertThat(requests).isEmpty();
     }
 
     @Test
     void aServerWithoutFlowControlHasNoStep() {
         answer = "{\"enabled\": false}";
-        assertThat(run(new LadderVerb())).isZero();
+        assertThat(run(new OverloadVerb())).isZero();
         assertThat(out.toString().strip()).isEqualTo("Flow control is off on this server.");
     }
 }

@@ -2,9 +2,14 @@ package synod.cli.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import synod.client.Servers;
 import synod.client.lock.CellUsage;
 import synod.client.lock.LockList;
 import synod.client.lock.LockList.Lock;
@@ -74,10 +79,13 @@ class LockTextTest {
     }
 
     @Test
-    void lockPortsFollowClientPorts() {
-        assertThat(LockServers.beside("a:2181,b:2182")).hasToString("a:2281,b:2282");
+    void theLockPortOfASilentServerFollowsItsClientPort() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            int port = silent.getLocalPort();
+            LockServers options = CommandLine.populateCommand(new LockServers(), "--connect-timeout", "50ms");
 
-        assertThat(LockServers.beside(null)).hasToString("127.0.0.1:2281");
+            assertThat(options.beside(Servers.parse("127.0.0.1:" + port))).isEqualTo("127.0.0.1:" + (port + 100));
+        }
     }
 
     @Test

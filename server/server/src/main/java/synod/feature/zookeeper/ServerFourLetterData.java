@@ -71,6 +71,7 @@ public final class ServerFourLetterData implements FourLetterData {
     private final Background background;
     private final Release release = Release.current();
     private final long startedNanos = System.nanoTime();
+    private volatile OtherPorts otherPorts = OtherPorts.NONE;
 
     public ServerFourLetterData(
             ServerConfiguration configuration, DataFolder folder, NodeView node, Background background) {
@@ -384,6 +385,16 @@ public final class ServerFourLetterData implements FourLetterData {
         // An operator who has written the whitelist has chosen its commands.
         boolean isWanted = configuration.givenKeys().contains("4lw.commands.whitelist");
         return configuration.access().isOpen() || isWanted ? null : "synod.admin.open=health";
+    }
+
+    /** Reports that the other ports are open. {@code adminPort} is -1 if that one is not. Not for the event loop. */
+    public void onOtherPortsOpen(int adminPort) {
+        otherPorts = OtherPorts.of(configuration, adminPort);
+    }
+
+    @Override
+    public List<String> otherPorts(InetAddress reached) {
+        return otherPorts.at(reached);
     }
 
     @Override

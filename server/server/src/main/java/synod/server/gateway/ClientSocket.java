@@ -1,6 +1,8 @@
 package synod.server.gateway;
 
 import io.netty.buffer.ByteBuf;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Socket of one client. It reports events to its connection with {@link ClientConnection#onBytes},
@@ -32,6 +34,10 @@ interface ClientSocket {
 
     /** Returns true if the connection uses TLS. */
     boolean isSecure();
+
+    /** Returns the address and port at which the client has arrived; null without a network. */
+    @Nullable
+    InetSocketAddress localAddress();
 
     /** Stops or resumes reading. A new socket is read. */
     void setReading(boolean on);

@@ -9,6 +9,7 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +69,11 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
     @Override
     public boolean isOpen() {
         return !isClosed;
+    }
+
+    @Override
+    public @Nullable InetSocketAddress localAddress() {
+        return socket.localAddress();
     }
 
     @Override

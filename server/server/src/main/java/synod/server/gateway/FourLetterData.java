@@ -1,5 +1,6 @@
 package synod.server.gateway;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -96,6 +97,9 @@ public interface FourLetterData {
     /** Returns the setting that closes {@code sess}, which has no login; null if the server answers it. */
     @Nullable
     String againstSessionWord();
+
+    /** Returns the lines of {@code port} about the other ports that listen at this address of the server. */
+    List<String> otherPorts(InetAddress reached);
 
     /** Resets the statistics about proposals. */
     void resetStats();

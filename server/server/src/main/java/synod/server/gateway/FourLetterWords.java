@@ -1,5 +1,6 @@
 package synod.server.gateway;
 
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
@@ -7,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.server.gateway.stats.ConnectionStats;
 import synod.server.gateway.stats.ExpiryDump;
@@ -24,10 +26,16 @@ final class FourLetterWords {
     /** A command that ZooKeeper does not have: it shows the history of the session whose id follows in eight bytes. */
     private static final String SESSION = "sess";
 
+    /**
+     * Another command that ZooKeeper does not have: it names the other ports. The whitelist does not apply, because a caller could
+     * also find them by trying.
+     */
+    private static final String PORTS = "port";
+
     /** All four-letter commands. Any other first four bytes are the length of a frame. */
     private static final List<String> KNOWN = List.of(
             "ruok", "srvr", "stat", "mntr", "isro", "conf", "cons", "crst", "srst", "dirs", "envi", "dump", "wchs",
-            "wchc", "wchp", "hash", "gtmk", "stmk", SESSION);
+            "wchc", "wchp", "hash", "gtmk", "stmk", SESSION, PORTS);
 
     /** The bytes that telnet sends when the user interrupts it. */
     private static final int TELNET_CLOSE = 0xfff4fffd;
@@ -61,7 +69,7 @@ final class FourLetterWords {
         }
         connection.stats().onWord();
         gateway.counters().onWord();
-        if (!gateway.settings().allows(word)) {
+        if (!PORTS.equals(word) && !gateway.settings().allows(word)) {
             refusedNanos.put(word, gateway.events().now());
             connection.stopReading();
             send(connection, word + " is not executed because it is not in the whitelist.\n");
@@ -74,6 +82,7 @@ final class FourLetterWords {
         connection.stopReading();
         switch (word) {
             case "ruok" -> send(connection, "imok");
+            case PORTS -> send(connection, ports(connection.socket().localAddress()));
             case "isro" -> send(connection, service());
             case "gtmk" -> send(connection, Long.toString(traceMask));
             case "envi" -> sendLater(connection, this::environment);
@@ -88,6 +97,13 @@ final class FourLetterWords {
             }
         }
         return true;
+    }
+
+    private String ports(@Nullable InetSocketAddress reached) {
+        return reached == null
+                ? ""
+                : "clientPort=" + reached.getPort() + "\n" + lines(data.otherPorts(reached.getAddress())) + "mntr="
+                        + gateway.settings().allows("mntr") + "\n";
     }
 
     private String service() {

@@ -3,6 +3,7 @@ package synod.server.gateway;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,6 +114,11 @@ final class LocalSocket implements ClientSocket {
             in.position(in.position() + length);
         }
         return replies;
+    }
+
+    @Override
+    public @Nullable InetSocketAddress localAddress() {
+        return null;
     }
 
     @Override

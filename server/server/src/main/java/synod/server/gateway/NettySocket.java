@@ -7,7 +7,9 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Socket of a client that is a Netty channel, for Java NIO and for TLS. */
 // Ignore these futures: a failed write or close also closes the channel.
@@ -24,6 +26,11 @@ final class NettySocket extends ChannelInboundHandlerAdapter implements ClientSo
     @Override
     public boolean isOpen() {
         return channel.isActive();
+    }
+
+    @Override
+    public @Nullable InetSocketAddress localAddress() {
+        return (InetSocketAddress) channel.localAddress();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package synod.server.gateway;
 
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -185,6 +186,11 @@ final class EchoNode implements ClientEvents, FourLetterData {
     @Override
     public @Nullable String againstSessionWord() {
         return null;
+    }
+
+    @Override
+    public List<String> otherPorts(InetAddress reached) {
+        return List.of();
     }
 
     @Override

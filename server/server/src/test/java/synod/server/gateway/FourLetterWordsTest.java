@@ -53,6 +53,13 @@ final class FourLetterWordsTest {
     }
 
     @Test
+    void alwaysNamesThePorts() throws IOException {
+        int port = start("srvr");
+
+        assertThat(FourLetters.ask(port, "port")).isEqualTo("clientPort=" + port + "\nmntr=false\n");
+    }
+
+    @Test
     void alwaysAllowsSrvr() throws IOException {
         assertThat(FourLetters.ask(start("ruok"), "srvr")).isEqualTo("""
                         Zookeeper version: 3.9.5-test, built on 2026-01-01

@@ -122,6 +122,15 @@ class SecuredCommandsIT {
     }
 
     @Test
+    void commandsFindTheAdminPortWithTheTlsOptions() throws Exception {
+        Path both = typed("both", "sasl:kafka:kafkas\nbearer:" + token);
+        assertThat(done("sessions --server " + cluster.connectString().replace("127.0.0.1", "localhost") + trust + key
+                        + " --auth-file " + both))
+                .containsIgnoringCase("session");
+        refused("upgrade status", 3, "--tls-trust has the issuer");
+    }
+
+    @Test
     void failedHandshakeNamesTheOption() throws Exception {
         String status = "upgrade status --admin localhost:" + adminPort;
         refused(status, 3, "--tls-trust");

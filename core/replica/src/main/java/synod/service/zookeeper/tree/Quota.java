@@ -13,11 +13,11 @@ import synod.kernel.Bytes;
  * @param hardCount if quotas are enforced, creates above this number of znodes are refused
  * @param hardBytes if quotas are enforced, creates and writes above this number of bytes are refused
  */
-record Quota(long count, long bytes, long hardCount, long hardBytes) {
+public record Quota(long count, long bytes, long hardCount, long hardBytes) {
     private static final int NONE = -1;
 
     /** Reads the text. A value that is missing or not a number means no limit. */
-    static Quota parse(@Nullable Bytes text) {
+    public static Quota parse(@Nullable Bytes text) {
         long count = NONE;
         long bytes = NONE;
         long hardCount = NONE;
@@ -66,7 +66,8 @@ record Quota(long count, long bytes, long hardCount, long hardBytes) {
         return new Quota(newCount, newBytes, hardCount, hardBytes);
     }
 
-    Bytes text() {
+    /** Returns the text. */
+    public Bytes text() {
         StringBuilder text = new StringBuilder(64);
         text.append("count=").append(count).append(",bytes=").append(bytes);
         if (hardBytes > NONE || hardCount > NONE) {

@@ -14,10 +14,11 @@ import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
+import synod.cli.client.Durations;
 
-/** Implements {@code synod ladder}, which shows the overload step of a server, or keeps it within a range. */
+/** Implements {@code synod overload}, which shows the overload step of a server, or keeps it within a range. */
 @Command(
-        name = "ladder",
+        name = "overload",
         description = "Shows or forces the overload step of one server.",
         mixinStandardHelpOptions = true,
         footer = {
@@ -30,11 +31,15 @@ import synod.cli.admin.AdminOptions;
             "3 no answer from the server.",
             "",
             "Examples:",
-            "  synod ladder",
-            "  synod ladder --at-least 3 --seconds 60 --auth-file admin.auth",
-            "  synod ladder --at-least 0 --auth-file admin.auth     ends a forced step"
+            "  synod overload",
+            "  synod overload --at-least 3 --for 1m --auth-file admin.auth",
+            "  synod overload --at-least 0 --auth-file admin.auth     ends a forced step"
         })
-public final class LadderVerb implements Callable<Integer> {
+public class OverloadVerb implements Callable<Integer> {
+    /** The earlier name. It is no alias of Picocli, because the completion of {@code synod help} would lack that. */
+    @Command(name = "ladder", description = "The earlier name of overload.")
+    public static final class Ladder extends OverloadVerb {}
+
     // Picocli sets it before call() is called.
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -53,10 +58,11 @@ public final class LadderVerb implements Callable<Integer> {
     private @Nullable Integer highest;
 
     @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            defaultValue = "600",
-            description = "Time after which the load decides again (${DEFAULT-VALUE}).")
+            names = {"--for", "--seconds"},
+            paramLabel = Durations.LABEL,
+            converter = Durations.WholeSeconds.class,
+            defaultValue = "10m",
+            description = "Time after which the load decides again (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
     private int seconds;
 
     @Override
@@ -64,7 +70,7 @@ public final class LadderVerb implements Callable<Integer> {
         if (lowest == null
                 && highest == null
                 && spec.commandLine().getParseResult().hasMatchedOption("--seconds")) {
-            throw new ParameterException(spec.commandLine(), "--seconds needs --at-least or --at-most");
+            throw new ParameterException(spec.commandLine(), "--for needs --at-least or --at-most");
         }
         try {
             AdminClient client = server.client();

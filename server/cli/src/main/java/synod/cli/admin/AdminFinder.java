@@ -1,0 +1,92 @@
+package synod.cli.admin;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.util.ArrayList;
+import java.util.List;
+import synod.cli.client.ConnectionOptions;
+import synod.cli.client.ServerPorts;
+import synod.cli.client.TlsOptions;
+import synod.client.FourLetterCommand;
+import synod.client.Servers;
+import synod.server.config.AdminSettings;
+
+/**
+ * Finds the admin port of a server from its client port. The result is always on the named machine, and the reply of a server can
+ * add TLS but never remove it.
+ */
+record AdminFinder(TlsOptions tls) {
+    private static final int USUAL_CLIENT_PORT = 2181;
+    private static final int TIMEOUT_MILLIS = ConnectionOptions.REPLY_TIMEOUT_MILLIS;
+
+    /**
+     * Returns the admin port of the first server that has one, as HOST:PORT or https://HOST:PORT.
+     *
+     * @param isDefault true if the user has named no server. A silent server then stands for the default admin port
+     * @throws AdminException if there is none
+     */
+    String first(List<Servers.Address> servers, boolean isDefault) {
+        List<String> reasons = new ArrayList<>();
+        for (Servers.Address server : servers) {
+            try {
+                return of(server);
+            } catch (IOException e) {
+                reasons.add(server + ": " + e.getMessage());
+            }
+        }
+        if (isDefault) {
+            return AdminClient.DEFAULT_ADDRESS;
+        }
+        throw new AdminException(
+                AdminException.NOT_CONNECTED,
+                "cannot find the admin port (" + String.join("; ", reasons)
+                        + "). Name a client port with --server, or the admin port with --admin HOST:PORT");
+    }
+
+    private String of(Servers.Address server) throws IOException {
+        ServerPorts ports = ServerPorts.ask(server, tls, TIMEOUT_MILLIS);
+        if (ports == null) {
+            return usual(server);
+        }
+        if (ports.clientPort() != server.port()) {
+            throw new IOException(
+                    "it is mapped to the port " + ports.clientPort() + ", so the others can be mapped too");
+        }
+        if (ports.adminPort() == ServerPorts.NONE) {
+            String loopback = InetAddress.getLoopbackAddress().getHostAddress();
+            if (!server.host().equals(loopback) && isThisMachine(server)) {
+                return of(new Servers.Address(loopback, server.port()));
+            }
+            throw new IOException("the server has no admin port at this address");
+        }
+        String address = new Servers.Address(server.host(), ports.adminPort()).toString();
+        if (tls.isUsed() && ports.adminTls().equals("none")) {
+            throw new AdminException(
+                    AdminException.USAGE,
+                    "the admin port " + address + " has no TLS. Set admin.forceHttps, or use --admin " + address
+                            + " without the TLS options");
+        }
+        return ports.adminTls().equals("required") ? "https://" + address : address;
+    }
+
+    /** Assumes that an earlier release with the usual client port also has the usual admin port. */
+    private String usual(Servers.Address server) throws IOException {
+        if (server.port() != USUAL_CLIENT_PORT) {
+            throw new IOException("no answer about ports: it needs TLS options, or is no Synod server of this release");
+        }
+        // A port that needs TLS also closes the connection, and then no login may follow without TLS.
+        FourLetterCommand.send(server, tls.transport(), "srvr", TIMEOUT_MILLIS);
+        return new Servers.Address(server.host(), AdminSettings.DEFAULT_PORT).toString();
+    }
+
+    static boolean isThisMachine(Servers.Address server) {
+        try {
+            InetAddress address = InetAddress.getByName(server.host());
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (IOException e) {
+            // An unknown name is no name of this machine.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package synod.cli.client;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketException;
+import java.util.HashMap;
+import java.util.Map;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import synod.client.FourLetterCommand;
+import synod.client.Servers;
+import synod.client.Transport;
+
+/**
+ * The reply of a server to the four-letter command {@code port}. It has numbers of ports and no hosts, so a forged reply cannot send a
+ * login to another machine.
+ *
+ * @param clientPort the port at which the question arrived. It differs from the named port if a container or a tunnel maps the ports
+ * @param adminPort {@link #NONE} if the server has none at the named address; the same for {@code lockPort}
+ * @param adminTls none, optional or required
+ * @param allowsMonitor true if the whitelist has {@code mntr}
+ */
+public record ServerPorts(int clientPort, int adminPort, String adminTls, int lockPort, boolean allowsMonitor) {
+    /** Value for a port that is not open. */
+    public static final int NONE = -1;
+
+    /**
+     * Asks a server.
+     *
+     * @return null if the server does not know the command, as Apache ZooKeeper and earlier releases
+     * @throws IOException if the server cannot be reached; the message is for the user
+     */
+    public static @Nullable ServerPorts ask(Servers.Address server, Transport transport, int timeoutMillis)
+            throws IOException {
+        String reply;
+        try {
+            reply = FourLetterCommand.send(server, transport, "port", timeoutMillis);
+        } catch (EOFException | SocketException e) {
+            // A server closes the connection after an unknown command.
+            return null;
+        }
+        Map<String, String> fields = new HashMap<>();
+        reply.lines()
+                .map(line -> line.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> fields.put(parts[0], parts[1]));
+        return port(fields, "clientPort") == NONE
+                ? null
+                : new ServerPorts(
+                        port(fields, "clientPort"),
+                        port(fields, "adminPort"),
+                        fields.getOrDefault("adminTls", "none"),
+                        port(fields, "lockPort"),
+                        "true".equals(fields.get("mntr")));
+    }
+
+    /**
+     * Asks a server with the TLS options of a command. These can be meant for another port, so a failed handshake is followed by a
+     * question without TLS. The question has no secret, and the other port must still show its certificate.
+     */
+    public static @Nullable ServerPorts ask(Servers.Address server, TlsOptions tls, int timeoutMillis)
+            throws IOException {
+        try {
+            ServerPorts ports = ask(server, tls.transport(), timeoutMillis);
+            return ports == null && tls.isUsed() ? ask(server, Transport.PLAIN, timeoutMillis) : ports;
+        } catch (SSLException e) {
+            ServerPorts plain = ask(server, Transport.PLAIN, timeoutMillis);
+            if (plain == null) {
+                throw e;
+            }
+            return plain;
+        }
+    }
+
+    private static int port(Map<String, String> fields, String name) {
+        String text = fields.getOrDefault(name, "");
+        return text.matches("[1-9][0-9]{0,4}") && Integer.parseInt(text) <= 0xffff ? Integer.parseInt(text) : NONE;
+    }
+}

@@ -1,0 +1,186 @@
+package synod.cli.sessions;
+
+import java.io.PrintWriter;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import synod.cli.admin.AdminClient;
+import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminOptions;
+import synod.cli.output.HumanText;
+import synod.cli.output.Table;
+import synod.kernel.HostPort;
+import synod.kernel.Json;
+import synod.kernel.JsonPart;
+
+/** Implements {@code synod sessions}, which lists the sessions of all servers. */
+@Command(
+        name = "sessions",
+        description = "Lists the connected sessions of all servers, or those that have ended.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "One server asks the other members, as for synod top. You need the role viewer.",
+            "SILENT is the time since the last reply. synod session ID has more details.",
+            "",
+            "Exit codes: 0 success, 1 the server refused or a member is missing, 2 invalid",
+            "command line, 3 no answer from the server.",
+            "",
+            "Examples:",
+            "  synod sessions",
+            "  synod sessions --filter 10.0.3. --json",
+            "  synod sessions --ended"
+        })
+public final class SessionsVerb implements Callable<Integer> {
+    private static final int PAGE_ROWS = 1_000;
+    private static final int MAX_LIMIT = 100_000;
+
+    // Picocli sets it before call() is called.
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Mixin
+    private AdminOptions server = new AdminOptions();
+
+    @Option(names = "--ended", description = "Lists the last ended sessions with the reasons, the newest first.")
+    private boolean isEnded;
+
+    @Option(
+            names = "--filter",
+            paramLabel = "TEXT",
+            description = "Only sessions with this text in the id or the address.")
+    private String filter = "";
+
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of sessions for each server (1000).")
+    private int limit = PAGE_ROWS;
+
+    @Option(names = "--json", description = "Prints one JSON object per session.")
+    private boolean isJson;
+
+    private record Row(String server, JsonPart session) {}
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (limit < 1 || limit > MAX_LIMIT) {
+            throw new ParameterException(spec.commandLine(), "--limit must be from 1 to " + MAX_LIMIT);
+        }
+        try {
+            return list(server.client());
+        } catch (AdminException e) {
+            warn(String.valueOf(e.getMessage()));
+            return e.exitCode();
+        }
+    }
+
+    private int list(AdminClient client) throws InterruptedException {
+        JsonPart now = client.api("now", Map.of("series", "false"));
+        List<String> members = new ArrayList<>(now.at("ensemble", "ids").texts());
+        String own = now.at("server").shown("id");
+        if (!members.contains(own)) {
+            members.add(own);
+        }
+        List<Row> rows = new ArrayList<>();
+        int code = 0;
+        for (String member : members) {
+            try {
+                fetch(client, member, member.equals(own), rows);
+            } catch (AdminException e) {
+                warn("the sessions of server " + member + " are missing: " + e.getMessage());
+                code = AdminException.FAILED;
+            }
+        }
+        print(isEnded ? endedOnce(rows) : rows);
+        return code;
+    }
+
+    private void fetch(AdminClient client, String member, boolean isOwn, List<Row> rows) throws InterruptedException {
+        Map<String, String> arguments = new HashMap<>(Map.of("ended", Boolean.toString(isEnded), "match", filter));
+        if (!isOwn) {
+            arguments.put("member", member);
+        }
+        for (int left = limit; ; ) {
+            arguments.put("limit", Integer.toString(Math.min(left, PAGE_ROWS)));
+            JsonPart page = client.api("sessions", arguments);
+            List<JsonPart> sessions = page.at("sessions").list();
+            sessions.forEach(session -> rows.add(new Row(member, session)));
+            left -= sessions.size();
+            if (!page.has("next")) {
+                return;
+            }
+            if (left <= 0 || sessions.isEmpty()) {
+                warn("server " + member + " has " + page.shown("total") + " sessions: raise --limit, or use --filter");
+                return;
+            }
+            arguments.put("after", page.shown("next"));
+        }
+    }
+
+    /** All servers see the end of a session. The one that had the connection also knows the address. */
+    private static List<Row> endedOnce(List<Row> rows) {
+        Map<String, Row> byId = new LinkedHashMap<>();
+        rows.forEach(row ->
+                byId.merge(row.session.shown("id"), row, (first, next) -> first.session.has("address") ? first : next));
+        return byId.values().stream()
+                .sorted(Comparator.comparingLong(row -> -row.session.number("timeMillis")))
+                .toList();
+    }
+
+    private void print(List<Row> rows) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (isJson) {
+            rows.forEach(row -> out.println(json(row)));
+            return;
+        }
+        Table table = isEnded
+                ? new Table("SESSION", "ENDED", "CLIENT", "REASON")
+                : new Table("SESSION", "SERVER", "CLIENT", "TIMEOUT", "SILENT", "EPHEMERALS", "WATCHES", "IDENTITY");
+        rows.forEach(row -> table.add(cells(row).stream().map(HumanText::inline).toList()));
+        (rows.isEmpty() ? List.of("No sessions.") : table.lines()).forEach(out::println);
+    }
+
+    private static String json(Row row) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        object.put("server", Long.valueOf(row.server));
+        row.session
+                .names()
+                .forEach(name -> object.put(name, row.session.at(name).value()));
+        return Json.compact(object);
+    }
+
+    private List<String> cells(Row row) {
+        JsonPart session = row.session;
+        if (isEnded) {
+            return List.of(
+                    session.shown("id"),
+                    HumanText.time(session.number("timeMillis"), ZoneId.systemDefault()),
+                    session.shown("address"),
+                    session.shown("reason"));
+        }
+        return List.of(
+                session.shown("id"),
+                row.server,
+                new HostPort(session.shown("address"), (int) session.number("port")).toString(),
+                HumanText.duration(session.number("timeoutMillis")),
+                session.has("silentMillis") ? HumanText.duration(session.number("silentMillis")) : "-",
+                session.shown("ephemerals"),
+                session.shown("watches"),
+                session.shown("identity"));
+    }
+
+    private void warn(String message) {
+        spec.commandLine().getErr().println("synod: " + message);
+    }
+}

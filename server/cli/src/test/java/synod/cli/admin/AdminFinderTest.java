@@ -1,0 +1,99 @@
+package synod.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import synod.cli.client.TlsOptions;
+import synod.client.Servers;
+
+/** Finds the admin port from servers that have a fixed reply. */
+final class AdminFinderTest {
+    private final List<ServerSocket> servers = new ArrayList<>();
+
+    @AfterEach
+    void stop() throws IOException {
+        for (ServerSocket server : servers) {
+            server.close();
+        }
+    }
+
+    /** Starts a server. OWN in the reply stands for its port. */
+    private Servers.Address server(String reply) throws IOException {
+        ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        servers.add(server);
+        byte[] bytes = reply.replace("OWN", "" + server.getLocalPort()).getBytes(StandardCharsets.UTF_8);
+        Thread thread = new Thread(() -> {
+            while (!server.isClosed()) {
+                try (Socket socket = server.accept()) {
+                    if (new String(socket.getInputStream().readNBytes(4), StandardCharsets.UTF_8).equals("port")) {
+                        socket.getOutputStream().write(bytes);
+                    }
+                } catch (IOException e) {
+                    assertThat(server.isClosed())
+                            .as("closed by the test: %s", e)
+                            .isTrue();
+                }
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+        return new Servers.Address("127.0.0.1", server.getLocalPort());
+    }
+
+    private static String find(List<Servers.Address> named, String... options) {
+        return new AdminFinder(CommandLine.populateCommand(new TlsOptions(), options)).first(named, false);
+    }
+
+    @Test
+    void takesTheFirstServerThatHasAnAdminPort() throws IOException {
+        List<Servers.Address> named = List.of(
+                server(""), server("clientPort=OWN\n"), server("clientPort=OWN\nadminPort=9090\nadminTls=none\n"));
+
+        assertThat(find(named)).isEqualTo("127.0.0.1:9090");
+    }
+
+    @Test
+    void aReplyCannotNameAnotherHost() throws IOException {
+        List<Servers.Address> named = List.of(server("clientPort=OWN\nadminPort=1@127.0.0.2:80\n"));
+
+        assertThatThrownBy(() -> find(named)).hasMessageContaining("no admin port");
+    }
+
+    @Test
+    void aReplyCanAddTls() throws IOException {
+        assertThat(find(List.of(server("clientPort=OWN\nadminPort=9090\nadminTls=required\n"))))
+                .isEqualTo("https://127.0.0.1:9090");
+    }
+
+    @Test
+    void aReplyCannotRemoveTls() throws IOException {
+        List<Servers.Address> named = List.of(server("clientPort=OWN\nadminPort=9090\nadminTls=none\n"));
+
+        assertThatThrownBy(() -> find(named, "--tls")).hasMessageContaining("127.0.0.1:9090 has no TLS");
+    }
+
+    @Test
+    void doesNotGuessMappedPorts() throws IOException {
+        List<Servers.Address> named = List.of(server("clientPort=1\nadminPort=8080\nadminTls=none\n"));
+
+        assertThatThrownBy(() -> find(named)).hasMessageContainingAll("mapped", "--admin");
+    }
+
+    @Test
+    void usesTheDefaultPortOnlyIfTheUserHasNamedNoServer() throws IOException {
+        List<Servers.Address> silent = List.of(server(""));
+
+        assertThat(new AdminFinder(new TlsOptions()).first(silent, true)).isEqualTo("127.0.0.1:8080");
+        assertThatThrownBy(() -> find(silent)).hasMessageContaining("cannot find the admin port");
+    }
+}
