@@ -230,6 +230,13 @@
         <groupId>synod</groupId>
         <artifactId>lock-client</artifactId>
         <version>${project.version}</version>
+        <!-- Synod's own programs have grpc-netty, and need no second Netty. -->
+        <exclusions>
+          <exclusion>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-netty-shaded</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>synod</groupId>

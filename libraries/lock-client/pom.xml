@@ -28,9 +28,11 @@
       <groupId>synod</groupId>
       <artifactId>lock-verifier</artifactId>
     </dependency>
+    <!-- Its Netty is in packages of its own, so it cannot collide with that of the application. -->
     <dependency>
       <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>synod</groupId>

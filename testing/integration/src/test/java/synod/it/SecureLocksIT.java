@@ -43,7 +43,8 @@ class SecureLocksIT {
             List<String> settings = List.of(
                     "synod.locks.port=0",
                     "client.portUnification=true",
-                    "ssl.keyStore.location=" + authority.issue("CN=server").write(folder.resolve("server.p12")),
+                    "ssl.keyStore.location="
+                            + authority.issueFor("localhost", "CN=server").write(folder.resolve("server.p12")),
                     "ssl.keyStore.password=" + CertificateAuthority.SECRET,
                     "ssl.trustStore.location=" + trust,
                     "ssl.trustStore.password=" + CertificateAuthority.SECRET);
@@ -64,6 +65,23 @@ class SecureLocksIT {
                 }
                 LockClientSettings impatient = plain.withConnectTimeout(Duration.ofMillis(500));
                 assertThatThrownBy(() -> LockClient.connect(impatient)).isInstanceOf(LockServiceException.class);
+                checksTheServer(cluster.servers().get(0).addressOf("locks"), store(key), store(trust));
+            }
+        }
+    }
+
+    /** The certificate of the server names localhost, and not its address. */
+    private void checksTheServer(String address, StoreFile key, StoreFile trust) throws Exception {
+        LockClientSettings.Tls strict = new LockClientSettings.Tls(key, trust, false);
+        LockClient.connect(LockClientSettings.of(address.replace("127.0.0.1", "localhost"))
+                        .withTls(strict))
+                .close();
+        try (CertificateAuthority other = new CertificateAuthority("CN=other")) {
+            StoreFile otherTrust = store(other.writeTrust(folder.resolve("other.p12")));
+            for (LockClientSettings.Tls tls : List.of(strict, new LockClientSettings.Tls(key, otherTrust, true))) {
+                LockClientSettings refused =
+                        LockClientSettings.of(address).withTls(tls).withConnectTimeout(Duration.ofSeconds(1));
+                assertThatThrownBy(() -> LockClient.connect(refused)).isInstanceOf(LockServiceException.class);
             }
         }
     }

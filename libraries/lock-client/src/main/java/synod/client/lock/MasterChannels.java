@@ -1,30 +1,25 @@
 package synod.client.lock;
 
+import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
-import io.netty.handler.ssl.SslContextBuilder;
-import java.net.InetSocketAddress;
+import io.grpc.TlsChannelCredentials;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import synod.client.tls.ClientTls;
-import synod.client.tls.TlsConfigurationException;
 
 /**
  * The connections to the master, and the search for it. KeepAlives have a connection of their own, so that large calls do not delay
  * them. Only the thread of the session searches.
  */
 final class MasterChannels implements AutoCloseable {
-    private static final int CONNECT_MILLIS = 1_000;
     private static final int PING_SECONDS = 10;
     private static final int PING_TIMEOUT_SECONDS = 3;
-    private static final int WINDOW_BYTES = 1 << 20;
 
     /** The list of a directory can be as long as the quota of the cell. */
     private static final int MAX_MESSAGE_BYTES = 128 << 20;
@@ -72,35 +67,35 @@ final class MasterChannels implements AutoCloseable {
         return next;
     }
 
+    /** Uses only the API that all transports of gRPC have, so that the application can choose one. */
     private static ManagedChannel open(Locator.Target server, LockClientSettings.@Nullable Tls tls) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
-                        new InetSocketAddress(server.address(), server.name().port()))
+        return Grpc.newChannelBuilderForAddress(
+                        server.address().getHostAddress(), server.name().port(), credentials(tls))
                 .overrideAuthority(server.name().toString())
+                .proxyDetector(address -> null)
+                .disableServiceConfigLookUp()
                 .directExecutor()
                 .disableRetry()
-                .flowControlWindow(WINDOW_BYTES)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .build();
+    }
+
+    private static ChannelCredentials credentials(LockClientSettings.@Nullable Tls tls) {
         if (tls == null) {
-            return builder.usePlaintext().build();
+            return InsecureChannelCredentials.create();
         }
-        try {
-            SslContextBuilder context = GrpcSslContexts.forClient();
-            if (tls.keys() != null) {
-                context.keyManager(ClientTls.keys(tls.keys()));
-            }
-            if (tls.trust() != null) {
-                context.trustManager(ClientTls.trust(tls.trust()));
-            }
-            if (tls.isAnyHost()) {
-                context.endpointIdentificationAlgorithm(null);
-            }
-            return builder.sslContext(context.build()).build();
-        } catch (SSLException e) {
-            throw new TlsConfigurationException("TLS cannot be used: " + e.getMessage());
+        TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
+        if (tls.keys() != null) {
+            builder.keyManager(ClientTls.keys(tls.keys()).getKeyManagers());
         }
+        if (tls.isAnyHost()) {
+            builder.trustManager(new AnyHostTrust(tls.trust()));
+        } else if (tls.trust() != null) {
+            builder.trustManager(ClientTls.trust(tls.trust()).getTrustManagers());
+        }
+        return builder.build();
     }
 
     CallStream forCalls() {
