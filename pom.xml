@@ -116,6 +116,7 @@
     <profile>
       <id>full</id>
       <modules>
+        <module>examples</module>
         <module>server/distribution</module>
       </modules>
       <properties>

@@ -24,6 +24,11 @@
       </dependency>
       <dependency>
         <groupId>synod</groupId>
+        <artifactId>embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>synod</groupId>
         <artifactId>jta</artifactId>
         <version>${project.version}</version>
       </dependency>
