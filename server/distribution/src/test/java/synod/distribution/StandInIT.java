@@ -70,7 +70,9 @@ final class StandInIT extends PodTestCase {
         assertThat(pod.succeed("echo ruok | nc localhost 2181")).isEqualTo("imok");
         assertThat(pod.succeed("zkCli.sh ls /")).isEqualTo("[official, zookeeper]\n");
         assertThat(pod.exec("zkCli.sh get /none")).isEqualTo(new Pod.Result(1, "Node does not exist: /none\n"));
-        assertThat(pod.exec("zkCli.sh addWatch /").output()).contains("see synod --help");
+        assertThat(pod.exec("zkCli.sh rmr /").output()).contains("see synod --help");
+        assertThat(pod.succeed("printf 'set /official #ff0000\\nget /official\\n' | zkCli.sh"))
+                .isEqualTo("#ff0000\n");
         assertThat(get(pod, 7000, "/metrics")).contains("\nznode_count ");
         assertThat(pod.volume("/datalog").resolve("synod/journal")).isNotEmptyDirectory();
         pod.stop();

@@ -1,6 +1,10 @@
 package synod.cli.container;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
@@ -43,11 +47,19 @@ public final class Main {
             case "promote" -> new OperatorPod(variables, files).promote();
             case "leave" -> new OperatorPod(variables, files).leaveIfSurplus();
             case "zkcli" -> {
-                return new ZkCli(System.out).run(arguments.subList(1, arguments.size()), variables, System.err);
+                ZkCli cli = new ZkCli(variables, inUtf8(System.out), inUtf8(System.err));
+                return cli.run(
+                        arguments.subList(1, arguments.size()),
+                        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)));
             }
             default -> throw new SetupException("synod container is for the scripts of the image. See synod --help");
         }
         return 0;
+    }
+
+    /** Values are UTF-8, also in a container without a locale. */
+    private static PrintStream inUtf8(PrintStream stream) {
+        return new PrintStream(stream, true, StandardCharsets.UTF_8);
     }
 
     private static void note(String line) {

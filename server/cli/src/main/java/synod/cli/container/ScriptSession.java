@@ -11,7 +11,7 @@ import synod.client.Servers;
 import synod.client.Transport;
 import synod.server.Logs;
 
-/** Opens the sessions of the scripts in a container. They set no watches, and their requests report a lost connection. */
+/** Opens the sessions of the scripts in a container. Their requests report a lost connection. */
 final class ScriptSession implements Client.Listener {
     static final String MEMBERS = "/zookeeper/config";
 
@@ -19,9 +19,15 @@ final class ScriptSession implements Client.Listener {
 
     /** See {@link Client#connect}. */
     static Client open(String servers, int timeoutMillis, List<Auth> logins) throws InterruptedException {
+        return open(servers, timeoutMillis, logins, new ScriptSession());
+    }
+
+    /** Opens a session that can have watches. */
+    static Client open(String servers, int timeoutMillis, List<Auth> logins, Client.Listener listener)
+            throws InterruptedException {
         // The libraries of the client would log to standard output, which the scripts read.
         Logs.installForCommand();
-        return Client.connect(Servers.parse(servers), Transport.PLAIN, timeoutMillis, logins, new ScriptSession());
+        return Client.connect(Servers.parse(servers), Transport.PLAIN, timeoutMillis, logins, listener);
     }
 
     /** Returns the login of Bitnami's variables for clients, if they have one. */

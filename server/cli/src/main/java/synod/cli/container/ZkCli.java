@@ -1,112 +1,164 @@
 package synod.cli.container;
 
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import synod.client.AccessRule;
-import synod.client.Call;
+import synod.client.Auth;
 import synod.client.Client;
-import synod.client.CreateOptions;
+import synod.client.Event;
+import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
+import synod.server.state.Release;
 
-/** The commands of {@code zkCli.sh} that start scripts and probes use, with ZooKeeper's output. */
-final class ZkCli {
-    private static final String USAGE =
-            "zkCli.sh [-server HOST:PORT] [-timeout MILLIS] has these commands: ls PATH, get PATH,"
-                    + " create PATH [DATA], set PATH DATA, delete PATH, config, reconfig [-add LINES] [-remove NUMBERS]."
-                    + " For everything else, see synod --help";
+/**
+ * Runs one command or a script as ZooKeeper's {@code zkCli.sh} does: with its syntax, results and exit codes, but without its
+ * greeting, prompts and log. A script continues after a failed command, and the last command gives the exit code.
+ */
+final class ZkCli implements Client.Listener {
+    private static final String USAGE = "zkCli.sh [-server HOST:PORT] [-timeout MILLIS] [COMMAND]";
+    private static final int UNKNOWN_COMMAND = 127;
 
     private final PrintStream out;
+    private final PrintStream err;
+    private final List<Auth> logins;
+    private String server;
+    private int timeoutMillis = 30_000;
+    private @Nullable Client client;
+    private volatile boolean printsWatches = true;
 
-    ZkCli(PrintStream out) {
+    ZkCli(ImageVariables variables, PrintStream out, PrintStream err) {
         this.out = out;
+        this.err = err;
+        this.logins = ScriptSession.logins(variables);
+        this.server = "localhost:" + variables.number("ZOO_PORT_NUMBER", "2181");
     }
 
-    /** A request, and the output for its reply. */
-    private interface Step {
-        void run(Client client) throws InterruptedException;
-    }
-
-    /** Runs one command. Returns 1 if the server refuses it. */
-    int run(List<String> arguments, ImageVariables variables, PrintStream err) throws InterruptedException {
-        List<String> words = new ArrayList<>(arguments);
-        words.remove("-waitforconnection");
-        Map<String, String> options = takeOptions(words, List.of("-server", "-timeout"));
-        String timeout = options.getOrDefault("-timeout", "30000");
-        if (words.isEmpty() || !timeout.matches("[1-9][0-9]{0,8}")) {
-            throw new SetupException(USAGE);
-        }
-        Step step = step(words.get(0), new ArrayList<>(words.subList(1, words.size())));
-        String server = options.getOrDefault("-server", "localhost:" + variables.number("ZOO_PORT_NUMBER", "2181"));
-        try (Client client = ScriptSession.open(server, Integer.parseInt(timeout), ScriptSession.logins(variables))) {
-            step.run(client);
-            return 0;
-        } catch (ServerErrorException e) {
-            err.println(
-                    switch (e.code()) {
-                        case NO_NODE -> "Node does not exist: " + e.path();
-                        case NODE_EXISTS -> "Node already exists: " + e.path();
-                        case NOT_EMPTY -> "Node not empty: " + e.path();
-                        case NO_AUTH -> "Insufficient permission : " + e.path();
-                        default -> e.getMessage();
-                    });
+    /** Runs the command in the arguments, or else the lines of the input. Returns the exit code. */
+    int run(List<String> arguments, BufferedReader input) throws IOException, InterruptedException {
+        List<String> command = takeOptions(arguments);
+        connect();
+        try {
+            if (!command.isEmpty()) {
+                return command.get(0).equals("quit") ? 0 : attempt(command);
+            }
+            int code = 0;
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
+                List<String> words = ZkCliArguments.split(line);
+                if (!words.isEmpty()) {
+                    if (words.get(0).equals("quit")) {
+                        break;
+                    }
+                    code = attempt(words);
+                }
+            }
+            return code;
+        } catch (IllegalArgumentException e) {
+            // A wrong number or wrong Base64 also ends ZooKeeper's client, so the next lines must not run.
+            err.println("The script ends at a wrong value: " + e.getMessage());
             return 1;
+        } finally {
+            close();
         }
     }
 
-    /** Removes the leading options with their values from the words. */
-    private static Map<String, String> takeOptions(List<String> words, List<String> names) {
-        Map<String, String> options = new TreeMap<>();
-        while (words.size() >= 2 && names.contains(words.get(0))) {
-            String name = words.remove(0);
-            options.put(name, words.remove(0));
+    /** Reads the options before the command, and returns the command. */
+    private List<String> takeOptions(List<String> arguments) {
+        Deque<String> words = new ArrayDeque<>(arguments);
+        while (!words.isEmpty() && words.element().startsWith("-")) {
+            String option = words.remove();
+            if (option.equals("-server") && !words.isEmpty()) {
+                server = words.remove();
+            } else if (option.equals("-timeout")
+                    && !words.isEmpty()
+                    && words.element().matches("[1-9][0-9]{0,8}")) {
+                timeoutMillis = Integer.parseInt(words.remove());
+            } else if (!option.equals("-waitforconnection") && !option.equals("-r")) {
+                throw new SetupException("cannot use " + option + " in " + USAGE + ". For TLS, see synod shell --help");
+            }
         }
-        return options;
+        return List.copyOf(words);
     }
 
-    private Step step(String command, List<String> words) {
-        if (command.equals("reconfig")) {
-            return reconfig(words);
-        }
-        if (command.equals("config") && words.isEmpty()) {
-            return client -> out.println(ScriptSession.latest(client, ScriptSession.MEMBERS));
-        }
-        if (words.isEmpty() || !words.get(0).startsWith("/")) {
-            throw new SetupException(USAGE);
-        }
-        String path = words.get(0);
-        byte[] data = words.size() == 2 ? words.get(1).getBytes(StandardCharsets.UTF_8) : null;
-        return switch (command + " " + words.size()) {
-            case "ls 1" ->
-                client -> out.println(
-                        new TreeSet<>(client.call(Call.children(path, false)).names()));
-            case "get 1" -> client -> out.println(ScriptSession.text(client.call(Call.data(path, false))));
-            case "create 1", "create 2" ->
-                client -> out.println("Created "
-                        + client.call(Call.create(path, data, AccessRule.OPEN, CreateOptions.PERSISTENT))
-                                .path());
-            case "set 2" -> client -> client.call(Call.set(path, data, -1));
-            case "delete 1" -> client -> client.call(Call.delete(path, -1));
-            default -> throw new SetupException(USAGE);
-        };
+    private void connect() throws InterruptedException {
+        close();
+        client = ScriptSession.open(server, timeoutMillis, logins, this);
     }
 
-    private Step reconfig(List<String> words) {
-        Map<String, String> options = takeOptions(words, List.of("-add", "-remove"));
-        if (options.isEmpty() || !words.isEmpty()) {
-            throw new SetupException(USAGE);
+    private void close() {
+        if (client != null) {
+            client.close();
+            client = null;
         }
-        Call<Call.Data> call = Call.reconfig(withoutLineBreak(options.get("-add")), options.get("-remove"));
-        return client -> out.println("Committed new configuration:\n" + ScriptSession.text(client.call(call)));
     }
 
-    /** Some scripts write a backslash and an n before the line. ZooKeeper ignores them. */
-    private static @Nullable String withoutLineBreak(@Nullable String lines) {
-        return lines == null ? null : lines.replace("\\n", "").strip();
+    private int attempt(List<String> words) throws InterruptedException {
+        try {
+            return execute(words.get(0), words.subList(1, words.size()));
+        } catch (ServerErrorException e) {
+            err.println(ZkCliException.text(e));
+        } catch (NotConnectedException e) {
+            err.println("KeeperErrorCode = ConnectionLoss: " + e.getMessage());
+        } catch (ZkCliException e) {
+            err.println(e.getMessage());
+        }
+        return 1;
+    }
+
+    private int execute(String name, List<String> words) throws InterruptedException {
+        switch (name) {
+            case "connect" -> {
+                server = words.isEmpty() ? server : words.get(0);
+                connect();
+            }
+            case "close" -> close();
+            case "version" -> out.println("ZooKeeper CLI version: " + Release.PROTOCOL);
+            case "printwatches" -> {
+                if (words.isEmpty()) {
+                    out.println("printwatches is " + (printsWatches ? "on" : "off"));
+                } else {
+                    printsWatches = words.get(0).equals("on");
+                }
+            }
+            default -> {
+                return send(name, words);
+            }
+        }
+        return 0;
+    }
+
+    private int send(String name, List<String> words) throws InterruptedException {
+        if (client == null) {
+            out.println("Not connected");
+            return 0;
+        }
+        ZkCliCommands commands = new ZkCliCommands(client, out, err);
+        if (!commands.has(name)) {
+            err.println(USAGE);
+            commands.usages().forEach(usage -> err.println("\t" + usage));
+            err.println("\tclose, connect [host:port], printwatches [on|off], quit, version");
+            err.println("Command not found: " + name + ". For more, see synod --help");
+            return UNKNOWN_COMMAND;
+        }
+        commands.run(name, words);
+        return 0;
+    }
+
+    @Override
+    public void onEvent(Event event) {
+        if (printsWatches) {
+            out.println("\nWATCHER::\n\nWatchedEvent state:SyncConnected type:"
+                    + event.kind().apiName() + " path:" + event.path() + " zxid: " + event.zxid());
+        }
+    }
+
+    @Override
+    public void onState(Client.State state, String detail) {
+        if (state == Client.State.EXPIRED) {
+            err.println("The session has expired. The next commands use a new one.");
+        }
     }
 }
