@@ -10,4 +10,9 @@ eval "$(setting Environment)"
 . "$(setting EnvironmentFile)"
 cd "$(setting WorkingDirectory)"
 umask "$(setting UMask)"
-exec setpriv --reuid "$(setting User)" --regid "$(setting Group)" --clear-groups --no-new-privs $(setting ExecStart)
+capabilities() {
+    echo "-all$(setting "$1" | sed -E 's/ ?CAP_(\w+)/,+\L\1/g')"
+}
+exec setpriv --reuid "$(setting User)" --regid "$(setting Group)" --clear-groups --no-new-privs \
+    --bounding-set "$(capabilities CapabilityBoundingSet)" --inh-caps "$(capabilities AmbientCapabilities)" \
+    --ambient-caps "$(capabilities AmbientCapabilities)" $(setting ExecStart)

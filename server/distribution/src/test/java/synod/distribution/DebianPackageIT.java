@@ -37,12 +37,13 @@ final class DebianPackageIT extends PodTestCase {
     }
 
     @Test
-    void unitReportsToItsSocketWithoutAQuorum() throws Exception {
+    void unitReportsToItsSocketWithoutAQuorumAndOpensTheDnsPort() throws Exception {
         Pod machine = machine();
         machine.succeed(INSTALL + """
 
                 printf 'server.%s\\n' 1=machine:2888:3888 2=localhost:1:1 3=localhost:2:2 >>/etc/synod/zoo.cfg
                 echo synod.stop.patienceMillis=0 >>/etc/synod/zoo.cfg
+                printf 'synod.locks.%s\\n' port=2281 cell=locks.test dnsPort=53 >>/etc/synod/zoo.cfg
                 echo 1 >/var/lib/synod/myid
                 """);
         Epoll.ensureAvailability();
@@ -54,7 +55,7 @@ final class DebianPackageIT extends PodTestCase {
             Process unit = machine.spawn(
                     "NOTIFY_SOCKET=/shared/socket WATCHDOG_USEC=1000000 exec run-unit.sh", folder.resolve("unit.log"));
             await("a sign of life", () -> hasReceived(socket, "WATCHDOG=1") && hasReceived(socket, "READY=1"));
-            assertThat(machine.succeed("stat -c %U /var/lib/synod/synod; nc -z localhost 2181"))
+            assertThat(machine.succeed("stat -c %U /var/lib/synod/synod; nc -z localhost 2181 && nc -z localhost 53"))
                     .startsWith("synod\n");
             unit.children().forEach(ProcessHandle::destroy);
             assertThat(unit.waitFor())
