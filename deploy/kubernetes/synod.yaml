@@ -108,6 +108,21 @@ data:
 
     join &
     exec synod server /tmp/zoo.cfg
+  stop.sh: |
+    # Runs before the server of a deleted pod gets SIGTERM. While another voter is down and the quorum needs this one, it keeps
+    # the server running, for at most the seconds in the first argument.
+    . /etc/synod-chart/common.sh
+
+    id=$((${POD_NAME##*-} + 1))
+    votes=$'\n'"$id +voter +(leads|follows)"
+    is_down=$'\n'"[0-9]+ +voter +(not|silent|recovering)"
+
+    # The name of this pod ends with the release, so "helm uninstall" does not wait.
+    while ((SECONDS < $1)) && members=$(member "$id" list) &&
+      [[ $members == *"May fail now: 0."* && $members =~ $votes && $members =~ $is_down ]]; do
+      echo "chart: server $id keeps running, because the quorum needs it"
+      read -r -t 5 <> <(:) || true # Waits without another program.
+    done
   shrink.sh: |
     # Removes the members with numbers above the first argument. Ends when their pods may go. It can be repeated at any point.
     . /etc/synod-chart/common.sh
@@ -172,6 +187,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: "synod"
 spec:
+  type: ClusterIP
   selector:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: "synod"
@@ -190,7 +206,8 @@ metadata:
 spec:
   replicas: 3
   serviceName: synod-servers
-  # A new ensemble needs all its servers at the same time.
+  # A new ensemble needs all its servers at the same time. With this policy, an update does not wait for lower pods.
+  # The hook before an upgrade and stop.sh do that.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
@@ -209,7 +226,7 @@ spec:
         checksum/config: "d3d5a07b39a3e041"
     spec:
       # A stopping server waits until the others do not need it.
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 660
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -244,7 +261,7 @@ spec:
       containers:
         - name: synod
           command: [bash, /etc/synod-chart/start.sh]
-          image: "synod:0.1.0"
+          image: "synod:0.1.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -262,6 +279,9 @@ spec:
             - {name: client, containerPort: 2181}
             - {name: peer, containerPort: 2888}
             - {name: admin, containerPort: 8080}
+          lifecycle:
+            preStop:
+              exec: {command: [bash, /etc/synod-chart/stop.sh, "600"]}
           # A server may need an hour to load its data.
           startupProbe:
             httpGet: {path: /health/started, port: admin}
@@ -274,6 +294,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 2

@@ -3,4 +3,5 @@ name: synod
 description: A coordination service for the clients of Apache ZooKeeper
 type: application
 version: 0.1.0
-appVersion: 0.1.0
+# The tag of the image that the build makes.
+appVersion: 0.1.0-SNAPSHOT

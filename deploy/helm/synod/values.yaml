@@ -3,11 +3,19 @@
 # Number of voters: 1, 3, 5, 7 or 9. Change it with "helm upgrade", never with "kubectl scale".
 replicas: 3
 
+# Set these only at the installation: other names mean other pods and other volumes.
+nameOverride: ""
+fullnameOverride: ""
+# Labels of all objects and pods.
+commonLabels: {}
+
 image:
   # The name under which you have pushed the image.
   repository: synod
-  # Empty: the version of the chart's release.
+  # Empty: the tag that the build makes.
   tag: ""
+  # sha256:... It replaces the tag.
+  digest: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
@@ -19,7 +27,8 @@ configSecret: ""
 # Empty: the installation creates one. Tools that only render the chart, such as Argo CD, need your own.
 adminSecret: ""
 
-# Keep the heap below 75 % of the memory limit. A processor limit makes servers pause, so there is none.
+# Keep the heap below 75 % of the memory limit; the chart refuses one that reaches the limit.
+# A processor limit makes servers pause, so there is none.
 javaOptions: -Xmx1g
 resources:
   requests:
@@ -38,15 +47,41 @@ ports:
   secureClient: 2281
   peer: 2888
   admin: 8080
+  # The lock service, for example 2182. 0: none.
+  locks: 0
+
+# The service for clients.
+service:
+  # ClusterIP, NodePort or LoadBalancer.
+  type: ClusterIP
+  annotations: {}
+
+serviceAccount:
+  create: false
+  # Empty: the name of the StatefulSet if create is true, and otherwise the default account.
+  name: ""
+  annotations: {}
+
+# OnDelete: a pod gets the changes of an upgrade only when you delete it.
+updateStrategy: RollingUpdate
+# Maximum time that a deleted pod keeps voting while the quorum needs it.
+quorumWaitSeconds: 600
 
 clusterDomain: cluster.local
 
 # required: one server for each node. preferred: also works with fewer nodes than servers, for tests.
 nodeSpread: required
+# A podAntiAffinity here replaces that of nodeSpread.
+affinity: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 podAnnotations: {}
+podLabels: {}
+# More entries of env, volumes and volumeMounts for the servers.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1001
@@ -71,7 +106,7 @@ tls:
 
 networkPolicy:
   enabled: false
-  # Entries of "from" for the client ports, and for the HTTP port with the metrics.
+  # Entries of "from" for the client and lock ports, and for the HTTP port with the metrics.
   clients:
     - podSelector: {}
   monitoring: []

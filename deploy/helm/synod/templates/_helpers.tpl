@@ -1,8 +1,11 @@
-{{/* The name of all objects. The alerts expect "synod" in it. Kubernetes allows 52 characters for a StatefulSet. */}}
+{{/* With --reuse-values, Helm uses the defaults of the installed chart. So the templates must work without newer values. */}}
+
+{{/* The name of all objects. Kubernetes allows 52 characters for a StatefulSet. */}}
 {{- define "synod.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-synod" .Release.Name) (contains "synod" .Release.Name) -}}
+{{- $chart := .Values.nameOverride | default "synod" -}}
+{{- $name := .Values.fullnameOverride | default (ternary .Release.Name (printf "%s-%s" .Release.Name $chart) (contains $chart .Release.Name)) -}}
 {{- if gt (len $name) 52 -}}
-{{- fail "the name of the release is too long: use at most 46 characters" -}}
+{{- fail (printf "the name %s has more than 52 characters: shorten the name of the release, or set fullnameOverride" $name) -}}
 {{- end -}}
 {{- $name -}}
 {{- end -}}
@@ -11,15 +14,37 @@
 {{ include "synod.name" . }}-servers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
-{{- define "synod.labels" -}}
-app.kubernetes.io/name: synod
+{{/* Selects all pods of the release. */}}
+{{- define "synod.release" -}}
+app.kubernetes.io/name: {{ with .Values.nameOverride }}{{ quote . }}{{ else }}synod{{ end }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "synod.labels" -}}
+{{ include "synod.release" . }}
+{{- with .Values.commonLabels }}
+{{ toYaml . }}
+{{- end }}
+{{- end -}}
+
+{{- define "synod.serverLabels" -}}
+{{ include "synod.labels" . }}
+app.kubernetes.io/component: server
 {{- end -}}
 
 {{/* Selects the servers, but not the pod of the hook. */}}
 {{- define "synod.servers" -}}
-{{ include "synod.labels" . }}
+{{ include "synod.release" . }}
 app.kubernetes.io/component: server
+{{- end -}}
+
+{{/* The port of the lock service; empty without one. */}}
+{{- define "synod.locksPort" -}}
+{{- with .Values.ports.locks | default (get .Values.config "synod.locks.port") | int }}{{ . }}{{ end -}}
+{{- end -}}
+
+{{- define "synod.script" -}}
+{{ regexReplaceAll "(?m)^ +$" (.root.Files.Get (print "files/" .name) | trim | nindent .indent) "" }}
 {{- end -}}
 
 {{- define "synod.adminSecret" -}}
@@ -57,7 +82,7 @@ volumes:
 
 {{/* The parts of a container that the servers and the hook share. It ends with the list env. */}}
 {{- define "synod.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+image: "{{ .Values.image.repository }}{{ with .Values.image.digest }}@{{ . }}{{ else }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ end }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false
@@ -90,14 +115,20 @@ env:
 {{- if not (or $tls.clients $tls.plainClients) -}}
 {{- fail "no client could connect: set tls.clients or tls.plainClients to true" -}}
 {{- end -}}
-{{- if ne (len (uniq (values .Values.ports | toStrings))) 4 -}}
-{{- fail "the four values of ports must differ" -}}
+{{- if ne (len (uniq (values .Values.ports | toStrings))) (len .Values.ports) -}}
+{{- fail "the values of ports must differ" -}}
+{{- end -}}
+{{- if and .Values.ports.locks (hasKey .Values.config "synod.locks.port") -}}
+{{- fail "config must not have synod.locks.port together with ports.locks" -}}
 {{- end -}}
 dataDir=/data
 standaloneEnabled=false
 synod.membership=commands
 quorumListenOnAllIPs=true
 admin.serverPort={{ .Values.ports.admin }}
+{{- with .Values.ports.locks }}
+synod.locks.port={{ . }}
+{{- end }}
 {{- if $tls.plainClients }}
 clientPort={{ .Values.ports.client }}
 {{- end }}

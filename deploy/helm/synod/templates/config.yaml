@@ -8,9 +8,9 @@ data:
   replicas: "{{ .Values.replicas }}"
   zoo.cfg: |
     {{- include "synod.config" . | nindent 4 }}
-  {{- range list "common.sh" "start.sh" "shrink.sh" }}
+  {{- range list "common.sh" "start.sh" "stop.sh" "shrink.sh" }}
   {{ . }}: |
-    {{- regexReplaceAll "(?m)^ +$" ($.Files.Get (print "files/" .) | trim | nindent 4) "" }}
+    {{- include "synod.script" (dict "root" $ "name" . "indent" 4) }}
   {{- end }}
 {{- if not .Values.adminSecret }}
 ---

@@ -7,7 +7,7 @@ kind: ServiceMonitor
 metadata:
   name: {{ $name }}
   labels:
-    {{- merge (include "synod.labels" . | fromYaml) .Values.monitoringLabels | toYaml | nindent 4 }}
+    {{- merge (include "synod.release" . | fromYaml) .Values.monitoringLabels (.Values.commonLabels | default dict) | toYaml | nindent 4 }}
 spec:
   selector:
     matchLabels:
@@ -16,9 +16,9 @@ spec:
     - port: admin
       path: /metrics
       interval: 15s
-      # The alerts take one job for one ensemble.
+      # The alerts take one job for one ensemble, and expect synod or zookeeper in its name.
       relabelings:
-        - {targetLabel: job, replacement: {{ .Release.Namespace }}/{{ $name }}}
+        - {targetLabel: job, replacement: {{ .Release.Namespace }}/{{ $name }}{{ if not (regexMatch "synod|zookeeper" $name) }}-synod{{ end }}}
 {{- end }}
 {{- if .Values.prometheusRule }}
 ---
@@ -27,7 +27,7 @@ kind: PrometheusRule
 metadata:
   name: {{ $name }}
   labels:
-    {{- merge (include "synod.labels" . | fromYaml) .Values.monitoringLabels | toYaml | nindent 4 }}
+    {{- merge (include "synod.release" . | fromYaml) .Values.monitoringLabels (.Values.commonLabels | default dict) | toYaml | nindent 4 }}
 spec:
   {{- .Files.Get "files/synod-rules.yaml" | trim | nindent 2 }}
 {{- end }}

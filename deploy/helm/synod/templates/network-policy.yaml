@@ -15,10 +15,10 @@ spec:
     - from:
         - podSelector:
             matchLabels:
-              {{- include "synod.labels" . | nindent 14 }}
+              {{- include "synod.release" . | nindent 14 }}
     {{- /* An empty list in "from" would allow everyone, so there is no rule for it. */}}
     {{- with .Values.networkPolicy.clients }}
-    - ports: [{port: {{ $.Values.ports.client }}}, {port: {{ $.Values.ports.secureClient }}}]
+    - ports: [{port: {{ $.Values.ports.client }}}, {port: {{ $.Values.ports.secureClient }}}{{ with include "synod.locksPort" $ }}, {port: {{ . }}}{{ end }}]
       from:
         {{- toYaml . | nindent 8 }}
     {{- end }}

@@ -1,17 +1,28 @@
 {{- $name := include "synod.name" . }}
 {{- $usesTls := or .Values.tls.servers .Values.tls.clients }}
+{{- $stopSeconds := max 60 (add 40 (div (get .Values.config "synod.stop.patienceMillis" | int64) 1000)) }}
+{{- $waitSeconds := ternary .Values.quorumWaitSeconds 600 (hasKey .Values "quorumWaitSeconds") | int }}
+{{- $affinity := .Values.affinity | default dict }}
+{{- $account := .Values.serviceAccount | default dict }}
+{{- include "synod.checkHeap" . }}
+{{- include "synod.checkAdditions" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels:
-    {{- include "synod.servers" . | nindent 4 }}
+    {{- include "synod.serverLabels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-servers
-  # A new ensemble needs all its servers at the same time.
+  # A new ensemble needs all its servers at the same time. With this policy, an update does not wait for lower pods.
+  # The hook before an upgrade and stop.sh do that.
   podManagementPolicy: Parallel
+  {{- if eq (.Values.updateStrategy | default "") "OnDelete" }}
+  updateStrategy: {type: OnDelete}
+  {{- else }}
   updateStrategy: {type: RollingUpdate}
+  {{- end }}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels:
@@ -20,6 +31,9 @@ spec:
     metadata:
       labels:
         {{- include "synod.servers" . | nindent 8 }}
+        {{- with merge dict (.Values.podLabels | default dict) (.Values.commonLabels | default dict) }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       annotations:
         checksum/config: {{ include "synod.config" . | sha256sum | trunc 16 | quote }}
         {{- with .Values.podAnnotations }}
@@ -27,8 +41,15 @@ spec:
         {{- end }}
     spec:
       # A stopping server waits until the others do not need it.
-      terminationGracePeriodSeconds: {{ max 60 (add 40 (div (get .Values.config "synod.stop.patienceMillis" | int64) 1000)) }}
+      terminationGracePeriodSeconds: {{ add $waitSeconds $stopSeconds }}
+      {{- if or $account.create $account.name }}
+      serviceAccountName: {{ $account.name | default $name }}
+      {{- end }}
       affinity:
+        {{- with $affinity }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if not (hasKey $affinity "podAntiAffinity") }}
         podAntiAffinity:
           {{- if eq .Values.nodeSpread "required" }}
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -45,6 +66,7 @@ spec:
                   matchLabels:
                     {{- include "synod.servers" . | nindent 20 }}
           {{- end }}
+        {{- end }}
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -59,6 +81,9 @@ spec:
         {{- if $usesTls }}
         - {name: tls, secret: {secretName: {{ .Values.tls.secret | default (print $name "-tls") }}}}
         {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       containers:
         - name: synod
           command: [bash, /etc/synod-chart/start.sh]
@@ -67,6 +92,9 @@ spec:
             - {name: SYNOD_OPTS, value: {{ .Values.javaOptions | quote }}}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             {{- if .Values.tls.plainClients }}
             - {name: client, containerPort: {{ .Values.ports.client }}}
@@ -76,6 +104,12 @@ spec:
             {{- end }}
             - {name: peer, containerPort: {{ .Values.ports.peer }}}
             - {name: admin, containerPort: {{ .Values.ports.admin }}}
+            {{- with include "synod.locksPort" . }}
+            - {name: locks, containerPort: {{ . }}}
+            {{- end }}
+          lifecycle:
+            preStop:
+              exec: {command: [bash, /etc/synod-chart/stop.sh, "{{ $waitSeconds }}"]}
           # A server may need an hour to load its data.
           startupProbe:
             httpGet: {path: /health/started, port: admin}
@@ -88,6 +122,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
+            terminationGracePeriodSeconds: {{ $stopSeconds }}
           readinessProbe:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 2
@@ -103,6 +138,9 @@ spec:
             {{- end }}
             {{- if $usesTls }}
             - {name: tls, mountPath: /etc/synod-tls, readOnly: true}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}

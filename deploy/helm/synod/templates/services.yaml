@@ -4,7 +4,7 @@ kind: Service
 metadata:
   name: {{ include "synod.name" . }}-servers
   labels:
-    {{- include "synod.servers" . | nindent 4 }}
+    {{- include "synod.serverLabels" . | nindent 4 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -13,6 +13,9 @@ spec:
   ports:
     - {name: peer, port: {{ .Values.ports.peer }}}
     - {name: admin, port: {{ .Values.ports.admin }}}
+    {{- with include "synod.locksPort" . }}
+    - {name: locks, port: {{ . }}}
+    {{- end }}
 ---
 # Leads clients to the servers that are ready.
 apiVersion: v1
@@ -21,7 +24,12 @@ metadata:
   name: {{ include "synod.name" . }}
   labels:
     {{- include "synod.labels" . | nindent 4 }}
+  {{- with (.Values.service).annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  type: {{ (.Values.service).type | default "ClusterIP" }}
   selector:
     {{- include "synod.servers" . | nindent 4 }}
   ports:
@@ -30,4 +38,7 @@ spec:
     {{- end }}
     {{- if .Values.tls.clients }}
     - {name: client-tls, port: {{ .Values.ports.secureClient }}}
+    {{- end }}
+    {{- with include "synod.locksPort" . }}
+    - {name: locks, port: {{ . }}}
     {{- end }}

@@ -1,4 +1,4 @@
-# Removes members from the ensemble before Kubernetes removes their pods.
+# Checks that the ensemble can bear an update, and removes members before Kubernetes removes their pods.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -17,10 +17,25 @@ spec:
         app.kubernetes.io/component: shrink
     spec:
       restartPolicy: Never
+      {{- /* An account that this upgrade creates does not exist yet. */}}
+      {{- if and (.Values.serviceAccount).name (not (.Values.serviceAccount).create) }}
+      serviceAccountName: {{ .Values.serviceAccount.name }}
+      {{- end }}
       {{- include "synod.pod" . | nindent 6 }}
       containers:
         - name: shrink
+          {{- if eq (.Values.updateStrategy | default "") "OnDelete" }}
           command: [bash, /etc/synod-chart/shrink.sh, "{{ .Values.replicas }}"]
+          {{- else }}
+          {{- /* The hook sees the ConfigMap of the installed revision, which may lack this script. */}}
+          command:
+            - bash
+            - -c
+            - |
+              {{- include "synod.script" (dict "root" . "name" "check.sh" "indent" 14) }}
+            - check.sh
+            - "{{ .Values.replicas }}"
+          {{- end }}
           {{- include "synod.container" . | nindent 10 }}
           resources:
             requests: {cpu: 100m, memory: 256Mi}

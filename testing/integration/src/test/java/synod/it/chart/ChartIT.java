@@ -109,6 +109,43 @@ final class ChartIT {
         }
     }
 
+    @Test
+    void noSecondPodStopsWhileTheFirstIsDown() throws Exception {
+        try (LocalPods pods = new LocalPods(folder, "")) {
+            pods.apply(pods.render(""));
+            check(pods, 3);
+            RenderedChart next = pods.render("config: {tickTime: 2000}");
+            pods.crash(0);
+            awaitQuorum(pods, 1, "May fail now: 0.");
+            assertThat(pods.await(pods.startHook(next))).as(pods.logs()).isOne();
+            assertThat(pods.log("hook"))
+                    .contains("pod synod-0 does not vote, and the update would also delete", "no pod was changed");
+
+            // Without the hook, the controller deletes pod 2.
+            Process preStop = pods.startPreStop(2);
+            Awaitility.await()
+                    .atMost(Cluster.MAX_WAIT)
+                    .until(() -> pods.log("synod-2").contains("server 3 keeps running"));
+            assertThat(preStop.isAlive()).isTrue();
+            pods.create(0);
+            assertThat(pods.await(preStop)).as(pods.logs()).isZero();
+            awaitQuorum(pods, 0, "May fail now: 1.");
+
+            // An update begins with the highest pod, so it can repair that one.
+            pods.crash(2);
+            awaitQuorum(pods, 0, "May fail now: 0.");
+            assertThat(pods.await(pods.startHook(next))).as(pods.logs()).isZero();
+        }
+    }
+
+    private static void awaitQuorum(LocalPods pods, int ordinal, String text) {
+        pods.awaitReady(ordinal);
+        String command = "synod member list --admin " + pods.address(ordinal) + ":" + pods.adminPort;
+        Awaitility.await()
+                .atMost(Cluster.MAX_WAIT)
+                .untilAsserted(() -> assertThat(pods.exec(ordinal, command)).contains("leads", text));
+    }
+
     /** Runs the commands that {@code docs/install/kubernetes.md} runs in a pod. The last one shrinks the ensemble. */
     private static void runCommandsOfThePage(LocalPods pods) throws Exception {
         Matcher command =

@@ -93,7 +93,7 @@ final class ChartTest {
         assertThat(set.at("/persistentVolumeClaimRetentionPolicy/whenScaled").asText())
                 .isEqualTo("Retain");
         assertThat(set.at("/template/spec/terminationGracePeriodSeconds").asInt())
-                .isEqualTo(60);
+                .isEqualTo(660);
         assertThat(container.findValuesAsText("path"))
                 .containsExactly("/health/started", "/health/live", "/health/ready");
         assertThat(container.at("/startupProbe/periodSeconds").asInt()
@@ -142,13 +142,96 @@ final class ChartTest {
                         "replicaCount: 3", "Additional property replicaCount is not allowed",
                         "storage: {size: 10}", "storage.size: Invalid type. Expected: string, given: integer",
                         "ports: {client: 80}", "ports.client: Must be greater than or equal to 1024",
-                        "ports: {client: 8080}", "the four values of ports must differ",
+                        "ports: {client: 8080}", "the values of ports must differ",
                         "tls: {servers: true}", "set either tls.secret or tls.issuer.name",
                         "tls: {plainClients: false}", "no client could connect",
                         "config: {server.4: 'a:1:2'}", "config must not have server.4",
                         "config: {dataDir: /x}", "config must not have dataDir")
                 .forEach((values, sentence) ->
                         assertThatThrownBy(() -> RenderedChart.of(values)).hasMessageContaining(sentence));
+    }
+
+    @Test
+    void imageHasTheTagOfTheBuild() throws IOException {
+        String version = matches("<version>(.*)</version>", Files.readString(Path.of("../../pom.xml")))
+                .get(0);
+        assertThat(RenderedChart.of("").servers().findValuesAsText("image")).containsExactly("synod:" + version);
+    }
+
+    @Test
+    void heapMustBeBelowTheMemoryLimit() throws IOException {
+        for (String values : List.of(
+                "javaOptions: -Xmx2g",
+                "javaOptions: -Xmx1536M",
+                "javaOptions: -Xmx1g -XX:MaxHeapSize=2000000000",
+                "{javaOptions: '', resources: {limits: {memory: 1G}}}",
+                "{javaOptions: '', extraEnv: [{name: JAVA_TOOL_OPTIONS, value: -Xmx2g}]}",
+                "resources: {limits: {memory: 1000000000}}",
+                "resources: {limits: {memory: 0.5Gi}}")) {
+            assertThatThrownBy(() -> RenderedChart.of(values), values)
+                    .hasMessageContaining("does not fit into resources.limits.memory");
+        }
+        for (String values : List.of(
+                "javaOptions: -Xmx4g -Xmx1g",
+                "{javaOptions: '-XX:MaxRAMPercentage=70', resources: {limits: {memory: 512Mi}}}",
+                "{javaOptions: -Xmx8g, resources: {limits: null}}")) {
+            assertThat(RenderedChart.of(values).text()).contains("kind: StatefulSet");
+        }
+    }
+
+    @Test
+    void additionsCannotReplacePartsOfTheChart() {
+        Map.of(
+                        "podLabels: {app.kubernetes.io/name: x}", "it selects the pods",
+                        "extraEnv: [{name: SYNOD_OPTS, value: x}]", "extraEnv must not have SYNOD_OPTS",
+                        "extraVolumes: [{name: data}]", "extraVolumes must not have the name data",
+                        "{ports: {locks: 2182}, config: {synod.locks.port: 2183}}", "together with ports.locks")
+                .forEach((values, sentence) ->
+                        assertThatThrownBy(() -> RenderedChart.of(values)).hasMessageContaining(sentence));
+    }
+
+    /** Kubernetes refuses an upgrade that changes one of these fields. */
+    @Test
+    void labelsAndOtherAdditionsKeepTheFixedFieldsOfAStatefulSet() throws IOException {
+        JsonNode before = RenderedChart.of("").servers();
+        String values = Files.readString(KEPT.resolve("all-values.yaml")).replaceAll("(?m)^storage:.*", "");
+        RenderedChart after = RenderedChart.of(values);
+        for (String field : List.of("selector", "serviceName", "podManagementPolicy", "volumeClaimTemplates")) {
+            assertThat(after.servers().at("/spec/" + field)).isEqualTo(before.at("/spec/" + field));
+        }
+        assertThat(after.objects())
+                .allSatisfy(object ->
+                        assertThat(object.at("/metadata/labels/owner").asText()).isEqualTo("platform"));
+    }
+
+    /** With {@code --reuse-values}, a release of an earlier chart lacks the newer values. Null removes a default. */
+    @Test
+    void newerValuesMayBeMissing() throws IOException {
+        String missing = Stream.of(("nameOverride fullnameOverride commonLabels service serviceAccount updateStrategy"
+                                + " quorumWaitSeconds affinity podLabels extraEnv extraVolumes extraVolumeMounts")
+                        .split(" ", -1))
+                .map(key -> key + ": null\n")
+                .collect(Collectors.joining("", "image: {digest: null}\nports: {locks: null}\n", OWN_SECRET));
+        assertThat(RenderedChart.of(missing).objects())
+                .isEqualTo(RenderedChart.of(OWN_SECRET).objects());
+    }
+
+    @Test
+    void namesDigestAndAffinityReplaceThoseOfTheChart() throws IOException {
+        String digest = "sha256:" + "a".repeat(64);
+        RenderedChart chart = RenderedChart.of("{nameOverride: zk, fullnameOverride: coord, serviceMonitor: true,"
+                + " affinity: {podAntiAffinity: {}}, config: {synod.locks.port: 2182}, image: {digest: '" + digest
+                + "'}}");
+        JsonNode set = chart.object("StatefulSet", "coord");
+        assertThat(set.at("/spec/selector/matchLabels/app.kubernetes.io~1name").asText())
+                .isEqualTo("zk");
+        assertThat(set.findValuesAsText("image")).containsExactly("synod@" + digest);
+        assertThat(set.at("/spec/template/spec/affinity")).hasToString("{\"podAntiAffinity\":{}}");
+        assertThat(chart.object("Service", "coord").at("/spec/ports").findValuesAsText("port"))
+                .containsExactly("2181", "2182");
+        assertThat(chart.object("ServiceMonitor", "coord").findValuesAsText("replacement"))
+                .containsExactly("synod/coord-synod");
+        assertThat(RenderedChart.of("nameOverride: zk").text()).contains("name: synod-zk-servers");
     }
 
     @Test

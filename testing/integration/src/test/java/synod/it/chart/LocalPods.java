@@ -148,9 +148,23 @@ final class LocalPods implements AutoCloseable {
         publishNames();
     }
 
-    /** Sends SIGTERM, and requires the end within the grace period. */
+    /** Starts the command that precedes the SIGTERM of a deleted pod. */
+    Process startPreStop(int ordinal) throws IOException {
+        Pod pod = pod(ordinal);
+        return run("synod-" + ordinal, pod.template, pod.address, "/lifecycle/preStop/exec/command");
+    }
+
+    /** Ends a pod as the failure of its node does. */
+    void crash(int ordinal) throws IOException {
+        kill(pod(ordinal).process.toHandle());
+        pods.remove(ordinal);
+        publishNames();
+    }
+
+    /** Runs preStop, sends SIGTERM, and requires the end within the grace period. */
     void delete(int ordinal) throws Exception {
         Pod pod = pod(ordinal);
+        assertThat(await(startPreStop(ordinal))).as(logs()).isZero();
         List<ProcessHandle> others = pod.process.descendants().toList();
         pod.process.destroy();
         assertThat(pod.process.waitFor(
@@ -176,9 +190,14 @@ final class LocalPods implements AutoCloseable {
 
     private Process start(String name, JsonNode template, String address) throws IOException {
         mount(name, template);
+        return run(name, template, address, "/command");
+    }
+
+    /** Runs the command at a JSON pointer of the container. */
+    private Process run(String name, JsonNode template, String address, String pointer) throws IOException {
         JsonNode container = template.at("/spec/containers/0");
         List<String> command = new ArrayList<>();
-        container.at("/command").forEach(word -> command.add(local(name, word.asText())));
+        container.at(pointer).forEach(word -> command.add(local(name, word.asText())));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
