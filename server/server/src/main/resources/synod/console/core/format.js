@@ -40,6 +40,9 @@ export function moment(time) {
     return (date.toDateString() === new Date().toDateString() ? '' : day) + clock(time);
 }
 
+/** Returns a text such as "servers 1, 3". */
+export const serverList = ids => `${ids.length === 1 ? 'server' : 'servers'} ${ids.toSorted((a, b) => a - b).join(', ')}`;
+
 export const capital = text => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Turns a message of the server into a sentence. A first word that is a name or a key keeps its case. */

@@ -1,5 +1,6 @@
 // The state of the ensemble in words.
-import {moment, sentence} from './format.js';
+import {capital, moment, sentence, serverList} from './format.js';
+import {attentionOf} from './others.js';
 
 function votes({voters, silentVoters, mayFail}) {
     if (voters <= 1) {
@@ -21,14 +22,14 @@ function lost({failure, receivedAt}, member) {
 }
 
 /** Returns {level, title, text, isStale} for the live state; null before the first answer. */
-export function verdict(state, member) {
+export function verdict(state, member, answers) {
     if (state.failure) {
         return {level: 'critical', isStale: true, ...lost(state, member)};
     }
     if (!state.now) {
         return null;
     }
-    const {server, ensemble, problem, attention = []} = state.now;
+    const {server, ensemble, problem} = state.now;
     if (problem) {
         const isLeaderless = problem.reason === 'no-quorum';
         return {
@@ -39,6 +40,11 @@ export function verdict(state, member) {
         };
     }
     const leads = ensemble.voters > 1 && server.leader != null ? ` Server ${server.leader} leads.` : '';
-    const worst = attention.find(item => item.level === 'critical') ?? attention[0];
-    return {level: worst?.level ?? 'ok', title: worst?.text ?? 'All is well.', text: votes(ensemble) + leads};
+    const {items, unchecked} = attentionOf(state.now, answers);
+    const worst = items.find(item => item.level === 'critical') ?? items[0];
+    if (worst) {
+        const place = worst.servers.includes(server.id) ? '' : `${capital(serverList(worst.servers))}: `;
+        return {level: worst.level, title: place + worst.text, text: votes(ensemble) + leads};
+    }
+    return {level: 'ok', title: unchecked.length ? `All is well on server ${server.id}.` : 'All is well.', text: votes(ensemble) + leads};
 }

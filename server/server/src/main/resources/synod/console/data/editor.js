@@ -1,6 +1,7 @@
 // Edits a value. Saving shows the difference first, and never overwrites a change that the person has not seen.
 import {h, useLayoutEffect, useMemo, useRef, useState} from '../core/view.js';
 import {call, get, treePath} from '../core/api.js';
+import {escaped, fromEditable, hasUnseen, toEditable} from '../core/escapes.js';
 import {useKeys} from '../core/keys.js';
 import {useAction} from '../core/requests.js';
 import {announce, Dialog} from '../ui/dialog.js';
@@ -15,11 +16,19 @@ addEventListener('beforeunload', event => drafts.size > 0 && event.preventDefaul
 
 export const hasDraft = path => drafts.has(path);
 
-/** A text area changes line ends, so a text with carriage returns is edited as bytes. */
+/** A text area changes line ends, so a text with carriage returns is edited as bytes. It also hides some characters, so they become escapes. */
 function draftOf(bytes) {
     const text = textOf(bytes ?? new Uint8Array());
-    return text == null || text.includes('\r') ? {text: toHex(bytes), isHex: true} : {text, isHex: false};
+    if (text == null || text.includes('\r')) {
+        return {text: toHex(bytes), isHex: true, isEscaped: false};
+    }
+    return hasUnseen(text) ? {text: toEditable(text), isHex: false, isEscaped: true} : {text, isHex: false, isEscaped: false};
 }
+
+/** An invisible character that is pasted into a text turns into an escape too. */
+const typed = (draft, text) => draft.isHex || !hasUnseen(text)
+    ? {text}
+    : {text: draft.isEscaped ? escaped(text) : toEditable(text), isEscaped: true};
 
 /** A transparent text area lies on the coloured text, which gives both their size. */
 function CodeArea({text, isColoured, onChange}) {
@@ -90,7 +99,7 @@ export function Editor({znode, onEnd}) {
     };
     const leave = () => hasDraft(znode.path) ? setLeaving(true) : end();
     const check = () => action.run(async () => {
-        bytes.current = draft.isHex ? fromHex(draft.text) : encode(draft.text);
+        bytes.current = draft.isHex ? fromHex(draft.text) : encode(draft.isEscaped ? fromEditable(draft.text) : draft.text);
         review[1](await get(treePath(znode.path)));
     });
     const load = event => action.run(async () => edit(draftOf(new Uint8Array(await event.target.files[0].arrayBuffer()))));
@@ -99,7 +108,8 @@ export function Editor({znode, onEnd}) {
     const problem = wasJson && !draft.isHex && jsonProblem(draft.text);
     return [
         draft.isHex && h('p.muted', 'This value is no plain text, so you edit its bytes in hexadecimal.'),
-        h(CodeArea, {text: draft.text, isColoured: /^\s*[{[]/.test(draft.text), onChange: text => edit({text})}),
+        draft.isEscaped && h('p.muted', 'This value has invisible characters. Each \\uXXXX below is saved as one character; \\u005C is a backslash.'),
+        h(CodeArea, {text: draft.text, isColoured: /^\s*[{[]/.test(draft.text), onChange: text => edit(typed(draft, text))}),
         problem && h(Notice, {level: 'warning'}, `The value was JSON, and this text is not: ${problem}`),
         h(Failure, {error: action.error}),
         h('div.tools',

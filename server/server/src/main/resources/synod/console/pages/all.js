@@ -19,9 +19,9 @@ export const PAGES = [
     {name: 'data', key: 'd', view: DataPage, worksAlone: true, purpose: 'The znodes that you may read'},
     {name: 'history', key: 'h', view: HistoryPage, worksAlone: true, purpose: 'Changes and their authors, from the journal'},
     {name: 'sessions', key: 's', view: SessionsPage, showsMember: true, purpose: 'Clients of this server, and why sessions ended'},
-    {name: 'locks', key: 'l', view: LocksPage, purpose: 'Holders and queues of the lock service'},
+    {name: 'locks', key: 'l', view: LocksPage, purpose: 'Locks and elections of the ensemble'},
     {name: 'mirrors', key: 'r', view: MirrorsPage, purpose: 'Copies from and to other ensembles'},
-    {name: 'storage', key: 'o', view: StoragePage, showsMember: true, purpose: 'Disks, snapshots and backups'},
-    {name: 'events', key: 'e', view: EventsPage, showsMember: true, purpose: 'Elections, changes and pauses'},
+    {name: 'storage', key: 'o', view: StoragePage, showsMember: true, purpose: 'Disks, snapshots and backups of this server'},
+    {name: 'events', key: 'e', view: EventsPage, showsMember: true, purpose: 'Elections, changes and pauses, as this server saw them'},
     {name: 'settings', key: 'c', view: SettingsPage, purpose: 'The configuration of all servers, and its problems'},
 ].map(page => ({...page, title: page.name[0].toUpperCase() + page.name.slice(1)}));

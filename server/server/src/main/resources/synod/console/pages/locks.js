@@ -5,6 +5,7 @@ import {live} from '../core/live.js';
 import {useAnswer} from '../core/requests.js';
 import {adjust, href} from '../core/route.js';
 import {Badge, Card, Empty, Filter, Loaded, Notice, PathLink, Reload, Table, Time} from '../ui/parts.js';
+import {Recipes} from './recipes.js';
 
 const EVERY_MILLIS = 5_000;
 
@@ -59,22 +60,26 @@ function Guards({match, after}) {
     ]));
 }
 
-export function LocksPage({query: {match = '', after, guardsAfter}}) {
-    const hasPort = live.use(state => state.now.server.hasLocks);
+export function LocksPage({query}) {
+    const {match = '', after, guardsAfter} = query;
+    const hasPort = live.use(state => state.now?.server.hasLocks);
     const answer = useAnswer('api/v1/locks', {after}, EVERY_MILLIS);
     const filter = h('div.tools', h(Filter, {label: 'Path or client', value: match, onChange: text => adjust({match: text})}));
     return [
-        !hasPort && h(Notice, 'This server has no port for the lock service. Set synod.locks.port to open one.'),
-        h(Card, {title: answer.data ? plural(answer.data.locks.length, 'lock') : 'Locks', tools: h(Reload, {answer})}, filter, h(Loaded, {answer}, ({locks, next}) => {
+        filter,
+        h(Card, {title: answer.data ? `${plural(answer.data.locks.length, 'lock')} of the lock service` : 'Lock service', tools: h(Reload, {answer})}, h(Loaded, {answer}, ({locks, next}) => {
             const stuck = deadlocked(locks);
             const shown = locks.filter(lock => [lock.path, ...[...lock.holders, ...lock.queue].map(nameOf)].some(text => text.includes(match)));
             return [
                 stuck.size > 0 && h(Notice, {level: 'critical'}, `${stuck.size} sessions wait for each other. End one of these clients.`),
                 shown.map(lock => h(Lock, {key: lock.path, lock, stuck})),
-                shown.length === 0 && h(Empty, 'No client holds or wants such a lock. Locks of Curator are znodes: see the page Data.'),
+                shown.length === 0 && h(Empty, hasPort
+                    ? 'No client holds or wants such a lock.'
+                    : 'This server has no port for the lock service. Set synod.locks.port to open one.'),
                 next != null && h('div.tools', h('a.button', {href: href('locks', {match, after: next})}, 'Next page')),
             ];
         })),
+        h(Recipes, {query}),
         h(Guards, {match, after: guardsAfter}),
     ];
 }

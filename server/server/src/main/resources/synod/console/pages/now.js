@@ -1,7 +1,8 @@
 // The first page: is the ensemble well, and what is the next step?
 import {h} from '../core/view.js';
-import {amount, bytes, count, millis, rate, span} from '../core/format.js';
+import {amount, bytes, count, millis, rate, serverList, span} from '../core/format.js';
 import {live} from '../core/live.js';
+import {attentionOf, others} from '../core/others.js';
 import {href} from '../core/route.js';
 import {Chart} from '../ui/chart.js';
 import {Card, Figures, Notice} from '../ui/parts.js';
@@ -25,23 +26,29 @@ function MemberCard({server, now}) {
 export function NowPage() {
     const {now, events} = live.use();
     const {server, current} = now;
+    const answers = others.use();
+    const {items, unchecked} = attentionOf(now, answers);
+    const failed = unchecked.filter(id => answers[id]?.error);
+    const here = `on server ${server.id}`;
     return [
-        now.attention?.length > 0 && h(Card, {title: 'Needs attention', class: 'fresh'},
-            h('div.stack', now.attention.map(item => h(Notice, {level: item.level}, h('strong', item.text), ' ', item.advice)))),
+        items.length > 0 && h(Card, {title: 'Needs attention', class: 'fresh'},
+            h('div.stack', items.map(item => h(Notice, {level: item.level}, h('strong', item.text), ' ', item.advice,
+                h('p', `Reported by ${serverList(item.servers)}.`, item.alert && [' Alert ', h('code', item.alert), '.']))))),
+        failed.length > 0 && h('p.muted', `The alerts of ${serverList(failed)} are unknown. ${answers[failed[0]].error.message}`),
         h('ul.members', serversOf(now).map(each => h(MemberCard, {key: each.id, server: each, now}))),
         h(Figures, {
             rows: [
-                ['Requests', rate(current?.ops)],
-                ['Latency, p99', millis(current?.p99Millis)],
-                ['Sessions', count(server.sessions)],
-                ['Watches', count(server.watches)],
-                ['Znodes', count(server.znodes)],
-                ['Data', bytes(server.dataBytes)],
+                ['Requests', rate(current?.ops), here],
+                ['Latency, p99', millis(current?.p99Millis), here],
+                ['Sessions', count(server.sessions), 'of the ensemble'],
+                ['Watches', count(server.watches), here],
+                ['Znodes', count(server.znodes), 'of the ensemble'],
+                ['Data', bytes(server.dataBytes), 'of the ensemble'],
             ],
         }),
         h('div.columns',
             h(Chart, {title: 'Requests per second', format: amount, lines: [['All', 'ops'], ['Writes', 'writeOps']], withEvents: true}),
             h(Chart, {title: 'Latency', format: millis, lines: [['p99', 'p99Millis'], ['Median', 'p50Millis']], withEvents: true})),
-        h(Card, {title: 'Latest events', tools: h('a', {href: href('events')}, 'All events')}, h(EventList, {events: events.slice(-5)})),
+        h(Card, {title: `Latest events ${here}`, tools: h('a', {href: href('events')}, 'All events')}, h(EventList, {events: events.slice(-5)})),
     ];
 }

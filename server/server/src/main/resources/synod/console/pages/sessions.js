@@ -1,6 +1,7 @@
 // Sessions of the clients of one server, and the reasons why others have ended.
 import {h} from '../core/view.js';
 import {count, millis, NONE, plural, sentence} from '../core/format.js';
+import {live} from '../core/live.js';
 import {useAnswer} from '../core/requests.js';
 import {adjust, href} from '../core/route.js';
 import {Badge, Card, Choice, Empty, Filter, Loaded, PathLink, Reload, SessionLink, Table, Time} from '../ui/parts.js';
@@ -32,8 +33,9 @@ const ENDED = [
 
 function SessionList({query: {member, ended = '', match, after}}) {
     const answer = useAnswer('api/v1/sessions', {member, ended, match, after, limit: PAGE_ROWS}, EVERY_MILLIS);
+    const here = `on server ${live.use(state => state.now?.server.id)}`;
     const total = answer.data?.total;
-    return h(Card, {title: ended ? 'Ended sessions' : total == null ? 'Sessions' : plural(total, 'connected session'), tools: h(Reload, {answer})},
+    return h(Card, {title: ended ? `Ended sessions ${here}` : `${total == null ? 'Sessions' : plural(total, 'connected session')} ${here}`, tools: h(Reload, {answer})},
         h('div.tools',
             h(Choice, {label: 'State', options: [['', 'Connected'], ['true', 'Ended']], value: ended, onChange: value => adjust({ended: value, after: null})}),
             h(Filter, {label: 'Address or session', value: match, onChange: text => adjust({match: text, after: null})})),

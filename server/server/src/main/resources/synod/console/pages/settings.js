@@ -47,7 +47,7 @@ function compare(servers) {
 
 export function SettingsPage({query: {only = '', match = ''}}) {
     const own = live.use(state => state.own);
-    const ids = live.use(state => state.now.ensemble.ids.join()).split(',').filter(Boolean).map(Number);
+    const ids = live.use(state => state.now?.ensemble.ids.join()).split(',').filter(Boolean).map(Number);
     const wanted = ids.length ? ids : [own];
     const all = useSettings(own, wanted);
     const servers = all.filter(server => !server.error);

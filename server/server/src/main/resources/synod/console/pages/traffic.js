@@ -28,6 +28,7 @@ function Top({query}) {
     const by = query.by in SUBJECTS ? query.by : 'clients';
     const answer = useAnswer('api/v1/top', {by, window, depth, order, match, member}, EVERY_MILLIS);
     const choice = (label, name, value, options) => h(Choice, {label, value, options, onChange: next => adjust({[name]: next})});
+    const server = live.use(state => state.now?.server.id);
     const isWatches = by === 'watches';
     const columns = [
         [...SUBJECTS[by], 'main'],
@@ -36,7 +37,7 @@ function Top({query}) {
         isWatches ? ['Events', row => rate(row.events), 'number'] : ['Writes', row => rate(row.writes), 'number'],
         ['Bytes', row => `${bytes(row.bytes)}/s`, 'number'],
     ];
-    return h(Card, {title: 'Top', tools: h(Filter, {label: 'Filter the list', value: match, onChange: text => adjust({match: text})})},
+    return h(Card, {title: `Top on server ${server}`, tools: h(Filter, {label: 'Filter the list', value: match, onChange: text => adjust({match: text})})},
         h('div.tools',
             choice('List', 'by', by, [['clients', 'Clients'], ['paths', 'Paths'], ['watches', 'Watches'], ['sessions', 'Sessions']]),
             choice('Time', 'window', window, [['10', '10 s'], ['60', '1 min'], ['600', '10 min']]),
@@ -60,8 +61,8 @@ function Operations() {
         ['p99', of(millis, 'P99Millis'), 'number'],
     ];
     return h('div.columns',
-        h(Card, {title: 'Operations, last 5 s', class: 'compact'}, h(Table, {columns, rows: OPERATIONS})),
-        h(Card, {title: 'Queues and refusals'}, h(Facts, {
+        h(Card, {title: `Operations on server ${server.id}, last 5 s`, class: 'compact'}, h(Table, {columns, rows: OPERATIONS})),
+        h(Card, {title: `Queues and refusals on server ${server.id}`}, h(Facts, {
             rows: [
                 ['Overload step', `${server.overloadStep}: ${STEPS[server.overloadStep] ?? 'see bin/synod ladder'}`],
                 ['In progress', count(server.outstanding)],
@@ -84,7 +85,7 @@ function Limits() {
         ['Above the limit', limit => count(limit.exceeded), 'number'],
         ['Waiting clients', limit => count(limit.waiting_clients), 'number'],
     ];
-    return limits.length > 0 && h(Card, {title: 'Limits of clients'}, h(Table, {columns, rows: limits}));
+    return limits.length > 0 && h(Card, {title: 'Limits of clients, as this server counts'}, h(Table, {columns, rows: limits}));
 }
 
 export const TrafficPage = ({query}) => [

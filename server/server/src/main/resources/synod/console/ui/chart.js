@@ -72,6 +72,7 @@ function options({lines, format, withEvents}, onCursor) {
 export function Chart(settings) {
     const {title, lines, format} = settings;
     const points = live.use(state => state.points);
+    const server = live.use(state => state.now?.server.id);
     const shade = theme.use(state => state.name);
     const box = useRef();
     const plot = useRef();
@@ -94,6 +95,6 @@ export function Chart(settings) {
     const legend = h('ul.legend',
         cursor != null && h('li.muted', clock(data[0][index])),
         lines.map(([name], i) => h('li', h('span.swatch', {class: `series-${i}`}), `${name} `, h('b', format(data[i + 1][index])))));
-    return h(Card, {title, tools: legend},
-        h('div.chart', {ref: box, role: 'img', 'aria-label': `${title} in the last 15 minutes. Highest values: ${highest}`}));
+    return h(Card, {title: [title, ' ', h('small.muted', `on server ${server}`)], tools: legend},
+        h('div.chart', {ref: box, role: 'img', 'aria-label': `${title} on server ${server} in the last 15 minutes. Highest values: ${highest}`}));
 }

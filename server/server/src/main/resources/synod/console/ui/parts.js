@@ -1,5 +1,6 @@
 // Small components that all pages use.
 import {h, useEffect, useId, useState} from '../core/view.js';
+import {hasUnseen} from '../core/escapes.js';
 import {clock, moment, NONE} from '../core/format.js';
 import {href} from '../core/route.js';
 import {Icon} from './icons.js';
@@ -45,7 +46,9 @@ export const SessionLink = ({id}) => h('a.mono', {href: href('sessions', {id})},
 /** Rows are [name, value]. Rows that are false are left out. */
 export const Facts = ({rows}) => h('dl.facts', rows.filter(Boolean).map(([name, value]) => h('div', h('dt', name), h('dd', value))));
 
-export const Figures = ({rows}) => h('dl.figures', rows.map(([name, value]) => h('div', h('dt', name), h('dd', value))));
+/** Rows are [name, value, scope]. The scope says whose figure it is. */
+export const Figures = ({rows}) => h('dl.figures', rows.map(([name, value, scope]) =>
+    h('div', h('dt', name), h('dd', value), scope && h('dd.scope.muted', scope))));
 
 /** A bar for a share from 0 to 1. The number must also appear as text. */
 export const Bar = ({share, level, marks = []}) => h('span.bar', {class: level, 'aria-hidden': 'true'},
@@ -78,6 +81,7 @@ export function Field({label, hint, onChange, tag = 'input', ...rest}) {
             onInput: event => onChange(event.target.value),
             ...rest,
         }),
+        hasUnseen(rest.value ?? '') && rest.type !== 'password' && h('small.mono', 'With its invisible characters: ', rest.value),
         hint && h('small', {id: `${id}-hint`}, hint));
 }
 

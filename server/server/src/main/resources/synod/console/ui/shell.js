@@ -5,6 +5,7 @@ import {span} from '../core/format.js';
 import {useKeys} from '../core/keys.js';
 import {live} from '../core/live.js';
 import {logOut} from '../core/login.js';
+import {others} from '../core/others.js';
 import {useAction} from '../core/requests.js';
 import {adjust, go, href, route} from '../core/route.js';
 import {verdict} from '../core/verdict.js';
@@ -16,7 +17,7 @@ import {Brand, LoginPage} from './login-page.js';
 import {Empty, Failure, Notice} from './parts.js';
 import {switchTheme, ThemeSwitch} from './theme-switch.js';
 
-const useVerdict = () => verdict(live.use(), route.use().query.member);
+const useVerdict = () => verdict(live.use(), route.use().query.member, others.use());
 
 function Navigation({current, isOpen, onHelp}) {
     const caller = live.use(state => state.caller);

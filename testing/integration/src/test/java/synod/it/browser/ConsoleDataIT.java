@@ -12,10 +12,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.leader.LeaderLatch;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreMutex;
+import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -192,6 +200,84 @@ final class ConsoleDataIT {
             assertThat(tab.texts("main img, main script")).isEmpty();
         }
         assertThat(tab.value("'ran' in window").asBoolean()).isFalse();
+    }
+
+    @Test
+    @Tag("full")
+    void invisibleCharactersAreShownEscapedAndSavedUnchanged() throws Exception {
+        String path = "/invoice\u202efdp.exe";
+        String value = "a\u009b31m \u2066b\\\u202e \\u0041 \udb40\udc41";
+        assertThat(shown(path, value.getBytes(UTF_8)))
+                .isEqualTo("a\\u009B31m \\u2066b\\\\u202E \\u0041 \\uDB40\\uDC41");
+        assertThat(tab.texts(".crumbs")).containsExactly("/invoice\\u202Efdp.exe");
+        tab.click("Edit");
+        tab.fill(
+                "New value",
+                tab.value("document.querySelector('textarea').value").asText() + "!\u200f");
+        tab.photograph(Files.createDirectories(Path.of("target", "console")).resolve("data-escapes.png"));
+        tab.click("Review and save");
+        tab.confirm("Save");
+        tab.awaitText("Saved /invoice\\u202Efdp.exe");
+        assertThat(read(path)).isEqualTo(value + "!\u200f");
+        for (String page : List.of("data?find=31m", "history?path=" + path)) {
+            tab.go(page);
+            tab.awaitText("\\u009B31m");
+            assertThat(tab.text()).doesNotContain("\u009b", "\u202e", "\u2066");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void locksAndElectionsOfCuratorAndKazooHaveTheirHolders() throws Exception {
+        try (CuratorFramework curator =
+                CuratorFrameworkFactory.newClient(servers.cluster().connectString(), new RetryOneTime(100))) {
+            curator.start();
+            new InterProcessMutex(curator, "/recipes/mutex").acquire();
+            new InterProcessReadWriteLock(curator, "/recipes/rw").readLock().acquire();
+            new InterProcessReadWriteLock(curator, "/recipes/rw").readLock().acquire();
+            new InterProcessSemaphoreMutex(curator, "/recipes/slots").acquire();
+            try (LeaderLatch first = new LeaderLatch(curator, "/recipes/latch", "blue");
+                    LeaderLatch second = new LeaderLatch(curator, "/recipes/latch", "green")) {
+                first.start();
+                first.await();
+                second.start();
+                // The names of kazoo's Lock and ReadLock. Only the super user may read the holder.
+                create("/recipes/kazoo", "");
+                List<ACL> closed = new ArrayList<>(List.of(new ACL(ZooDefs.Perms.ALL, new Id("ip", "192.0.2.1"))));
+                String prefix = "/recipes/kazoo/" + "f".repeat(32);
+                client.create(prefix + "__lock__", "secret".getBytes(UTF_8), closed, CreateMode.EPHEMERAL_SEQUENTIAL);
+                for (int i = 0; i < 25; i++) {
+                    client.create(
+                            prefix + "__rlock__",
+                            ("reader" + i).getBytes(UTF_8),
+                            ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                            CreateMode.EPHEMERAL_SEQUENTIAL);
+                }
+                tab.go("locks?below=/recipes");
+                tab.awaitText("green");
+                assertThat(tab.texts(".lock .card-head > .muted"))
+                        .containsExactly(
+                                "kazoo lock", "Curator election", "Curator lock", "Curator lock", "Curator semaphore");
+                assertThat(tab.texts(".lock .badge"))
+                        .hasSize(26)
+                        .startsWith("holds", "waits, place 1")
+                        .endsWith("leads", "waits, place 1", "holds", "holds", "holds", "has a lease");
+                assertThat(tab.text()).contains("secret", "6 more clients");
+                assertThat(tab.list("""
+                                import(new URL('core/api.js', document.querySelector('script[type=module]').src)).then(async api => {
+                                  const sizes = [];
+                                  await api.inPieces(after => api.get(api.treePath('/recipes'), {op: 'recipes', limit: 2, after}),
+                                      piece => sizes.push(String(piece.recipes.length)));
+                                  return sizes;
+                                })""")).containsExactly("2", "2", "1");
+
+                logInAgain(servers.token("vera", AdminRole.VIEWER), "");
+                tab.go("locks?below=/recipes/kazoo");
+                tab.awaitText("7 more clients");
+                assertThat(tab.texts(".lock .badge")).hasSize(19).startsWith("waits, place 1");
+                assertThat(tab.text()).doesNotContain("secret");
+            }
+        }
     }
 
     /** Item 112. */

@@ -98,6 +98,27 @@ final class ConsoleEnsembleIT {
         }
     }
 
+    @Test
+    void manyElectionsAreNotWell() throws Exception {
+        try (ConsoleTab tab = ConsoleTab.start(folder);
+                ConsoleServers servers = new ConsoleServers(folder, 3)) {
+            Path auth = Files.writeString(folder.resolve("auth"), "bearer:" + servers.token("ops", AdminRole.ADMIN));
+            servers.logIn(tab, servers.first());
+            awaitVerdict(tab, "3 of 3 vote");
+            assertThat(tab.texts(".figures .scope")).contains("on server 1", "of the ensemble");
+            String address = servers.address(servers.first());
+            for (int done = 0, tries = 0; done < 5; tries++) {
+                Commands.Outcome transfer = new Commands(folder, "")
+                        .run("", "member", "transfer", "--admin", address, "--auth-file", auth.toString());
+                assertThat(tries).as(transfer.err()).isLessThan(20);
+                done += transfer.code() == 0 ? 1 : 0;
+            }
+            awaitVerdict(tab, "elections in 15 minutes.");
+            tab.awaitText("Reported by servers 1, 2, 3. Alert LeaderChanges.");
+            photograph(tab, "now-with-elections");
+        }
+    }
+
     /** Returns the preview in the open dialog, in the words of the command. */
     private static String preview(ConsoleTab tab) {
         tab.await("document.querySelector('.effect')");
