@@ -1,5 +1,6 @@
 package synod.replica;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Record;
@@ -63,9 +65,25 @@ public final class StoppedServer implements DiskReader {
         NodeStorage storage = NodeStorage.open(journal, snapshots, settings, server);
         server.isDamaged = !storage.opened().damage().isEmpty();
         storage.journal().close();
-        server.applier = server.state.finish();
+        server.applier = server.load();
         server.accepted.headMap(server.state.slot(), true).clear();
         return server;
+    }
+
+    /** Returns the state from which the server itself would replay. In an ensemble, each later leadership begins an epoch. */
+    private LogApplier load() {
+        LogApplier loaded = state.finish();
+        if (state.isSeed()) {
+            zookeeper().shipping().onRestored(zookeeper().zxid());
+        }
+        Membership members = state.membership();
+        VoterList first = identity.firstVoters();
+        if (members != null) {
+            loaded.restoreMembership(members, false);
+        } else if (first != null) {
+            loaded.restoreMembership(first.membership(List.of(), Bytes.EMPTY), true);
+        }
+        return loaded;
     }
 
     @Override

@@ -32,6 +32,7 @@ import synod.replica.StoppedServer;
 import synod.replica.wire.peer.RecordCodec;
 import synod.server.disk.FileDisk;
 import synod.server.files.TransferException;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.tree.Tree;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
@@ -104,9 +105,9 @@ class FolderConversionTest {
     private static void assertWhole(Path home) throws IOException, TransferException {
         StoppedServer server = read(home);
         assertThat(server.isVoting()).isTrue();
-        // Each leadership begins an epoch only if the state knows that it belongs to an ensemble.
-        server.apply(new TreeMap<>()).restoreMembership(Membership.ofVoters(1, 2, 3), true);
-        long digest = server.apply(server.undecided()).machines().digest();
+        server.apply(server.undecided());
+        // The old release had no other service.
+        long digest = new ZooKeeperCommands(server.zookeeper()).digest();
         assertThat(Long.toHexString(digest)).isEqualTo(recorded("digest").get(0)[1]);
     }
 
@@ -149,14 +150,15 @@ class FolderConversionTest {
     void valuesKeepTheirBallotsAndStayUndecided() throws Exception {
         write(folder, false);
         start(folder, THREE);
-        Map<Long, String> ballots = new TreeMap<>();
+        TreeMap<Long, String> ballots = new TreeMap<>();
         records(RecordCodec.ACCEPTED)
                 .forEach(words -> ballots.put(Long.parseLong(words[2]), words[3] + "." + words[4]));
+        long chosen = Long.parseLong(records(RecordCodec.CHOSEN_UP_TO).get(0)[2]);
         Map<Long, String> undecided = new TreeMap<>();
         read(folder)
                 .undecided()
                 .forEach((slot, entry) -> undecided.put(slot, entry.ballot().toString()));
-        assertThat(undecided).isNotEmpty().isEqualTo(ballots);
+        assertThat(undecided).isNotEmpty().isEqualTo(ballots.tailMap(chosen, false));
     }
 
     @Test
