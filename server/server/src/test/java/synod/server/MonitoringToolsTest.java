@@ -47,8 +47,8 @@ final class MonitoringToolsTest extends ServersTestCase {
     private static String checkedMntr(Server server) throws IOException {
         String reply = FourLetters.ask(server.clientPort(), "mntr");
         assertThat(reply.lines())
-                .allMatch(line ->
-                        line.matches("zk_(version|server_state|peer_state)\t\\w.*|zk_[\\w.-]+\t-?\\d+(\\.\\d+)?"));
+                .allMatch(line -> line.matches(
+                        "zk_(version|server_state|peer_state|synod_voting)\t\\w.*|zk_[\\w.-]+\t-?\\d+(\\.\\d+)?"));
         return reply;
     }
 
