@@ -31,11 +31,14 @@ final class GuardedCalls {
         this.reads = commands.<Call<?>, Object>named("synod.read")
                 .timeout(Duration.ofMillis(timeoutMillis))
                 .maxConcurrent(Integer.MAX_VALUE)
+                .withoutInterrupt()
                 .idempotent()
                 .calls(request -> send(request, true));
         this.writes = commands.<Call<?>, Object>named("synod.write")
                 .timeout(Duration.ofMillis(timeoutMillis))
                 .maxConcurrent(Integer.MAX_VALUE)
+                // An interrupt would count as a timeout, and the command would repeat a write that may have run.
+                .withoutInterrupt()
                 .idempotent()
                 .withoutBreaker()
                 .calls(request -> send(request, false));

@@ -3,15 +3,26 @@ package synod.resilience;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Limits the calls of one command that are in progress at the same time. A call that finds no permit does not wait. */
 final class CallPermits {
+    /** Limit for the attempts that still run after they have lost their permit. Each of them blocks a thread. */
+    static final int MAX_ABANDONED = 1_000;
+
     private final Bulkhead bulkhead;
     private final int max;
     private final @Nullable AdaptiveLimit adaptive;
     private volatile boolean wasRefused;
     private volatile long refusedNanos;
+
+    /** The oldest one is first. */
+    private final Set<Hold> holds = new LinkedHashSet<>();
+
+    private int abandoned;
 
     CallPermits(String name, int max, @Nullable AdaptiveLimit adaptive) {
         this.max = max;
@@ -39,6 +50,50 @@ final class CallPermits {
 
     void giveBack() {
         bulkhead.releasePermission();
+    }
+
+    /** A permit in the hands of an attempt. */
+    final class Hold {
+        private final long untilNanos;
+
+        private Hold(long untilNanos) {
+            this.untilNanos = untilNanos;
+        }
+
+        /** Reports that the code of the attempt has ended. Call it once. */
+        void end() {
+            synchronized (holds) {
+                if (holds.remove(this)) {
+                    giveBack();
+                } else {
+                    abandoned--;
+                }
+            }
+        }
+    }
+
+    /** Hands a permit that was taken to an attempt. All attempts must get the same time. */
+    Hold hold(long untilNanos) {
+        Hold hold = new Hold(untilNanos);
+        synchronized (holds) {
+            holds.add(hold);
+        }
+        return hold;
+    }
+
+    /**
+     * Takes the permits from attempts that are overdue. A read from a connection that died without notice may never return, and a
+     * few of them would reject all calls to a service that is healthy again.
+     */
+    void abandonOverdue(long now) {
+        synchronized (holds) {
+            Iterator<Hold> oldest = holds.iterator();
+            while (abandoned < MAX_ABANDONED && oldest.hasNext() && now - oldest.next().untilNanos >= 0) {
+                oldest.remove();
+                abandoned++;
+                giveBack();
+            }
+        }
     }
 
     int running() {

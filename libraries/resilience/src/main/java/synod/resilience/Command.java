@@ -37,6 +37,10 @@ public sealed class Command<A, R> permits AsyncCommand {
      * @throws CommandException if there is no answer and no fallback
      */
     public CallResult<R> call(A argument) {
+        if (Thread.currentThread().isInterrupted()) {
+            // The bulkhead gives such a thread no permit, which would look like overload.
+            throw new CommandException(name(), CallOutcome.CANCELLED, 0, false, null);
+        }
         // Later attempts and the fallback may block, so they run on this thread and not on that of a timer.
         LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
         CompletableFuture<CallResult<R>> result = begin(argument, tasks::add);
@@ -54,6 +58,9 @@ public sealed class Command<A, R> permits AsyncCommand {
             throw cancelled(e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof CommandException error) {
+                throw error;
+            }
+            if (e.getCause() instanceof Error error) {
                 throw error;
             }
             throw new IllegalStateException("unexpected error in " + name(), e.getCause());
@@ -87,7 +94,7 @@ public sealed class Command<A, R> permits AsyncCommand {
 
     private CommandException cancelled(Exception cause) {
         return new CommandException(
-                name(), CallOutcome.CANCELLED, 0, parts.settings().isWrite(), cause);
+                name(), CallOutcome.CANCELLED, 0, parts.settings().mayWrite(), cause);
     }
 
     /** Returns the name of the command. */

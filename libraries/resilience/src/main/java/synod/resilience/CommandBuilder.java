@@ -3,6 +3,7 @@ package synod.resilience;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -10,12 +11,15 @@ import org.jspecify.annotations.Nullable;
 /** Definition of a command. {@link #calls} or {@link #starts} completes it. */
 public final class CommandBuilder<A, R> {
     private static final int MAX_ATTEMPTS = 3;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(1);
 
     private final Commands commands;
     private final String name;
     private String group;
     private @Nullable BreakerSettings breaker = BreakerSettings.DEFAULT;
-    private Duration timeout = Duration.ofSeconds(1);
+    private @Nullable Duration timeout;
+    private boolean mayInterrupt = true;
+    private Predicate<Throwable> isNotExecuted = error -> false;
     private @Nullable Duration slowAfter;
     private boolean isWrite;
     private boolean isIdempotent;
@@ -56,9 +60,21 @@ public final class CommandBuilder<A, R> {
         return this;
     }
 
-    /** Sets the time limit for one attempt. The default is 1 second. */
+    /**
+     * Sets the time limit for one attempt. After it, the command interrupts code that blocks. The default of 1 second does not
+     * interrupt the thread of the caller.
+     */
     public CommandBuilder<A, R> timeout(Duration limit) {
         timeout = positive(limit);
+        return this;
+    }
+
+    /**
+     * Keeps the timeout from interrupting the thread of the caller. Use it for code that has its own time limit, or that an
+     * interrupt would damage.
+     */
+    public CommandBuilder<A, R> withoutInterrupt() {
+        mayInterrupt = false;
         return this;
     }
 
@@ -68,9 +84,19 @@ public final class CommandBuilder<A, R> {
         return this;
     }
 
-    /** Marks a command that changes data. After a timeout, its outcome is unknown. */
+    /** Marks a command that changes data. After a failure, {@link CommandException#isOutcomeUnknown} says if it may have run. */
     public CommandBuilder<A, R> write() {
         isWrite = true;
+        return this;
+    }
+
+    /**
+     * Names the errors of the code that prove that a write had no effect, besides {@link BadRequestException} and {@link
+     * RefusedException}. Only the application knows them: a refused connection proves nothing after a redirect, or in a library
+     * that repeats requests.
+     */
+    public CommandBuilder<A, R> notExecutedIf(Predicate<Throwable> isProof) {
+        isNotExecuted = isProof;
         return this;
     }
 
@@ -141,8 +167,8 @@ public final class CommandBuilder<A, R> {
     }
 
     /**
-     * Runs each attempt on a thread of its own, so that the timeout can also end code that blocks. The command interrupts the
-     * thread after the timeout.
+     * Runs each attempt on a thread of its own, so that the caller returns at the timeout even if the code ignores the interrupt,
+     * as a read from a socket does.
      */
     public CommandBuilder<A, R> onOwnThread() {
         hasThreads = true;
@@ -177,15 +203,14 @@ public final class CommandBuilder<A, R> {
     }
 
     /**
-     * Creates a command from code that blocks. The code runs on the thread of the caller, which no timeout can end: pass
-     * {@link Deadline#remaining} to the library that it uses, or choose {@link #onOwnThread}.
+     * Creates a command from code that blocks. The code runs on the thread of the caller, which {@link #timeout} interrupts. If
+     * the code ignores interrupts, pass {@link Deadline#remaining} to the library that it uses, or choose {@link #onOwnThread}.
      */
     public Command<A, R> calls(BlockingCode<A, R> code) {
         if (otherServer != null || (copy != null && !hasThreads)) {
             throw new IllegalStateException(name + ": this option needs code that does not block");
         }
-        Work<A, R> work =
-                hasThreads ? onThread(code) : argument -> CompletableFuture.completedFuture(code.call(argument));
+        Work<A, R> work = hasThreads ? onThread(code) : onCaller(code);
         Command<A, R> command = new Command<>(parts(work, !hasThreads));
         commands.add(command);
         return command;
@@ -200,6 +225,15 @@ public final class CommandBuilder<A, R> {
                 new AsyncCommand<>(parts(argument -> code.start(argument).toCompletableFuture(), false));
         commands.add(command);
         return command;
+    }
+
+    private Work<A, R> onCaller(BlockingCode<A, R> code) {
+        if (timeout == null || !mayInterrupt) {
+            return argument -> CompletableFuture.completedFuture(code.call(argument));
+        }
+        Environment environment = commands.environment();
+        return argument -> CompletableFuture.completedFuture(
+                TimedInterrupt.call(environment, Deadline.currentNanos(), () -> code.call(argument)));
     }
 
     private Work<A, R> onThread(BlockingCode<A, R> code) {
@@ -231,17 +265,19 @@ public final class CommandBuilder<A, R> {
         checkOptions();
         Environment environment = commands.environment();
         int limit = limitRule != null ? AdaptiveLimit.MAX : maxConcurrent;
+        Duration timeLimit = timeout == null ? DEFAULT_TIMEOUT : timeout;
         CommandSettings settings = new CommandSettings(
                 name,
                 group,
                 breaker,
-                timeout,
-                slowAfter == null ? timeout.dividedBy(2) : slowAfter,
+                timeLimit,
+                slowAfter == null ? timeLimit.dividedBy(2) : slowAfter,
                 isWrite,
                 isIdempotent,
                 hasThreads,
                 limit,
-                isIdempotent ? MAX_ATTEMPTS : 1);
+                isIdempotent ? MAX_ATTEMPTS : 1,
+                isNotExecuted);
         CommandStats stats = new CommandStats(environment);
         Breaker guard = breaker == null ? null : new Breaker(name, breaker, environment, commands::report);
         AsyncCode<A, R> second = otherServer;
@@ -255,6 +291,7 @@ public final class CommandBuilder<A, R> {
                 new CallPermits(
                         name, limit, limitRule != null ? new AdaptiveLimit(limitRule, environment.nanoTime()) : null),
                 stats,
+                new DeadlineRule(environment, stats),
                 fallback == null && lastGood.isZero()
                         ? null
                         : new GuardedFallback<>(name, environment, stats, fallback, lastGood),

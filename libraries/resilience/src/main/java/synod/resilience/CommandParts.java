@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shared objects that each call of one command uses.
  *
- * @param isBlocking the work runs on the thread of the caller, so that no timer can end it
+ * @param isBlocking the work runs on the thread of the caller, so that no timer can end the attempt
  * @param hedges rule for second requests, or null if there are none
  * @param shared calls that equal reads can join, or null if each read makes its own call
  * @param versions rule against old answers, or null if answers have no version
@@ -20,6 +20,7 @@ record CommandParts<A, R>(
         RetryBudget budget,
         CallPermits permits,
         CommandStats stats,
+        DeadlineRule deadlines,
         @Nullable GuardedFallback<A, R> fallback,
         @Nullable HedgeRule<A, R> hedges,
         @Nullable SharedCalls<A, R> shared,

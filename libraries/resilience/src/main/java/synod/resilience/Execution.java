@@ -1,13 +1,9 @@
 package synod.resilience;
 
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +15,12 @@ final class Execution<A, R> {
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 2_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** A longer pause would keep the caller, and those that join its call, from a service that has recovered. */
+    private static final Duration MAX_RETRY_AFTER = Duration.ofSeconds(30);
+
+    /** Code that still blocks this long after its timeout loses its permit. */
+    private static final long ABANDON_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final CommandParts<A, R> command;
     private final A argument;
@@ -47,7 +49,8 @@ final class Execution<A, R> {
         this.mayRetry = command.settings().isIdempotent() && !Deadline.isRetriedOutside();
     }
 
-    private record Failure(CallOutcome outcome, @Nullable Throwable error) {}
+    /** @param isUnknown the service may have executed a write */
+    private record Failure(CallOutcome outcome, @Nullable Throwable error, boolean isUnknown) {}
 
     /** Starts the first attempt on this thread. */
     CompletableFuture<CallResult<R>> start() {
@@ -100,7 +103,7 @@ final class Execution<A, R> {
         }
         if (command.permits().tryTake(1)) {
             command.stats().count(Counter.HEDGES);
-            new Attempt(pass, otherServer, true).start(timeout);
+            new Attempt(pass, otherServer, true, false).start(timeout);
         } else if (breaker != null && pass != null) {
             breaker.giveBack(pass);
         }
@@ -110,27 +113,34 @@ final class Execution<A, R> {
         if (result.isDone()) {
             return;
         }
-        long timeout = Math.min(command.settings().timeout().toNanos(), deadlineNanos - now());
-        if (timeout <= 0 || timeout < command.stats().usualNanos(50)) {
-            command.stats().count(Counter.SHORT_CIRCUITED);
-            onFailure(new Failure(CallOutcome.EXPIRED, null));
+        long limit = command.settings().timeout().toNanos();
+        long timeout = Math.min(limit, deadlineNanos - now());
+        // The timeout of the command is never too short: otherwise slow answers would lock out all callers.
+        boolean isShort = timeout < limit && command.deadlines().isShort(timeout);
+        if (timeout <= 0 || (isShort && !command.deadlines().mayTry(timeout))) {
+            refuse(CallOutcome.EXPIRED, Counter.SHORT_CIRCUITED);
             return;
         }
+        command.permits().abandonOverdue(now());
         Breaker breaker = command.breaker();
         Breaker.Pass pass = breaker == null ? null : breaker.tryBegin(timeout);
         if (breaker != null && pass == null) {
-            command.stats().count(Counter.SHORT_CIRCUITED);
-            onFailure(new Failure(CallOutcome.SHORT_CIRCUITED, null));
+            refuse(CallOutcome.SHORT_CIRCUITED, Counter.SHORT_CIRCUITED);
         } else if (!command.permits().tryTake(breaker == null ? 1 : breaker.allowedShare())) {
             if (breaker != null && pass != null) {
                 breaker.giveBack(pass);
             }
-            command.stats()
-                    .count(command.settings().hasThreads() ? Counter.THREAD_POOL_REJECTED : Counter.SEMAPHORE_REJECTED);
-            onFailure(new Failure(CallOutcome.REJECTED, null));
+            refuse(
+                    CallOutcome.REJECTED,
+                    command.settings().hasThreads() ? Counter.THREAD_POOL_REJECTED : Counter.SEMAPHORE_REJECTED);
         } else {
-            new Attempt(pass, command.work(), false).start(timeout);
+            new Attempt(pass, command.work(), false, isShort).start(timeout);
         }
+    }
+
+    private void refuse(CallOutcome outcome, Counter counter) {
+        command.stats().count(counter);
+        onFailure(new Failure(outcome, null, false));
     }
 
     private long now() {
@@ -159,8 +169,9 @@ final class Execution<A, R> {
         int made;
         synchronized (this) {
             // An earlier refusal must not hide that a write may have happened.
-            boolean isUnknown = command.settings().isWrite() && failure.outcome() == CallOutcome.TIMEOUT;
-            firstFailure = firstFailure == null || isUnknown ? failure : firstFailure;
+            if (firstFailure == null || (failure.isUnknown() && !firstFailure.isUnknown())) {
+                firstFailure = failure;
+            }
             first = firstFailure;
             made = attempts;
             if (!running.isEmpty()) {
@@ -169,7 +180,13 @@ final class Execution<A, R> {
             }
         }
         if (failure.outcome() == CallOutcome.CANCELLED) {
-            result.cancel(false);
+            if (first.isUnknown()) {
+                // A cancelled future could not say so.
+                result.completeExceptionally(new CommandException(
+                        command.settings().name(), CallOutcome.CANCELLED, made, true, failure.error()));
+            } else {
+                result.cancel(false);
+            }
             return;
         }
         long pause = mayRetry && made < command.settings().maxAttempts() ? pauseNanos(failure, made) : -1;
@@ -189,7 +206,10 @@ final class Execution<A, R> {
         }
         double chance = command.environment().random();
         if (failure.error() instanceof RefusedException refused) {
-            return (long) (refused.retryAfter().toNanos() * (1 + chance / 2));
+            Duration wanted = refused.retryAfter();
+            return wanted.isNegative() || wanted.compareTo(MAX_RETRY_AFTER) > 0
+                    ? -1
+                    : (long) (wanted.toNanos() * (1 + chance / 2));
         }
         long limit = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(made - 1, 10));
         return (long) (limit * NANOS_PER_MILLI * chance);
@@ -198,7 +218,7 @@ final class Execution<A, R> {
     private void giveUp(Failure failure, int made) {
         CommandSettings settings = command.settings();
         CommandException error =
-                new CommandException(settings.name(), failure.outcome(), made, settings.isWrite(), failure.error());
+                new CommandException(settings.name(), failure.outcome(), made, failure.isUnknown(), failure.error());
         GuardedFallback<A, R> fallback = command.fallback();
         if (fallback == null || failure.outcome() == CallOutcome.BAD_REQUEST) {
             command.stats().count(Counter.EXCEPTIONS_THROWN);
@@ -206,7 +226,13 @@ final class Execution<A, R> {
             return;
         }
         runner.execute(() -> {
-            CallResult<R> value = fallback.recover(argument, error);
+            CallResult<R> value;
+            try {
+                value = fallback.recover(argument, error);
+            } catch (Error e) {
+                result.completeExceptionally(e);
+                return;
+            }
             if (value == null) {
                 command.stats().count(Counter.EXCEPTIONS_THROWN);
                 result.completeExceptionally(error);
@@ -221,13 +247,18 @@ final class Execution<A, R> {
         private final Breaker.@Nullable Pass pass;
         private final Work<A, R> work;
         private final boolean isHedge;
+        private final boolean isShort;
         private final long beginNanos = now();
+        private final CallPermits.Hold permit =
+                command.permits().hold(beginNanos + command.settings().timeout().toNanos() + ABANDON_NANOS);
         private final long seenAtBegin = seenVersion();
         private @Nullable Runnable timer;
         private @Nullable CompletableFuture<R> answer;
         private boolean hasEnded;
 
-        Attempt(Breaker.@Nullable Pass pass, Work<A, R> work, boolean isHedge) {
+        /** @param isShort the deadline of the caller leaves less time than the service usually needs */
+        Attempt(Breaker.@Nullable Pass pass, Work<A, R> work, boolean isHedge, boolean isShort) {
+            this.isShort = isShort;
             this.isHedge = isHedge;
             this.pass = pass;
             this.work = work;
@@ -254,6 +285,11 @@ final class Execution<A, R> {
                 future = CompletableFuture.failedFuture(e);
             } catch (Exception e) {
                 future = CompletableFuture.failedFuture(e);
+            } catch (Error e) {
+                // The caller gets the error as it is, but the attempt must still return its permits.
+                end(CallOutcome.FAILURE);
+                result.completeExceptionally(e);
+                future = CompletableFuture.failedFuture(e);
             }
             boolean isLate;
             synchronized (this) {
@@ -262,8 +298,7 @@ final class Execution<A, R> {
             }
             if (command.settings().hasThreads()) {
                 // The thread is busy until the code returns, also after a timeout.
-                var unused =
-                        future.whenComplete((value, error) -> command.permits().giveBack());
+                var unused = future.whenComplete((value, error) -> permit.end());
             }
             if (isLate) {
                 future.cancel(true);
@@ -272,7 +307,8 @@ final class Execution<A, R> {
                 if (error == null) {
                     onAnswer(value);
                 } else {
-                    fail(outcome(cause(error)), cause(error));
+                    Throwable cause = Failures.unwrap(error);
+                    fail(Failures.outcome(cause), cause);
                 }
             });
         }
@@ -283,7 +319,7 @@ final class Execution<A, R> {
             try {
                 // Concurrent answers of the first server may overtake each other. That is no failure of the server.
                 isCurrent = versions == null || versions.accept(value, isHedge ? seenVersion() : seenAtBegin);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 fail(CallOutcome.FAILURE, e);
                 return;
             }
@@ -313,7 +349,7 @@ final class Execution<A, R> {
 
         void fail(CallOutcome outcome, @Nullable Throwable error) {
             if (end(outcome) && !result.isDone()) {
-                onFailure(new Failure(outcome, error));
+                onFailure(new Failure(outcome, error, Failures.leavesOutcomeUnknown(command.settings(), error)));
             }
         }
 
@@ -338,9 +374,10 @@ final class Execution<A, R> {
             long nanos = now() - beginNanos;
             command.permits().record(now(), nanos, outcome);
             if (!command.settings().hasThreads()) {
-                command.permits().giveBack();
+                permit.end();
             }
             command.stats().attemptEnded(outcome, nanos);
+            command.deadlines().record(outcome, nanos);
             tellBreaker(outcome, nanos);
             if (future != null && !future.isDone()) {
                 future.cancel(true);
@@ -354,7 +391,8 @@ final class Execution<A, R> {
             if (breaker == null || pass == null) {
                 return;
             }
-            if (outcome.isCounted()) {
+            // A caller with too little time must not open the breaker for the others.
+            if (outcome.isCounted() && !(isShort && outcome == CallOutcome.TIMEOUT)) {
                 boolean isSlow = nanos >= command.settings().slowAfter().toNanos();
                 breaker.end(pass, outcome.isFailed(), isSlow || outcome == CallOutcome.TIMEOUT);
             } else {
@@ -375,31 +413,5 @@ final class Execution<A, R> {
                 }
             }
         }
-    }
-
-    private static Throwable cause(Throwable error) {
-        Throwable cause = error.getCause();
-        return cause != null && (error instanceof CompletionException || error instanceof ExecutionException)
-                ? cause(cause)
-                : error;
-    }
-
-    private static CallOutcome outcome(Throwable error) {
-        if (error instanceof CommandException nested) {
-            return nested.outcome();
-        }
-        if (error instanceof BadRequestException) {
-            return CallOutcome.BAD_REQUEST;
-        }
-        if (error instanceof RefusedException) {
-            return CallOutcome.REFUSED;
-        }
-        if (error instanceof CancellationException || error instanceof InterruptedException) {
-            return CallOutcome.CANCELLED;
-        }
-        // The second one is the parent of the timeouts of sockets.
-        return error instanceof TimeoutException || error instanceof InterruptedIOException
-                ? CallOutcome.TIMEOUT
-                : CallOutcome.FAILURE;
     }
 }

@@ -1,11 +1,14 @@
 package synod.resilience;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The examples of {@code docs/develop/resilience.md}. */
@@ -27,6 +30,7 @@ class ExamplesTest {
 
         Command<String, String> lookup = commands.<String, String>named("directory.lookup")
                 .timeout(Duration.ofMillis(300))
+                .onOwnThread()
                 .idempotent()
                 .fallbackToLastGood(Duration.ofMinutes(1))
                 .calls(this::lookup);
@@ -37,5 +41,21 @@ class ExamplesTest {
         CallResult<String> result = lookup.call("alice");
         assertThat(result.value()).isEqualTo("10.0.0.7");
         assertThat(result.age()).isGreaterThanOrEqualTo(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void fallbackSuppliesAValueAndKeepsItsOwnError() {
+        Command<String, String> lookup = Commands.with(new VirtualTime(1))
+                .<String, String>named("directory.lookup")
+                .idempotent()
+                .fallback(
+                        (name, error) -> Optional.of(name).filter("bob"::equals).orElseThrow())
+                .calls(this::lookup);
+
+        assertThat(lookup.call("bob").source()).isEqualTo(CallResult.Source.FALLBACK);
+        assertThat(catchThrowableOfType(CommandException.class, () -> lookup.get("eve"))
+                        .getSuppressed())
+                .hasOnlyElementsOfType(NoSuchElementException.class)
+                .hasSize(1);
     }
 }
