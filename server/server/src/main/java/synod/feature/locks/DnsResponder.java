@@ -1,23 +1,17 @@
 package synod.feature.locks;
 
-import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.socket.nio.NioDatagramChannel;
-import io.netty.handler.codec.dns.DatagramDnsQuery;
-import io.netty.handler.codec.dns.DatagramDnsQueryDecoder;
-import io.netty.handler.codec.dns.DatagramDnsResponse;
-import io.netty.handler.codec.dns.DatagramDnsResponseEncoder;
-import io.netty.handler.codec.dns.DefaultDnsResponse;
-import io.netty.handler.codec.dns.DnsQuery;
-import io.netty.handler.codec.dns.DnsRecordDecoder;
-import io.netty.handler.codec.dns.DnsResponse;
-import io.netty.handler.codec.dns.TcpDnsQueryDecoder;
-import io.netty.handler.codec.dns.TcpDnsResponseEncoder;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,8 +23,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.kernel.Bytes;
 import synod.kernel.HostPort;
 import synod.server.net.PortQuota;
 import synod.server.net.Sockets;
@@ -39,17 +35,18 @@ import synod.server.net.Sockets;
 @SuppressWarnings("FutureReturnValueIgnored") // A client repeats a query whose response is lost.
 public final class DnsResponder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("synod.dns");
-    private static final int UDP_BYTES = 512;
-    private static final int TCP_BYTES = 0xffff;
     private static final int IDLE_SECONDS = 5;
     private static final int MAX_SECONDS = 30;
 
-    /** A query has one name of at most 255 bytes, and a few options. */
-    private static final int MAX_QUERY_BYTES = 1_024;
+    /** A query has one name of at most 255 bytes, and options such as padding. */
+    private static final int MAX_QUERY_BYTES = 4_096;
+
+    /** A connection gets the responses to all queries of one read, also if it takes no more bytes. */
+    private static final int READ_BYTES = 512;
 
     private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(4 << 10, 8 << 10);
 
-    private final Sockets sockets = Sockets.open(Sockets.Kind.NIO, "synod-dns");
+    private final Sockets sockets;
     private final String cell;
     private final Supplier<List<CellServer>> servers;
     private final int port;
@@ -64,18 +61,24 @@ public final class DnsResponder implements AutoCloseable {
      * @param quota the TCP connections that the port may have
      * @throws IOException if the address cannot be used
      */
-    public DnsResponder(HostPort address, String cell, Supplier<List<CellServer>> servers, PortQuota quota)
+    public DnsResponder(
+            HostPort address, String cell, Supplier<List<CellServer>> servers, PortQuota quota, Sockets.Kind transport)
             throws IOException {
+        this.sockets = Sockets.open(transport, "synod-dns");
         this.quota = quota;
         this.cell = cell;
         this.servers = servers;
         this.port = await(address, sockets.listen(address, -1, initializer(this::onConnection)));
-        Bootstrap datagrams = new Bootstrap()
-                .group(sockets.loop())
-                .channel(NioDatagramChannel.class)
-                .handler(initializer(channel -> channel.pipeline()
-                        .addLast(new DatagramDnsQueryDecoder(), new DatagramDnsResponseEncoder(), new Queries())));
-        await(address, datagrams.bind(Sockets.resolve(new HostPort(address.host(), port))));
+        InetSocketAddress local = Sockets.resolve(new HostPort(address.host(), port));
+        await(address, new DatagramPort(sockets, local, MAX_QUERY_BYTES, query -> answer(query, true)).open());
+    }
+
+    /** Returns the response to a message; null if it is no query. */
+    private @Nullable Bytes answer(byte[] message, boolean isDatagram) {
+        DnsQuery query = DnsQuery.read(message);
+        return query == null
+                ? null
+                : new CellZone(cell, servers.get()).answer(query).encode(query, isDatagram);
     }
 
     private static ChannelInitializer<Channel> initializer(Consumer<Channel> action) {
@@ -101,7 +104,7 @@ public final class DnsResponder implements AutoCloseable {
             channel.close();
             return;
         }
-        // A client that sends a byte from time to time is never idle.
+        // The port has few connections, so busy clients must not keep them all (RFC 7766 10).
         Future<?> timer = channel.eventLoop().schedule(() -> channel.close(), MAX_SECONDS, TimeUnit.SECONDS);
         channel.closeFuture().addListener(closed -> {
             timer.cancel(false);
@@ -109,11 +112,13 @@ public final class DnsResponder implements AutoCloseable {
             quota.onClosed(false);
         });
         channel.config().setWriteBufferWaterMark(UNSENT_BYTES);
+        channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES));
         channel.pipeline()
                 .addLast(
+                        new LengthFieldBasedFrameDecoder(MAX_QUERY_BYTES, 0, Short.BYTES, 0, Short.BYTES),
+                        // Only a whole query ends the idle time (RFC 7766 6.2.3).
                         new ReadTimeoutHandler(IDLE_SECONDS),
-                        new TcpDnsQueryDecoder(DnsRecordDecoder.DEFAULT, MAX_QUERY_BYTES),
-                        new TcpDnsResponseEncoder(),
+                        new LengthFieldPrepender(Short.BYTES),
                         new Queries());
     }
 
@@ -143,27 +148,28 @@ public final class DnsResponder implements AutoCloseable {
         sockets.close();
     }
 
-    private final class Queries extends SimpleChannelInboundHandler<DnsQuery> {
+    /** Answers the queries of one TCP connection, in their order. */
+    private final class Queries extends SimpleChannelInboundHandler<ByteBuf> {
         @Override
-        protected void channelRead0(ChannelHandlerContext context, DnsQuery query) {
-            // Drop the queries of a client that does not read the responses.
-            if (context.channel().isWritable()) {
-                DnsResponse response = query instanceof DatagramDnsQuery datagram
-                        ? new DatagramDnsResponse(
-                                /* sender= */ datagram.recipient(), /* recipient= */ datagram.sender(), query.id())
-                        : new DefaultDnsResponse(query.id());
-                new CellZone(cell, servers.get())
-                        .answer(query, response, query instanceof DatagramDnsQuery ? UDP_BYTES : TCP_BYTES);
-                context.writeAndFlush(response);
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
+            Bytes response = answer(ByteBufUtil.getBytes(query), false);
+            if (response == null) {
+                context.close();
+            } else {
+                context.writeAndFlush(Unpooled.wrappedBuffer(response.toArray()));
             }
+        }
+
+        /** A client may send queries ahead, and does not repeat them over TCP (RFC 7766 6.2.1.1). So they wait while it is slow. */
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            context.channel().config().setAutoRead(context.channel().isWritable());
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            log.debug("dropped a DNS query", cause);
-            if (!(context.channel() instanceof NioDatagramChannel)) {
-                context.close();
-            }
+            log.debug("closed a DNS connection", cause);
+            context.close();
         }
     }
 }

@@ -71,7 +71,12 @@ final class LockPort implements AutoCloseable {
                 node);
         context.loop().scheduleWithFixedDelay(() -> view.refresh(number), 0, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
         if (settings.dns() != null) {
-            dns = new DnsResponder(settings.dns(), settings.cell(), view::servers, connections.quota(Port.DNS));
+            dns = new DnsResponder(
+                    settings.dns(),
+                    settings.cell(),
+                    view::servers,
+                    connections.quota(Port.DNS),
+                    configuration.transport());
         }
     }
 
