@@ -56,7 +56,8 @@ final class AccessLists {
     }
 
     static FileState read(LockClient client, String list) throws InterruptedException {
-        return client.read(path(list)).orElseThrow(() -> new AclCommand.RefusedException("there is no list " + list));
+        return client.read(path(list))
+                .orElseThrow(() -> new LockServiceCommand.RefusedException("there is no list " + list));
     }
 
     static List<String> identities(FileState list) {

@@ -19,7 +19,7 @@ final class ListVerbs {
     private ListVerbs() {}
 
     /** A command that prints lists. */
-    abstract static class ListCommand extends AclCommand {
+    abstract static class ListCommand extends LockServiceCommand {
         final void show(String list, List<String> identities, boolean hasHashes) {
             List<String> shown = hasHashes
                     ? identities
@@ -41,7 +41,7 @@ final class ListVerbs {
             mixinStandardHelpOptions = true,
             footer = {
                 "",
-                AclCommand.EXIT_CODES,
+                LockServiceCommand.EXIT_CODES,
                 "",
                 "Examples:",
                 "  synod locks acl list --auth-file super.auth",
@@ -81,7 +81,7 @@ final class ListVerbs {
             mixinStandardHelpOptions = true,
             footer = {
                 "",
-                AclCommand.EXIT_CODES,
+                LockServiceCommand.EXIT_CODES,
                 "",
                 "Examples:",
                 "  synod locks acl add ops x509:CN=ann sasl:bob --auth-file super.auth",
@@ -127,7 +127,7 @@ final class ListVerbs {
                 "This also applies to open sessions, but not to the locks that they hold or",
                 "wait for.",
                 "",
-                AclCommand.EXIT_CODES,
+                LockServiceCommand.EXIT_CODES,
                 "",
                 "Examples:",
                 "  synod locks acl remove ops sasl:bob digest:eve --auth-file super.auth"
@@ -175,12 +175,12 @@ final class ListVerbs {
                 "",
                 "For the nodes that still name the list, it then contains no client.",
                 "",
-                AclCommand.EXIT_CODES,
+                LockServiceCommand.EXIT_CODES,
                 "",
                 "Examples:",
                 "  synod locks acl delete batch --auth-file super.auth"
             })
-    static final class DeleteList extends AclCommand {
+    static final class DeleteList extends LockServiceCommand {
         @Parameters(paramLabel = "LIST", description = "Name of the list.")
         private String list = "";
 

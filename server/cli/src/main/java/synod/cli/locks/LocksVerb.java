@@ -18,7 +18,15 @@ import synod.client.tls.TlsConfigurationException;
         name = "locks",
         description = "Shows the locks in use, with their holders and queues.",
         mixinStandardHelpOptions = true,
-        subcommands = {LockAclVerb.class, KeysVerb.class, UsageVerb.class},
+        subcommands = {
+            NodeVerbs.ListNodes.class,
+            NodeVerbs.GetContent.class,
+            NodeVerbs.SetContent.class,
+            NodeVerbs.DeleteNodes.class,
+            LockAclVerb.class,
+            KeysVerb.class,
+            UsageVerb.class
+        },
         footer = {
             "",
             "If clients wait for each other in a circle, the command names them.",

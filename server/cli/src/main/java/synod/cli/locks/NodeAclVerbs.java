@@ -26,7 +26,7 @@ final class NodeAclVerbs {
     private NodeAclVerbs() {}
 
     /** A command for a node, and on request for the nodes below it. */
-    abstract static class NodeCommand extends AclCommand {
+    abstract static class NodeCommand extends LockServiceCommand {
         @Parameters(paramLabel = "NAME", description = "Lock, file or directory, such as jobs/report.")
         String name = "";
 
@@ -93,7 +93,7 @@ final class NodeAclVerbs {
                 "",
                 "* stands for all clients, and '' for the super user.",
                 "",
-                AclCommand.EXIT_CODES,
+                LockServiceCommand.EXIT_CODES,
                 "",
                 "Examples:",
                 "  synod locks acl get jobs/report",
@@ -121,7 +121,7 @@ final class NodeAclVerbs {
                 "New nodes get the lists of their directory. Existing nodes keep theirs, unless",
                 "you use -R. Holders keep their locks.",
                 "",
-                AclCommand.EXIT_CODES,
+                LockServiceCommand.EXIT_CODES,
                 "",
                 "Examples:",
                 "  synod locks acl set jobs --create --write batch --change ops",

@@ -13,8 +13,8 @@ import synod.client.lock.LockServiceException;
 import synod.client.tls.TlsConfigurationException;
 import synod.kernel.Json;
 
-/** The connection, the output and the exit codes of the commands of {@code synod locks acl}. */
-abstract class AclCommand implements Callable<Integer> {
+/** The connection, the output and the exit codes of the commands for the nodes and access lists of the lock service. */
+abstract class LockServiceCommand implements Callable<Integer> {
     static final String EXIT_CODES = "Exit codes: 0 success, 1 refused, 2 invalid command line, 3 no answer.";
 
     private static final int REFUSED = 1;
@@ -56,6 +56,10 @@ abstract class AclCommand implements Callable<Integer> {
 
     abstract void run(LockClient client) throws InterruptedException;
 
+    final boolean isJson() {
+        return isJson;
+    }
+
     /** Prints a result at once, so that the output also shows the changes before a failure. */
     final void print(String text, Map<String, ? extends @Nullable Object> object) {
         spec.commandLine().getOut().println(isJson ? Json.compact(object) : text);
@@ -70,16 +74,14 @@ abstract class AclCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException {
         try {
-            if (!spec.parent()
-                    .parent()
-                    .commandLine()
-                    .getParseResult()
-                    .matchedOptions()
-                    .isEmpty()) {
-                throw new IllegalArgumentException("put the options after \"" + spec.name() + "\"");
+            for (CommandSpec group = spec.parent(); group != null; group = group.parent()) {
+                if (!group.commandLine().getParseResult().matchedOptions().isEmpty()) {
+                    throw new IllegalArgumentException("put the options after \"" + spec.name() + "\"");
+                }
             }
             check();
-            try (LockClient client = LockClient.connect(servers.settings("locks acl " + spec.name(), cell()))) {
+            try (LockClient client =
+                    LockClient.connect(servers.settings(spec.qualifiedName().replaceFirst("^\\S+ ", ""), cell()))) {
                 run(client);
             }
             return 0;
