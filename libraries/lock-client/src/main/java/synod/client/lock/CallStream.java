@@ -81,9 +81,7 @@ final class CallStream extends Channel {
             fail(
                     status.getCode() == Status.Code.UNIMPLEMENTED
                             ? failure
-                            : Status.UNAVAILABLE
-                                    .withDescription(failure.getMessage())
-                                    .asException());
+                            : Status.UNAVAILABLE.withCause(failure).asException());
         }
 
         @Override

@@ -4,7 +4,6 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.StatusRuntimeException;
 import java.security.SecureRandom;
 import java.util.Collection;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,6 +28,12 @@ final class KeepAlives implements Runnable {
     /** The master answers before this part of the lease is over, unless it has failed. */
     private static final double LATEST_ANSWER = 0.8;
 
+    /** With early renewal, the client asks for an answer when this part of the lease is left. It trusts only 98 percent. */
+    private static final double EARLY_RENEWAL = 0.88;
+
+    /** The master must answer an early renewal within this part of the remaining lease. */
+    private static final double RENEWAL_ANSWER = 0.25;
+
     /** A server that may be the master must answer within this time. */
     private static final long SEARCH_NANOS = 1_000 * MILLISECOND;
 
@@ -50,6 +55,10 @@ final class KeepAlives implements Runnable {
     private final Owner owner;
     private final Lease lease;
     private final String cell;
+
+    /** The length of the lease, as the master has granted it at first, but not more than the client has asked for. */
+    private final long wantedNanos;
+
     private volatile Session session;
     private long lastEvent;
 
@@ -81,6 +90,7 @@ final class KeepAlives implements Runnable {
                 ? request.getCell()
                 : opened.reply().getCell();
         channels.onFound();
+        wantedNanos = Math.min(request.getLeaseMillis(), opened.reply().getLeaseMillis()) * MILLISECOND;
         lease = new Lease(
                 opened.sentNanos(),
                 opened.reply().getLeaseMillis(),
@@ -104,17 +114,21 @@ final class KeepAlives implements Runnable {
 
     private void retryLater(StatusRuntimeException failure, long until) throws InterruptedException {
         Reason reason = LockServiceException.reason(failure);
+        if (reason == Reason.OTHER || reason == Reason.OTHER_VERSION) {
+            throw new LockServiceException(
+                    "cannot open a session at " + settings.servers() + " (" + LockServiceException.text(failure) + ")",
+                    failure);
+        }
         if (!reason.isTemporary() && reason != Reason.UNKNOWN_OUTCOME) {
             throw new LockServiceException(failure);
         }
         if (System.nanoTime() - until >= 0) {
             throw new LockServiceException(
-                    reason,
                     "no master of the lock service answers at " + settings.servers() + " ("
-                            + Objects.requireNonNullElse(failure.getCause(), failure)
-                                    .getMessage()
+                            + LockServiceException.text(failure)
                             + "). List all servers, and check synod.locks.port in their configuration. If they have a secure"
-                            + " client port, the lock port needs TLS too");
+                            + " client port, the lock port needs TLS too",
+                    failure);
         }
         if (reason == Reason.TAKING_OVER || channels.isRoundOver()) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -141,6 +155,10 @@ final class KeepAlives implements Runnable {
 
     State state() {
         return lease.at(System.nanoTime());
+    }
+
+    long leftNanos() {
+        return lease.left(System.nanoTime());
     }
 
     /** The master does not know the session any more. */
@@ -183,19 +201,21 @@ final class KeepAlives implements Runnable {
     /** Sends one KeepAlive and waits for the answer. */
     private void extend() throws InterruptedException {
         boolean isUrgent = isSearching || state() != State.SAFE;
+        long untilRenewal = untilRenewal();
         KeepAliveRequest request = KeepAliveRequest.newBuilder()
                 .setSession(session)
                 .setLastEvent(lastEvent)
                 .setHandles(owner.handles())
                 .addAllUsedNodes(owner.usedNodes())
-                .setNow(isUrgent)
+                .setNow(isUrgent || untilRenewal <= 0)
                 .build();
         long sent = System.nanoTime();
-        long latest = isUrgent ? SEARCH_NANOS : (long) (lease.untilChange(sent) * LATEST_ANSWER);
+        long latest = isUrgent ? SEARCH_NANOS : answerNanos(sent, untilRenewal <= 0);
+        boolean endsWithRenewal = !isUrgent && untilRenewal > 0 && untilRenewal < latest;
         ListenableFuture<KeepAliveReply> future =
                 LocksGrpc.newFutureStub(channels.forKeepAlives()).keepAlive(request);
         try {
-            KeepAliveReply reply = await(future, sent + latest);
+            KeepAliveReply reply = await(future, sent + (endsWithRenewal ? untilRenewal : latest));
             // Events come first: the cache must not contain what the master has invalidated.
             for (Event event : reply.getEventsList()) {
                 if (event.getNumber() > lastEvent) {
@@ -210,7 +230,9 @@ final class KeepAlives implements Runnable {
             lease.extend(sent, reply.getLeaseMillis(), System.nanoTime());
             report();
         } catch (TimeoutException e) {
-            searchNext(null);
+            if (!endsWithRenewal) {
+                searchNext(null);
+            }
         } catch (ExecutionException e) {
             if (e.getCause() instanceof StatusRuntimeException failure) {
                 onRefused(failure);
@@ -220,6 +242,17 @@ final class KeepAlives implements Runnable {
         } finally {
             future.cancel(true);
         }
+    }
+
+    /** Returns the time until the next early renewal. A busy master grants longer leases, and so gets fewer renewals. */
+    private long untilRenewal() {
+        return settings.renewsEarly() ? leftNanos() - (long) (wantedNanos * EARLY_RENEWAL) : Long.MAX_VALUE;
+    }
+
+    /** Returns the time after which a silent master counts as failed. */
+    private long answerNanos(long now, boolean isRenewal) {
+        long left = lease.untilChange(now);
+        return isRenewal ? Math.max(SEARCH_NANOS, (long) (left * RENEWAL_ANSWER)) : (long) (left * LATEST_ANSWER);
     }
 
     /** Waits for an answer, and reports the end of the lease meanwhile. */

@@ -55,6 +55,11 @@ final class Lease {
         state = state == State.EXPIRED ? state : State.CLOSED;
     }
 
+    /** Returns the time for which the session is still safe without a KeepAlive. */
+    synchronized long left(long now) {
+        return at(now) == State.SAFE ? end - now : 0;
+    }
+
     /** Returns the time until the state changes without a KeepAlive. */
     synchronized long untilChange(long now) {
         return Math.max(0, state == State.SAFE ? end - now : end + graceNanos - now);

@@ -105,6 +105,11 @@ public final class LockClient implements AutoCloseable {
         return session.state();
     }
 
+    /** Returns the time for which the state stays {@link State#SAFE} if no master answers any more. Zero in other states. */
+    public Duration leaseLeft() {
+        return Duration.ofNanos(session.leftNanos());
+    }
+
     /** Calls a listener after each change of the state, on a thread of this client. */
     public void listen(Consumer<State> listener) {
         listeners.add(listener);

@@ -16,6 +16,7 @@ import synod.client.tls.StoreFile;
  * @param label shown to operators, for example the host and the process
  * @param tls the settings for TLS; null to connect without TLS
  * @param auth credentials of the scheme digest or sasl; null for none
+ * @param renewsEarly true to renew the lease after each tenth of it; see {@link #withEarlyRenewal}
  */
 public record LockClientSettings(
         Locator servers,
@@ -24,13 +25,26 @@ public record LockClientSettings(
         Duration connectTimeout,
         String label,
         @Nullable Tls tls,
-        @Nullable Auth auth) {
+        @Nullable Auth auth,
+        boolean renewsEarly) {
     /** The port of the lock service that {@code synod ensemble} uses for its first server. */
     public static final int DEFAULT_PORT = 2281;
 
     private static final Duration LEASE = Duration.ofSeconds(12);
     private static final Duration GRACE = Duration.ofSeconds(45);
     private static final Duration CONNECT = Duration.ofSeconds(15);
+
+    /** Creates settings without early renewal. */
+    public LockClientSettings(
+            Locator servers,
+            Duration lease,
+            Duration grace,
+            Duration connectTimeout,
+            String label,
+            @Nullable Tls tls,
+            @Nullable Auth auth) {
+        this(servers, lease, grace, connectTimeout, label, tls, auth, false);
+    }
 
     /**
      * Settings for TLS.
@@ -55,27 +69,35 @@ public record LockClientSettings(
 
     /** Returns the same settings with another lease. */
     public LockClientSettings withLease(Duration newLease) {
-        return new LockClientSettings(servers, newLease, grace, connectTimeout, label, tls, auth);
+        return new LockClientSettings(servers, newLease, grace, connectTimeout, label, tls, auth, renewsEarly);
+    }
+
+    /**
+     * Returns the same settings for a client that renews its lease after each tenth of it. It then stays safe without a master for
+     * four fifths of the lease, instead of a third. The master gets about seven times as many KeepAlives, unless it is busy.
+     */
+    public LockClientSettings withEarlyRenewal() {
+        return new LockClientSettings(servers, lease, grace, connectTimeout, label, tls, auth, true);
     }
 
     /** Returns the same settings with another grace period. */
     public LockClientSettings withGrace(Duration newGrace) {
-        return new LockClientSettings(servers, lease, newGrace, connectTimeout, label, tls, auth);
+        return new LockClientSettings(servers, lease, newGrace, connectTimeout, label, tls, auth, renewsEarly);
     }
 
     /** Returns the same settings with another time limit for the start. */
     public LockClientSettings withConnectTimeout(Duration newTimeout) {
-        return new LockClientSettings(servers, lease, grace, newTimeout, label, tls, auth);
+        return new LockClientSettings(servers, lease, grace, newTimeout, label, tls, auth, renewsEarly);
     }
 
     /** Returns the same settings with another label. */
     public LockClientSettings withLabel(String newLabel) {
-        return new LockClientSettings(servers, lease, grace, connectTimeout, newLabel, tls, auth);
+        return new LockClientSettings(servers, lease, grace, connectTimeout, newLabel, tls, auth, renewsEarly);
     }
 
     /** Returns the same settings with TLS. */
     public LockClientSettings withTls(@Nullable Tls newTls) {
-        return new LockClientSettings(servers, lease, grace, connectTimeout, label, newTls, auth);
+        return new LockClientSettings(servers, lease, grace, connectTimeout, label, newTls, auth, renewsEarly);
     }
 
     /**
@@ -89,6 +111,6 @@ public record LockClientSettings(
             throw new IllegalArgumentException(
                     "the lock service accepts digest:USER:PASSWORD, sasl:USER:PASSWORD, or sasl: for Kerberos");
         }
-        return new LockClientSettings(servers, lease, grace, connectTimeout, label, tls, newAuth);
+        return new LockClientSettings(servers, lease, grace, connectTimeout, label, tls, newAuth, renewsEarly);
     }
 }

@@ -86,7 +86,17 @@ public class LockServiceException extends RuntimeException {
     }
 
     LockServiceException(StatusRuntimeException failure) {
-        super(text(failure.getStatus()), failure);
+        super(
+                (reason(failure) == Reason.UNKNOWN_OUTCOME
+                                ? "no reply from the lock service, so the call may have had an effect: "
+                                : "")
+                        + text(failure),
+                failure);
+        this.reason = reason(failure);
+    }
+
+    LockServiceException(String message, StatusRuntimeException failure) {
+        super(message, failure);
         this.reason = reason(failure);
     }
 
@@ -95,9 +105,14 @@ public class LockServiceException extends RuntimeException {
         return reason;
     }
 
-    private static String text(Status status) {
+    /** Returns the words of the lock service for its refusal, or a description of another failure. */
+    static String text(StatusRuntimeException failure) {
+        Metadata trailers = failure.getTrailers();
+        Status status = failure.getStatus();
         String description = status.getDescription();
-        return description == null ? status.getCode().toString() : description;
+        return description != null && trailers != null && trailers.containsKey(STATUS)
+                ? description
+                : FailureText.of(status);
     }
 
     /** Returns the reason in the trailers of a failed call. */
