@@ -50,8 +50,7 @@ public final class CommandBuilder<A, R> {
     CommandBuilder(Commands commands, String name) {
         this.commands = commands;
         this.name = name;
-        int dot = name.indexOf('.');
-        this.group = dot > 0 ? name.substring(0, dot) : name;
+        this.group = Commands.serviceOf(name);
     }
 
     /** Sets the name of the service. All commands of a service share one retry budget. */

@@ -1,5 +1,7 @@
 package synod.resilience;
 
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,6 +34,7 @@ final class CommandStats {
         FALLBACK_REJECTION("FallbackRejection"),
         FALLBACK_MISSING("FallbackMissing"),
         RETRIES(""),
+        RETRIES_DENIED(""),
         HEDGES("");
 
         private final String hystrixName;
@@ -46,6 +49,17 @@ final class CommandStats {
         }
     }
 
+    /** Receives each event, for a system of metrics that keeps its own totals. */
+    interface Listener {
+        void onCount(Counter counter);
+
+        /** An attempt has ended, or was not allowed to start. */
+        void onOutcome(CallOutcome outcome);
+
+        /** An attempt that the breaker counts has ended. */
+        void onLatency(CallOutcome outcome, long nanos);
+    }
+
     /** More concurrent calls than this count as this many. */
     private static final int MAX_RUNNING = 511;
 
@@ -57,6 +71,7 @@ final class CommandStats {
     private final RollingCounts concurrent;
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicLong ended = new AtomicLong();
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     CommandStats(Environment environment) {
         long now = environment.nanoTime();
@@ -68,10 +83,19 @@ final class CommandStats {
         this.lastMinute = new LatencyWindow(now, WINDOW_SECONDS * SECOND, LONG_BUCKETS);
     }
 
+    void add(Listener listener) {
+        listeners.add(listener);
+    }
+
     void count(Counter counter) {
         synchronized (counts) {
             counts.add(environment.nanoTime(), counter.ordinal(), 1);
         }
+        listeners.forEach(listener -> listener.onCount(counter));
+    }
+
+    void report(CallOutcome outcome) {
+        listeners.forEach(listener -> listener.onOutcome(outcome));
     }
 
     long total(Counter counter) {
@@ -91,8 +115,10 @@ final class CommandStats {
         running.decrementAndGet();
         ended.incrementAndGet();
         long now = environment.nanoTime();
+        report(outcome);
         if (outcome.isCounted()) {
             attempts.record(now, nanos);
+            listeners.forEach(listener -> listener.onLatency(outcome, nanos));
         }
         if (outcome == CallOutcome.SUCCESS) {
             lastMinute.record(now, nanos);

@@ -2,6 +2,7 @@ package synod.resilience;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -15,6 +16,8 @@ public final class Commands {
     private final Map<String, Command<?, ?>> commands = new ConcurrentHashMap<>();
     private final Map<String, RetryBudget> budgets = new ConcurrentHashMap<>();
     private final List<Consumer<BreakerChange>> listeners = new CopyOnWriteArrayList<>();
+    private final Map<String, CallSource> sources = new LinkedHashMap<>();
+    private final List<Consumer<CallSource>> sourceListeners = new ArrayList<>();
 
     private Commands(Environment environment) {
         this.environment = environment;
@@ -54,6 +57,11 @@ public final class Commands {
         return environment;
     }
 
+    static String serviceOf(String name) {
+        int dot = name.indexOf('.');
+        return dot > 0 ? name.substring(0, dot) : name;
+    }
+
     RetryBudget budget(String group) {
         return budgets.computeIfAbsent(group, name -> new RetryBudget(environment));
     }
@@ -70,9 +78,28 @@ public final class Commands {
     }
 
     void add(Command<?, ?> command) {
-        if (commands.putIfAbsent(command.name(), command) != null) {
-            throw new IllegalStateException("there is already a command " + command.name());
+        CommandParts<?, ?> parts = command.parts();
+        add(new CallSource(
+                command.name(),
+                parts.settings().group(),
+                parts.stats(),
+                parts.budget(),
+                parts.breaker(),
+                parts.permits()));
+        commands.put(command.name(), command);
+    }
+
+    synchronized void add(CallSource source) {
+        if (sources.putIfAbsent(source.name(), source) != null) {
+            throw new IllegalStateException("there is already a command " + source.name());
         }
+        sourceListeners.forEach(listener -> listener.accept(source));
+    }
+
+    /** Passes all present and future sources of calls to a listener. */
+    synchronized void onEachSource(Consumer<CallSource> listener) {
+        sources.values().forEach(listener);
+        sourceListeners.add(listener);
     }
 
     /** Returns all commands, ordered by name. */

@@ -140,6 +140,7 @@ final class Execution<A, R> {
 
     private void refuse(CallOutcome outcome, Counter counter) {
         command.stats().count(counter);
+        command.stats().report(outcome);
         onFailure(new Failure(outcome, null, false));
     }
 
@@ -190,10 +191,13 @@ final class Execution<A, R> {
             return;
         }
         long pause = mayRetry && made < command.settings().maxAttempts() ? pauseNanos(failure, made) : -1;
-        if (pause >= 0 && now() + pause - deadlineNanos < 0 && command.budget().tryTake()) {
+        if (pause < 0 || now() + pause - deadlineNanos >= 0) {
+            giveUp(first, made);
+        } else if (command.budget().tryTake()) {
             command.stats().count(Counter.RETRIES);
             command.environment().schedule(pause, () -> runner.execute(this::attempt));
         } else {
+            command.stats().count(Counter.RETRIES_DENIED);
             giveUp(first, made);
         }
     }

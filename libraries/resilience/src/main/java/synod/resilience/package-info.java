@@ -9,6 +9,9 @@
  *
  * <p>Time and random numbers come from an {@link synod.resilience.Environment}. With {@link synod.resilience.VirtualTime},
  * tests of an application replay exactly and never wait.
+ *
+ * <p>{@link synod.resilience.CuratorRetryPolicy} needs Curator, and {@link synod.resilience.MicrometerMetrics} needs Micrometer. Commands
+ * work without both libraries.
  */
 @NullMarked
 package synod.resilience;
