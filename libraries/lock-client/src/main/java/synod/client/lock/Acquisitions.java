@@ -121,7 +121,7 @@ final class Acquisitions {
         ReleaseRequest.Builder request =
                 ReleaseRequest.newBuilder().setNode(handle.getNode()).setHandle(handle.getHandle());
         try {
-            calls.repeat(
+            calls.release(
                     (stub, session) -> stub.release(request.setSession(session).build()));
         } catch (LockServiceException e) {
             boolean isFree =

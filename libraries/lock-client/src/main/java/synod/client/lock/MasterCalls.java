@@ -4,10 +4,12 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import synod.client.lock.LockClient.State;
 import synod.client.lock.LockServiceException.Reason;
 import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.Session;
+import synod.resilience.Environment;
 
 /** Sends calls to the master. While the lease is not valid, calls wait for a master. */
 final class MasterCalls {
@@ -24,6 +26,7 @@ final class MasterCalls {
     private final MasterChannels channels;
     private final KeepAlives session;
     private final long deadlineMillis;
+    private final BusyPauses pauses = new BusyPauses(Environment.system());
 
     /** @param deadlineMillis the longest time that the master needs for a call that does not wait for a lock */
     MasterCalls(MasterChannels channels, KeepAlives session, long deadlineMillis) {
@@ -38,9 +41,19 @@ final class MasterCalls {
      * @throws LockServiceException if the master refuses it
      */
     <R> R repeat(Sender<R> sender) throws InterruptedException {
+        return repeat(pauses::nextMillis, sender);
+    }
+
+    /** Repeats the release of a lock. It needs no retry budget, because other clients wait for it. */
+    <R> R release(Sender<R> sender) throws InterruptedException {
+        return repeat(() -> RETRY_MILLIS, sender);
+    }
+
+    private <R> R repeat(LongSupplier busyMillis, Sender<R> sender) throws InterruptedException {
+        pauses.onCall();
         while (true) {
             try {
-                return once(deadlineMillis, sender);
+                return inOwnContext(deadlineMillis, busyMillis, sender);
             } catch (LockServiceException e) {
                 if (e.reason() != Reason.UNKNOWN_OUTCOME) {
                     throw e;
@@ -55,17 +68,22 @@ final class MasterCalls {
      * @throws LockServiceException if the master refuses it, or with {@link Reason#UNKNOWN_OUTCOME} if there is no reply
      */
     <R> R once(long millis, Sender<R> sender) throws InterruptedException {
+        pauses.onCall();
+        return inOwnContext(millis, pauses::nextMillis, sender);
+    }
+
+    private <R> R inOwnContext(long millis, LongSupplier busyMillis, Sender<R> sender) throws InterruptedException {
         // The caller may serve a gRPC call of its own. The end of that call must not cancel the release of a lock.
         Context own = Objects.requireNonNullElse(HANDLE.get(), Context.ROOT);
         Context before = own.attach();
         try {
-            return send(millis, sender);
+            return send(millis, busyMillis, sender);
         } finally {
             own.detach(before);
         }
     }
 
-    private <R> R send(long millis, Sender<R> sender) throws InterruptedException {
+    private <R> R send(long millis, LongSupplier busyMillis, Sender<R> sender) throws InterruptedException {
         while (true) {
             awaitSafe();
             try {
@@ -79,7 +97,8 @@ final class MasterCalls {
                 }
                 Reason reason = LockServiceException.reason(e);
                 switch (reason) {
-                    case NOT_MASTER, TAKING_OVER, OTHER_LEADERSHIP, BUSY -> TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+                    case NOT_MASTER, TAKING_OVER, OTHER_LEADERSHIP -> TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+                    case BUSY -> pause(busyMillis.getAsLong());
                     case NO_SESSION -> session.expire();
                     case UNKNOWN_OUTCOME -> {
                         // The session finds the new master meanwhile.
@@ -88,6 +107,19 @@ final class MasterCalls {
                     }
                     default -> throw new LockServiceException(e);
                 }
+            }
+        }
+    }
+
+    /** Waits for a busy master. A fail-over, and the end of the handle or of the session, end the pause. */
+    private void pause(long millis) throws InterruptedException {
+        long epoch = session.session().getEpoch();
+        for (long left = millis; left > 0; left -= RETRY_MILLIS) {
+            TimeUnit.MILLISECONDS.sleep(Math.min(left, RETRY_MILLIS));
+            if (Context.current().isCancelled()
+                    || !isSafe()
+                    || session.session().getEpoch() != epoch) {
+                return;
             }
         }
     }
