@@ -311,7 +311,7 @@ final class LocksEndpoint extends LocksGrpc.LocksImplBase {
                         request.getSession().getId(),
                         Messages.bytes(request.getPath()),
                         request.getIsDirectory(),
-                        request.getIsEphemeral(),
+                        Messages.lifetime(request),
                         Messages.bytes(request.getContent()),
                         request.hasAccess() ? Messages.access(request.getAccess()) : null),
                 observer,

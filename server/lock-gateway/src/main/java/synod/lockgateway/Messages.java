@@ -7,6 +7,7 @@ import java.util.List;
 import synod.kernel.Bytes;
 import synod.locks.v1.Access;
 import synod.locks.v1.ClientState;
+import synod.locks.v1.CreateRequest;
 import synod.locks.v1.Event;
 import synod.locks.v1.ListLocksReply;
 import synod.locks.v1.ListReply;
@@ -19,6 +20,7 @@ import synod.locks.v1.Usage;
 import synod.service.locks.master.LockReply;
 import synod.service.locks.master.PrincipalUsage;
 import synod.service.locks.state.AclNames;
+import synod.service.locks.state.Lifetime;
 import synod.service.locks.state.LockHold;
 import synod.service.locks.state.LockNode;
 
@@ -77,6 +79,7 @@ final class Messages {
                 .setInstance(node.instance())
                 .setIsDirectory(node.isDirectory())
                 .setIsEphemeral(node.isEphemeral())
+                .setForLock(node.lifetime() == Lifetime.FOR_LOCK)
                 .setContentGeneration(node.contentGeneration())
                 .setContentLength(contentLength)
                 .setChecksum(node.checksum())
@@ -158,5 +161,12 @@ final class Messages {
     private static String principal(Bytes identity) {
         String text = text(identity);
         return text.startsWith("digest:") ? text.substring(0, text.lastIndexOf(':')) : text;
+    }
+
+    static Lifetime lifetime(CreateRequest request) {
+        if (request.getIsEphemeral()) {
+            return Lifetime.EPHEMERAL;
+        }
+        return request.getForLock() ? Lifetime.FOR_LOCK : Lifetime.PERMANENT;
     }
 }

@@ -82,7 +82,7 @@ final class Refusals {
             case OK -> "";
             case NOT_MASTER -> "this server is not the master: try the next one";
             case TAKING_OVER ->
-                "a new master waits until all clients know it, or until the leases of a former site have ended: send a KeepAlive, then try again";
+                "a new master waits for this session, for the holder of this lock, or for the leases of a former site: send a KeepAlive, then try again";
             case WAITING -> "another call of the same handle or session waits instead";
             case OTHER_LEADERSHIP -> "another master has taken over: use the new epoch and repeat the call";
             case CHANGED -> "the node has another generation than expected: read it again";

@@ -288,7 +288,7 @@ final class HandlesAndSequencersTest {
                     .orElseThrow();
             // A slow first call of a client can leave a further session behind.
             int sessions = Math.max(2, address.sessions());
-            assertThat(address).isEqualTo(new CellUsage.Principal("ip:127.0.0.1", sessions, 1, 273, 1, 3, 1));
+            assertThat(address).isEqualTo(new CellUsage.Principal("ip:127.0.0.1", sessions, 1, 273, 1, 2, 1));
         }
         admin.open("/", OpenMode.EXISTING).setAccess(new AccessNames("", "*", ""));
         assertRefused(Reason.NO_PERMISSION, user::usage);

@@ -184,6 +184,42 @@ final class LockClientTest {
         assertThat(one.state()).isEqualTo(LockClient.State.SAFE);
     }
 
+    @Test
+    void closeFindsNewMaster() throws IOException, InterruptedException {
+        one.acquire("lock");
+        int port = server.port();
+        server.close();
+        Thread closing = new Thread(() -> one.close(Duration.ofSeconds(100)));
+        closing.start();
+        while (one.state() != LockClient.State.CLOSED) {
+            Thread.onSpinWait();
+        }
+        server = new SingleServer(folder, port, null);
+        closing.join();
+        assertThat(two.locks().locks()).isEmpty();
+    }
+
+    @Test
+    void interruptedThreadClosesItsSession() throws InterruptedException {
+        one.acquire("lock");
+        Thread.currentThread().interrupt();
+        one.close();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(two.locks().locks()).isEmpty();
+    }
+
+    @Test
+    void deletedLockGetsHigherTokenAndFenceVersion() throws InterruptedException {
+        LockOptions options = LockOptions.EXCLUSIVE.withFence();
+        HeldLock first = one.acquire("order-1", options, null).orElseThrow();
+        first.close();
+        two.delete(two.read("order-1").orElseThrow());
+        HeldLock second = one.acquire("order-1", options, null).orElseThrow();
+        assertThat(second.token().toString()).isGreaterThan(first.token().toString());
+        assertThat(second.fence().orElseThrow().version())
+                .isGreaterThan(first.fence().orElseThrow().version());
+    }
+
     private static LockElection candidate(LockClient client, String address, BlockingQueue<String> events) {
         return LockElection.join(client, "leaders/billing", address, new LockElection.Listener() {
             @Override

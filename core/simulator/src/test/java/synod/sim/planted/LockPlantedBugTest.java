@@ -79,6 +79,11 @@ final class LockPlantedBugTest {
                         "!caller.identities().contains(SERVERS)",
                         "caller.identities().isEmpty()"),
                 PlantedBug.of(
+                        "a new fence repeats the versions of a deleted one",
+                        "FencePaths",
+                        "raise(tree, ROOT, last, changes);",
+                        ""),
+                PlantedBug.of(
                         "a snapshot loses the guards",
                         "Tree",
                         "quotas.loaded(path);\n        guards.added(path, record);",
@@ -127,10 +132,19 @@ final class LockPlantedBugTest {
                         "log.awaitRead(remember(call));",
                         "onReadable(remember(call));"),
                 PlantedBug.of(
-                        "a new master serves before all sessions know it",
-                        MASTER,
-                        "return uninformed == 0 && openReleases == 0;",
-                        "return true;"),
+                        "a new master changes a file that a silent session has cached",
+                        "FailOver",
+                        "proceed(new Change(path, begin), 0);",
+                        "begin.run();"),
+                PlantedBug.of(
+                                "the log does not record what a session caches",
+                                "LockReads",
+                                "session.mayHaveCached(path, table.node(path))",
+                                "session.id() > 0")
+                        .and(
+                                CLIENTS,
+                                "submit(call, new LockCommand.MarkCached(session.id(), cached.path()));",
+                                "await(call);"),
                 PlantedBug.of("clients cache a node that is changing", CACHES, "changing.containsKey(path) || ", ""),
                 PlantedBug.of(
                         "a late copy of a request acquires a lock",

@@ -7,7 +7,11 @@ public final class FileState {
     private final NodeMetadata metadata;
     private final byte[] content;
 
-    FileState(NodeMetadata metadata, byte[] content) {
+    /** True if the master may delete the node while no client uses it. */
+    final boolean isTransient;
+
+    FileState(NodeMetadata metadata, byte[] content, boolean isForLock) {
+        this.isTransient = metadata.isEphemeral() || isForLock;
         this.metadata = metadata;
         this.content = content;
     }

@@ -1,6 +1,7 @@
 package synod.client.lock;
 
 import com.google.common.util.concurrent.ListenableFuture;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockClient.State;
 import synod.client.lock.LockServiceException.Reason;
+import synod.locks.v1.CloseSessionRequest;
 import synod.locks.v1.Event;
 import synod.locks.v1.Handles;
 import synod.locks.v1.KeepAliveReply;
@@ -167,9 +169,48 @@ final class KeepAlives implements Runnable {
         report();
     }
 
-    void close() {
+    /** Stops to rely on the session. Returns true if the master may still have it, and no earlier call has returned true. */
+    synchronized boolean close() {
+        boolean wasOpen = isOpen();
         lease.close();
         report();
+        return wasOpen;
+    }
+
+    /** Tells the master that the session has ended, also a new master. Gives up at a time in monotonic nanoseconds. */
+    void end(long until) throws InterruptedException {
+        // The caller may serve a gRPC call of its own, whose end must not cancel these calls.
+        Context before = Context.ROOT.attach();
+        try {
+            boolean isEnded = false;
+            while (!isEnded && System.nanoTime() - until < 0) {
+                isEnded = tryToEnd(Math.min(SEARCH_NANOS, until - System.nanoTime()));
+            }
+        } finally {
+            Context.ROOT.detach(before);
+        }
+    }
+
+    private boolean tryToEnd(long nanos) throws InterruptedException {
+        try {
+            LocksGrpc.newBlockingStub(channels.forKeepAlives())
+                    .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)
+                    .closeSession(
+                            CloseSessionRequest.newBuilder().setSession(session).build());
+            return true;
+        } catch (StatusRuntimeException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            Reason reason = LockServiceException.reason(e);
+            long epoch = LockServiceException.epoch(e);
+            if (reason == Reason.OTHER_LEADERSHIP && epoch > session.getEpoch()) {
+                session = session.toBuilder().setEpoch(epoch).build();
+            } else if (reason != Reason.NO_SESSION) {
+                searchNext(LockServiceException.master(e));
+            }
+            return reason == Reason.NO_SESSION;
+        }
     }
 
     private synchronized void report() {

@@ -1,7 +1,6 @@
 package synod.client.lock;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -17,16 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.client.lock.LockServiceException.Reason;
-import synod.locks.v1.CloseSessionRequest;
 import synod.locks.v1.Event;
 import synod.locks.v1.Handles;
 import synod.locks.v1.ListKeysRequest;
 import synod.locks.v1.ListLocksReply;
 import synod.locks.v1.ListLocksRequest;
 import synod.locks.v1.ListUsageRequest;
-import synod.locks.v1.LocksGrpc;
 import synod.locks.v1.RotateKeyRequest;
-import synod.locks.v1.Session;
 
 /**
  * Client of the lock service. Thread-safe.
@@ -37,7 +33,8 @@ import synod.locks.v1.Session;
  * <p>A name is a path such as {@code jobs/report}, or {@code /ls/CELL/jobs/report} with the name of the cell or {@code local}.
  */
 public final class LockClient implements AutoCloseable {
-    private static final long CLOSE_MILLIS = 1_000;
+    /** Enough for an election, and for the search of the new master. */
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
     private static final long LONGEST_LEASE_MILLIS = 60_000;
 
@@ -123,7 +120,7 @@ public final class LockClient implements AutoCloseable {
     /**
      * Acquires an exclusive lock, and waits for it without a limit. Clients get the lock in the order of their requests.
      *
-     * @param name the path of the lock, such as {@code jobs/cleaner}. The client creates missing nodes
+     * @param name the path of the lock, such as {@code jobs/cleaner}. The client creates missing nodes, and the master deletes them when they are no longer used
      * @throws SessionExpiredException if the session ends meanwhile
      */
     public HeldLock acquire(String name) throws InterruptedException {
@@ -152,13 +149,13 @@ public final class LockClient implements AutoCloseable {
         Long until = Acquisitions.until(limit);
         while (true) {
             try {
-                return locks.acquire(nodes.resolve(path, OpenMode.FILE), options, until);
+                return locks.acquire(nodes.resolveLock(path), options, until);
             } catch (LockServiceException e) {
                 if (e.reason() != Reason.NO_NODE) {
                     throw e;
                 }
                 // The node was deleted meanwhile. A new one has another instance.
-                nodes.cache.drop(path);
+                nodes.lockNodes.drop(path);
             }
         }
     }
@@ -218,12 +215,12 @@ public final class LockClient implements AutoCloseable {
         return name.startsWith("/") || name.isEmpty() ? name : "/" + name;
     }
 
-    /** Opens a node. This needs no call to the master if the node is in the cache and not ephemeral. */
+    /** Opens a node. This needs no call to the master if the node is in the cache and permanent. */
     public NodeHandle open(String name, OpenMode mode) throws InterruptedException {
         while (true) {
-            NodeMetadata node = nodes.resolve(path(name), mode);
-            if (!node.isEphemeral() || nodes.use(node)) {
-                return new NodeHandle(node, nodes, locks, releases);
+            FileState node = nodes.resolve(path(name), mode);
+            if (!node.isTransient || nodes.use(node.metadata())) {
+                return new NodeHandle(node.metadata(), node.isTransient, nodes, locks, releases);
             }
         }
     }
@@ -245,7 +242,17 @@ public final class LockClient implements AutoCloseable {
      */
     public long write(String name, byte[] content) throws InterruptedException {
         ByteString checked = NodeCalls.content(content);
-        return nodes.write(nodes.resolve(path(name), OpenMode.FILE).instance(), checked, null, ByteString.EMPTY);
+        while (true) {
+            FileState node = nodes.resolve(path(name), OpenMode.FILE);
+            try {
+                return nodes.write(node.instance(), checked, null, ByteString.EMPTY);
+            } catch (LockServiceException e) {
+                // The master may have deleted the unused node of a lock meanwhile.
+                if (e.reason() != Reason.NO_NODE || !node.isTransient) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /**
@@ -318,23 +325,34 @@ public final class LockClient implements AutoCloseable {
                 stub.listUsage(ListUsageRequest.newBuilder().setSession(current).build())));
     }
 
-    /** Ends the session. Its locks are free at once. */
+    /** Ends the session. Its locks are free at once. If there is no master, this waits up to 5 seconds for one. */
     @Override
     public void close() {
-        State before = state();
-        Session last = session.session();
-        session.close();
+        close(CLOSE_LIMIT);
+    }
+
+    /**
+     * Ends the session. Its locks are free at once.
+     *
+     * @param limit the time to wait for a master. If none answers, the session ends with its lease
+     */
+    public void close(Duration limit) {
+        long until = System.nanoTime() + TimeUnit.NANOSECONDS.convert(limit);
+        boolean wasOpen = session.close();
         thread.interrupt();
-        if (before == State.SAFE) {
-            try {
-                LocksGrpc.newBlockingStub(channels.forCalls())
-                        .withDeadlineAfter(CLOSE_MILLIS, TimeUnit.MILLISECONDS)
-                        .closeSession(CloseSessionRequest.newBuilder()
-                                .setSession(last)
-                                .build());
-            } catch (StatusRuntimeException e) {
-                // The session then ends with its lease.
+        // A thread often closes its client because it was interrupted. That must not leave the locks held.
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            if (wasOpen) {
+                // Only one thread may search for the master.
+                TimeUnit.NANOSECONDS.timedJoin(thread, until - System.nanoTime());
+                session.end(until);
             }
+        } catch (InterruptedException e) {
+            isInterrupted = true;
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
         }
         // The listeners still learn the last state.
         notifications.close();

@@ -15,7 +15,7 @@ import synod.client.tls.ClientTls;
 
 /**
  * The connections to the master, and the search for it. KeepAlives have a connection of their own, so that large calls do not delay
- * them. Only the thread of the session searches.
+ * them. Only the thread of the session searches, and after its end the one that closes the session.
  */
 final class MasterChannels implements AutoCloseable {
     private static final int PING_SECONDS = 10;

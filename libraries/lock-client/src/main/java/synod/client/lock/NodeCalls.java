@@ -25,7 +25,10 @@ final class NodeCalls {
 
     private final MasterCalls calls;
 
-    /** The number of handles of each open ephemeral node. */
+    /** The last known nodes of locks. They can be outdated, because the master refuses a request for a deleted node. */
+    final NodeCache lockNodes = new NodeCache();
+
+    /** The number of handles of each open node that is not permanent. */
     private final Map<Long, Integer> used = new ConcurrentHashMap<>();
 
     NodeCalls(MasterCalls calls) {
@@ -34,21 +37,25 @@ final class NodeCalls {
 
     Optional<FileState> read(String path) throws InterruptedException {
         NodeCache.Result cached = calls.isSafe() ? cache.find(path) : null;
-        return cached == null ? fetch(ReadRequest.newBuilder().setPath(path)) : Optional.ofNullable(cached.state());
+        return cached == null
+                ? fetch(ReadRequest.newBuilder().setPath(path).setCache(true))
+                : Optional.ofNullable(cached.state());
     }
 
     /** Reads a node, and asks for an event after its next change. */
     Optional<FileState> observe(String path) throws InterruptedException {
-        return fetch(ReadRequest.newBuilder().setPath(path).setObserve(true));
+        return fetch(ReadRequest.newBuilder().setPath(path).setObserve(true).setCache(true));
     }
 
     private Optional<FileState> fetch(ReadRequest.Builder request) throws InterruptedException {
         long before = cache.events();
-        ReadReply reply = calls.repeat((stub, session) ->
-                stub.read(request.setSession(session).setCache(true).build()));
+        ReadReply reply = calls.repeat(
+                (stub, session) -> stub.read(request.setSession(session).build()));
         FileState state = reply.hasNode()
                 ? new FileState(
-                        NodeMetadata.of(reply.getNode()), reply.getContent().toByteArray())
+                        NodeMetadata.of(reply.getNode()),
+                        reply.getContent().toByteArray(),
+                        reply.getNode().getForLock())
                 : null;
         if (reply.getMayCache()) {
             cache.add(request.getPath(), new NodeCache.Result(state), before);
@@ -76,26 +83,45 @@ final class NodeCalls {
     }
 
     /** Returns a node. Creates it if it is missing and the mode permits that. */
-    NodeMetadata resolve(String path, OpenMode mode) throws InterruptedException {
+    FileState resolve(String path, OpenMode mode) throws InterruptedException {
         while (true) {
             Optional<FileState> found = read(path);
             if (found.isPresent()) {
-                return found.get().metadata();
+                return found.get();
             }
             if (mode == OpenMode.EXISTING) {
                 throw new LockServiceException(Reason.NO_NODE, "there is no node " + path);
             }
-            create(path, mode);
+            create(path, mode, false);
         }
+    }
+
+    /**
+     * Returns the node of a lock, and creates it if it is missing. The master does not record these reads. So this client never delays
+     * other locks, however many names it has used before it fails.
+     */
+    NodeMetadata resolveLock(String path) throws InterruptedException {
+        NodeCache.Result known = lockNodes.find(path);
+        FileState node = known == null ? null : known.state();
+        while (node == null) {
+            node = fetch(ReadRequest.newBuilder().setPath(path)).orElse(null);
+            if (node == null) {
+                create(path, OpenMode.FILE, true);
+            } else {
+                lockNodes.add(path, new NodeCache.Result(node), lockNodes.events());
+            }
+        }
+        return node.metadata();
     }
 
     /**
      * Creates a node, unless it exists. This does not read the parent: while a failed client has a directory in its cache, all
      * changes in the directory wait.
      */
-    private void create(String path, OpenMode mode) throws InterruptedException {
+    private void create(String path, OpenMode mode, boolean isForLock) throws InterruptedException {
         CreateRequest.Builder request = CreateRequest.newBuilder()
                 .setPath(path)
+                .setForLock(isForLock)
                 .setIsDirectory(mode == OpenMode.DIRECTORY || mode == OpenMode.EPHEMERAL_DIRECTORY)
                 .setIsEphemeral(mode == OpenMode.EPHEMERAL_FILE || mode == OpenMode.EPHEMERAL_DIRECTORY);
         for (boolean isFirst = true; ; isFirst = false) {
@@ -110,18 +136,21 @@ final class NodeCalls {
                 if (e.reason() != Reason.NO_DIRECTORY || !isFirst) {
                     throw e;
                 }
-                create(path.substring(0, path.lastIndexOf('/')), OpenMode.DIRECTORY);
+                create(path.substring(0, path.lastIndexOf('/')), OpenMode.DIRECTORY, isForLock);
             }
         }
     }
 
-    /** Keeps an ephemeral node until {@link #unuse}. Returns false if it was deleted before. */
+    /** Keeps a node that is not permanent until {@link #unuse}. Returns false if it was deleted before. */
     synchronized boolean use(NodeMetadata node) throws InterruptedException {
         // Count it first, so that a master that takes over meanwhile learns of it.
         used.merge(node.instance(), 1, Integer::sum);
         boolean isUsed = false;
         try {
-            isUsed = fetch(ReadRequest.newBuilder().setPath(node.path()).setUse(true))
+            isUsed = fetch(ReadRequest.newBuilder()
+                            .setPath(node.path())
+                            .setUse(true)
+                            .setCache(true))
                     .filter(state -> state.instance() == node.instance())
                     .isPresent();
             return isUsed;

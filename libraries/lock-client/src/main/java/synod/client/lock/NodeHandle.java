@@ -22,6 +22,10 @@ public final class NodeHandle implements AutoCloseable {
     }
 
     private final NodeMetadata node;
+
+    /** True if the master keeps the node for this handle. */
+    private final boolean isUsing;
+
     private final NodeCalls nodes;
     private final Acquisitions locks;
     private final ClientTasks background;
@@ -29,8 +33,9 @@ public final class NodeHandle implements AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile ByteString sequencer = ByteString.EMPTY;
 
-    NodeHandle(NodeMetadata node, NodeCalls nodes, Acquisitions locks, ClientTasks background) {
+    NodeHandle(NodeMetadata node, boolean isUsing, NodeCalls nodes, Acquisitions locks, ClientTasks background) {
         this.node = node;
+        this.isUsing = isUsing;
         this.nodes = nodes;
         this.locks = locks;
         this.background = background;
@@ -149,7 +154,7 @@ public final class NodeHandle implements AutoCloseable {
     @Override
     public void close() {
         poison();
-        if (isClosed.compareAndSet(false, true) && node.isEphemeral()) {
+        if (isClosed.compareAndSet(false, true) && isUsing) {
             background.add(() -> nodes.unuse(node.instance()));
         }
     }

@@ -57,7 +57,7 @@ final class CacheInvalidation {
     private final TreeMap<Bytes, TreeMap<Long, SessionLease>> cached = new TreeMap<>(BytesComparator.BY_BYTES);
     private final TreeMap<Bytes, TreeMap<Long, SessionLease>> observed = new TreeMap<>(BytesComparator.BY_BYTES);
 
-    /** The last change of each node that is not submitted. Later ones must wait for the same clients. */
+    /** The last change that waits for the readers of each node. Later ones must wait for the same clients. */
     private final TreeMap<Bytes, HeldChange> held = new TreeMap<>(BytesComparator.BY_BYTES);
 
     /** The number of changes of each node that have begun and not ended. */
@@ -113,15 +113,13 @@ final class CacheInvalidation {
         }
         if (change.awaited == 0) {
             submit.run();
-        } else {
-            held.put(path, change);
-            held.put(Paths.parent(path), change);
         }
         return change;
     }
 
     private void invalidate(Bytes path, HeldChange change) {
         changing.merge(path, 1, Integer::sum);
+        int before = change.awaited;
         HeldChange earlier = held.get(path);
         if (earlier != null) {
             change.awaited++;
@@ -136,6 +134,10 @@ final class CacheInvalidation {
                 change.awaited++;
                 events.add(reader, LockEventKind.INVALIDATED, path, change);
             }
+        }
+        // A change that waits only for the readers of its node must not delay other changes in the directory.
+        if (change.awaited > before) {
+            held.put(path, change);
         }
     }
 

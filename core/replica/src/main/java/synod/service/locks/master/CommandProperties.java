@@ -13,7 +13,8 @@ final class CommandProperties {
     /** Returns true if a client may submit a command: one of its own session, and none of the master. */
     static boolean isAllowed(LockCommand command, long session) {
         return switch (command.kind()) {
-            case OPEN_SESSION, DELETE_UNUSED, END_DELAY, ACQUIRE, SET_STRETCH, ADOPT, END_CELL_DELAY -> false;
+            case OPEN_SESSION, DELETE_UNUSED, END_DELAY, ACQUIRE, SET_STRETCH, ADOPT, END_CELL_DELAY, MARK_CACHED ->
+                false;
             case ADD_KEY -> ((LockCommand.AddKey) command).session() == session;
             case FENCED -> isAllowed(((LockCommand.Fenced) command).change(), session);
             case END_SESSION -> {
@@ -36,10 +37,26 @@ final class CommandProperties {
             case DELETE_UNUSED -> path(table, ((LockCommand.DeleteUnused) command).instance());
             case SET_CONTENT -> path(table, ((LockCommand.SetContent) command).instance());
             case SET_ACL -> path(table, ((LockCommand.SetAcl) command).instance());
-            case OPEN_SESSION, END_SESSION, ACQUIRE, RELEASE, END_DELAY, ADD_KEY, SET_STRETCH, ADOPT, END_CELL_DELAY ->
-                null;
+            case OPEN_SESSION,
+                    END_SESSION,
+                    ACQUIRE,
+                    RELEASE,
+                    END_DELAY,
+                    ADD_KEY,
+                    SET_STRETCH,
+                    ADOPT,
+                    END_CELL_DELAY,
+                    MARK_CACHED -> null;
             case FENCED -> changedPath(table, ((LockCommand.Fenced) command).change());
         };
+    }
+
+    /** Returns the node whose holders decide the result of a change; 0 if there is none. */
+    static long decidingLock(LockCommand command) {
+        if (command instanceof LockCommand.Fenced fenced) {
+            return fenced.sequencer().instance();
+        }
+        return command instanceof LockCommand.Delete delete ? delete.instance() : 0;
     }
 
     private static Bytes path(LockTable table, long instance) {

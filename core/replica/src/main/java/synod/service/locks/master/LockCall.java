@@ -11,7 +11,7 @@ final class LockCall {
 
     final long number;
 
-    /** Answers when the state is new enough; null for a command. */
+    /** Answers when the state is new enough; null if the client has sent a command. */
     final @Nullable Runnable read;
 
     /** The change that the command makes; null if no cache can contain the old state. */
@@ -23,9 +23,9 @@ final class LockCall {
     /** True if the command withdraws a request for a lock whose time is over. */
     boolean isGivingUp;
 
-    /** The master that does not open before this command is applied; null for most calls. */
+    /** The fail-over that waits for this release of a forgotten handle; null for most calls. */
     @Nullable
-    LockMaster awaitedBy;
+    FailOver awaitedBy;
 
     /** The time at which the client does not want to wait for the lock any longer. */
     long untilNanos = Long.MAX_VALUE;

@@ -7,6 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.LongMap;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Note;
@@ -148,7 +149,7 @@ final class LockClients implements ClientSide, LockObserver {
         long id = in.readLong();
         long key = in.readLong();
         long epoch = in.readLong();
-        if (succession.isForeign() || (operation != LockOperation.KEEP_ALIVE && !current.isOpen())) {
+        if (succession.isForeign()) {
             answers.send(connection, call, LockStatus.TAKING_OVER, 0);
             return;
         }
@@ -178,6 +179,10 @@ final class LockClients implements ClientSide, LockObserver {
             answers.send(connection, call, LockStatus.NO_SESSION, 0);
         } else if (epoch != current.epoch()) {
             answers.send(connection, call, LockStatus.OTHER_LEADERSHIP, 0);
+        } else if (operation != LockOperation.KEEP_ALIVE
+                && operation != LockOperation.COMMAND
+                && !current.failOver.isSettled(id)) {
+            answers.send(connection, call, LockStatus.TAKING_OVER, 0);
         } else if ((operation == LockOperation.READ || operation == LockOperation.LIST)
                 && table.handover().isReplaced()) {
             answers.send(connection, call, LockStatus.READ_ONLY, 0);
@@ -196,19 +201,7 @@ final class LockClients implements ClientSide, LockObserver {
                 }
                 keepAlive(caller, in);
             }
-            case COMMAND -> {
-                LockCommand command = LockCommandCodec.read(in);
-                if (!CommandProperties.isAllowed(command, lease.session)) {
-                    answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
-                } else if (!LockRights.maySubmit(table, command)) {
-                    answers.send(caller, LockStatus.NO_PERMISSION, 0);
-                } else {
-                    if (command instanceof LockCommand.Release release) {
-                        lease.closeHandle(release.handle());
-                    }
-                    change(caller.master(), LockCall.of(caller), command);
-                }
-            }
+            case COMMAND -> command(caller, LockCommandCodec.read(in));
             case ACQUIRE -> {
                 long limitMillis = in.readLong();
                 if (!(LockCommandCodec.read(in) instanceof LockCommand.Acquire acquire)
@@ -216,17 +209,39 @@ final class LockClients implements ClientSide, LockObserver {
                     answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
                 } else if (lease.isClosed(acquire.handle())) {
                     answers.send(caller, LockStatus.NOT_HELD, 0);
+                } else if (limitMillis >= 0 && caller.master().failOver.isInDoubt(acquire.instance())) {
+                    answers.send(caller, LockStatus.TAKING_OVER, 0);
                 } else {
                     submit(LockCall.of(caller).waiting(limitMillis, now), acquire.withWaiting(limitMillis != 0));
                 }
             }
-            case READ, LIST, KEYS, CHECK, LOCKS, SEQUENCER, USAGE ->
-                await(reading(caller, reads.answer(operation, in)));
+            case READ, LIST, KEYS, CHECK, LOCKS, SEQUENCER, USAGE -> read(caller, reads.answer(operation, in));
             case CLOSE_NODE -> {
                 lease.endUse(in.readLong());
-                caller.master().onUnused();
+                caller.master().unused.onUnused();
                 answers.send(caller, LockStatus.OK, 0);
             }
+        }
+    }
+
+    private void command(LockCaller caller, LockCommand command) {
+        SessionLease lease = caller.lease();
+        FailOver failOver = caller.master().failOver;
+        // A client that closes its session sends no further KeepAlive, and so never acknowledges this master.
+        boolean isEarly = !failOver.isSettled(lease.session) && command.kind() != LockCommand.Kind.END_SESSION;
+        if (!CommandProperties.isAllowed(command, lease.session)) {
+            answers.send(caller, LockStatus.BAD_ARGUMENT, 0);
+        } else if (isEarly || failOver.isInDoubt(CommandProperties.decidingLock(command))) {
+            answers.send(caller, LockStatus.TAKING_OVER, 0);
+        } else if (!LockRights.maySubmit(table, command)) {
+            answers.send(caller, LockStatus.NO_PERMISSION, 0);
+        } else if (command instanceof LockCommand.Create create && log.turn().featureLevel() < FeatureLevel.SECOND) {
+            change(caller.master(), LockCall.of(caller), create.atFirstLevel());
+        } else {
+            if (command instanceof LockCommand.Release release) {
+                lease.closeHandle(release.handle());
+            }
+            change(caller.master(), LockCall.of(caller), command);
         }
     }
 
@@ -257,23 +272,32 @@ final class LockClients implements ClientSide, LockObserver {
 
     /**
      * Releases the locks that a client does not know of. The previous master may have lost the release after a late request.
-     * During an upgrade, it may even have confirmed a release that the log lacks. So the new master opens only after these releases.
+     * During an upgrade, it may even have confirmed a release that the log lacks. So the session is served only after these releases.
      */
     private void releaseOthers(LockMaster current, long session, Set<LockRequest.Handle> known) {
         for (LockNode node : table.locked(session)) {
             for (LockHold hold : node.lock().of(session)) {
                 if (!known.contains(new LockRequest.Handle(node.instance(), hold.handle()))) {
                     LockCall call = new LockCall(0, 0, null);
-                    call.awaitedBy = current;
-                    current.openReleases++;
+                    call.awaitedBy = current.failOver;
+                    current.failOver.countRelease(session, 1);
                     submit(call, new LockCommand.Release(session, hold.handle(), node.instance()));
                 }
             }
         }
     }
 
-    private LockCall reading(LockCaller caller, LockReads.Answer answer) {
-        return LockCall.of(caller).reading(() -> answerRead(caller, answer));
+    private void read(LockCaller caller, LockReads.Answer answer) {
+        LockCall call = LockCall.of(caller).reading(() -> answerRead(caller, answer));
+        LockSession session = table.session(caller.lease().session);
+        if (session != null
+                && answer instanceof LockReads.CachedAnswer cached
+                && !session.mayHaveCached(cached.path(), table.node(cached.path()))) {
+            // After this command, the state is as new as after a barrier.
+            submit(call, new LockCommand.MarkCached(session.id(), cached.path()));
+        } else {
+            await(call);
+        }
     }
 
     /** Submits a command as soon as no cache contains the state that it changes. */
@@ -289,7 +313,8 @@ final class LockClients implements ClientSide, LockObserver {
                     command instanceof LockCommand.Create ? LockStatus.BAD_NAME : LockStatus.NO_NODE,
                     0);
         } else {
-            call.change = current.caches().begin(path, () -> submit(call, command));
+            current.failOver.afterCaches(
+                    path, () -> call.change = current.caches().begin(path, () -> submit(call, command)));
             if (!call.isSubmitted) {
                 current.held().add(call);
             }
@@ -386,7 +411,7 @@ final class LockClients implements ClientSide, LockObserver {
         if (current != null
                 && status != LockStatus.OTHER_LEADERSHIP
                 && command instanceof LockCommand.DeleteUnused delete) {
-            current.deleting.remove(delete.instance());
+            current.unused.deleting.remove(delete.instance());
         }
         LockCall call = log.waiter() == 0 ? null : calls.remove(log.waiter());
         if (call == null) {
@@ -395,10 +420,12 @@ final class LockClients implements ClientSide, LockObserver {
         if (call.change != null) {
             call.change.end();
         }
-        if (call.awaitedBy != null) {
-            call.awaitedBy.openReleases--;
+        if (call.awaitedBy != null && command instanceof LockCommand.Release release) {
+            call.awaitedBy.countRelease(release.session(), -1);
         }
-        if (call.isGivingUp) {
+        if (call.read != null) {
+            call.read.run();
+        } else if (call.isGivingUp) {
             boolean hasGivenUp = status != LockStatus.OTHER_LEADERSHIP;
             answers.send(call.connection, call.number, hasGivenUp ? LockStatus.LOCKED : status, 0);
         } else if (command instanceof LockCommand.Acquire acquire) {
@@ -434,16 +461,24 @@ final class LockClients implements ClientSide, LockObserver {
                 }
                 LockNode node = table.node(release.instance());
                 if (node != null && node.isEphemeral()) {
-                    current.onUnused();
+                    current.unused.onUnused();
+                } else if (node != null) {
+                    current.unused.onUsed(node, now);
                 }
             }
-            case END_DELAY, ADOPT -> current.onUnused();
+            case ACQUIRE -> {
+                LockNode node = table.node(((LockCommand.Acquire) command).instance());
+                if (node != null) {
+                    current.unused.onUsed(node, now);
+                }
+            }
+            case END_DELAY, ADOPT -> current.unused.onUnused();
             case END_SESSION,
                     DELETE,
                     DELETE_UNUSED,
                     SET_CONTENT,
                     SET_ACL,
-                    ACQUIRE,
+                    MARK_CACHED,
                     ADD_KEY,
                     SET_STRETCH,
                     FENCED,
@@ -504,7 +539,9 @@ final class LockClients implements ClientSide, LockObserver {
         }
         current.caches().onChanged(node.path());
         if (change == Change.DELETED) {
-            current.onUnused();
+            current.unused.onDeleted(node);
+        } else if (change == Change.CREATED) {
+            current.unused.onUsed(node, now);
         }
     }
 

@@ -49,7 +49,6 @@ final class LockMaster {
         void note(Note note);
     }
 
-    private final LockTable table;
     private final long epoch;
     private final Actions actions;
     private final LeaseStretch stretch;
@@ -69,21 +68,12 @@ final class LockMaster {
     /** The sessions with new events. */
     private final List<SessionLease> informed = new ArrayList<>();
 
-    /** The ephemeral nodes whose deletion has begun. Clients cannot open them any more. */
-    final TreeSet<Long> deleting = new TreeSet<>();
-
+    final FailOver failOver;
+    final UnusedNodes unused;
     final MasterMemory memory;
 
     private long scanAt;
-
-    /** The number of sessions that have not acknowledged this master. */
-    private int uninformed;
-
-    /** The number of releases of forgotten handles that the state does not have yet. */
-    int openReleases;
-
     private boolean isStalled;
-    private boolean isSweepDue = true;
 
     /**
      * Takes over. The previous master may have granted a full lease to each session until now.
@@ -93,7 +83,6 @@ final class LockMaster {
      */
     LockMaster(LockTable table, long epoch, long now, long maxBytes, Actions actions) {
         this.memory = new MasterMemory(maxBytes);
-        this.table = table;
         this.epoch = epoch;
         this.actions = actions;
         this.scanAt = now;
@@ -108,7 +97,8 @@ final class LockMaster {
             stretch.count(lease, 1);
             schedule(lease, now);
         }
-        this.uninformed = leases.size();
+        this.failOver = new FailOver(table);
+        this.unused = new UnusedNodes(table, now);
         for (LockNode node : table.nodes()) {
             for (LockHold hold : node.lock().holds()) {
                 if (hold.isDelayed()) {
@@ -121,11 +111,6 @@ final class LockMaster {
     /** Returns the number that all requests to this master must contain. */
     long epoch() {
         return epoch;
-    }
-
-    /** Returns true if every session knows this master and has only the locks that it knows of. Then the master serves all requests. */
-    boolean isOpen() {
-        return uninformed == 0 && openReleases == 0;
     }
 
     @Nullable
@@ -176,12 +161,10 @@ final class LockMaster {
         stretch.count(lease, -1);
         checks.remove(lease);
         lease.isEnding = true;
-        if (!lease.knowsMaster) {
-            uninformed--;
-        }
         caches.forget(lease);
         lease.releaseMemory();
-        isSweepDue = true;
+        failOver.onHeard(lease.session);
+        unused.onUnused();
     }
 
     /** A lock delay begins. */
@@ -193,11 +176,6 @@ final class LockMaster {
     static long withDrift(int millis) {
         long nanos = millis * MILLISECOND;
         return nanos + nanos / DRIFT_PART;
-    }
-
-    /** An ephemeral node may have lost its last user. */
-    void onUnused() {
-        isSweepDue = true;
     }
 
     /** Adds an event. It leaves with the next answer to a KeepAlive. */
@@ -212,7 +190,7 @@ final class LockMaster {
         boolean knewMaster = lease.knowsMaster;
         lease.acknowledge(acknowledged, caches::release);
         if (lease.knowsMaster && !knewMaster) {
-            uninformed--;
+            failOver.onHeard(lease.session);
         }
         lease.keepAlive.connection = connection;
         lease.keepAlive.call = call;
@@ -281,9 +259,9 @@ final class LockMaster {
             }
             return isOver;
         });
-        if (isOpen() && isSweepDue) {
-            isSweepDue = false;
-            sweep();
+        // A silent session may use any node.
+        if (failOver.silentSessions() == 0) {
+            unused.sweep(leases.values(), now, actions::submit);
         }
     }
 
@@ -319,23 +297,5 @@ final class LockMaster {
         }
         lease.isEnding = true;
         actions.submit(new LockCommand.EndSession(lease.session, true));
-    }
-
-    /** Deletes the ephemeral nodes that no client uses. All clients have reported theirs. */
-    private void sweep() {
-        TreeSet<Long> unused = new TreeSet<>();
-        for (LockNode node : table.nodes()) {
-            if (node.isEphemeral() && node.children() == 0 && node.lock().isIdle()) {
-                unused.add(node.instance());
-            }
-        }
-        if (!unused.isEmpty()) {
-            leases.values().forEach(lease -> unused.removeAll(lease.used));
-        }
-        for (long instance : unused) {
-            if (deleting.add(instance)) {
-                actions.submit(new LockCommand.DeleteUnused(instance));
-            }
-        }
     }
 }

@@ -6,6 +6,7 @@ import java.util.function.LongUnaryOperator;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.service.locks.state.Lifetime;
 import synod.service.locks.state.LockHold;
 import synod.service.locks.state.LockNode;
 import synod.service.locks.state.LockRights;
@@ -27,6 +28,14 @@ final class LockReads {
         void write(LockSession session, LockCaller caller);
     }
 
+    /** The answer to a read that the client wants to cache. */
+    record CachedAnswer(Bytes path, Answer answer) implements Answer {
+        @Override
+        public void write(LockSession session, LockCaller caller) {
+            answer.write(session, caller);
+        }
+    }
+
     private final LockTable table;
     private final LockAnswers answers;
 
@@ -44,14 +53,14 @@ final class LockReads {
                 if (!LockTable.isName(path)) {
                     yield (session, caller) -> answers.send(caller, LockStatus.BAD_NAME, 0);
                 }
-                yield operation == LockOperation.READ
+                Answer answer = operation == LockOperation.READ
                         ? (session, caller) -> answerRead(session, caller, path, wishes)
                         : (session, caller) -> answerList(session, caller, path, wishes);
+                yield (wishes & LockRequest.CACHE) == 0 ? answer : new CachedAnswer(path, answer);
             }
             case CHECK -> {
                 Sequencer sequencer = Sequencer.decode(in.readSized());
-                yield (session, caller) ->
-                        answers.send(caller, LockStatus.OK, table.isValid(sequencer) ? 1 : 0, table.cell()::write);
+                yield (session, caller) -> answerCheck(caller, sequencer);
             }
             case KEYS -> (session, caller) -> answers.send(caller, LockStatus.OK, 0, table.cell()::write);
             case USAGE -> this::answerUsage;
@@ -67,6 +76,15 @@ final class LockReads {
             case OPEN_SESSION, KEEP_ALIVE, COMMAND, CLOSE_NODE, ACQUIRE ->
                 throw new IllegalArgumentException(operation + " does not only read");
         };
+    }
+
+    private void answerCheck(LockCaller caller, Sequencer sequencer) {
+        boolean isValid = table.isValid(sequencer);
+        if (isValid && caller.master().failOver.isInDoubt(sequencer.instance())) {
+            answers.send(caller, LockStatus.TAKING_OVER, 0);
+        } else {
+            answers.send(caller, LockStatus.OK, isValid ? 1 : 0, table.cell()::write);
+        }
     }
 
     private void answerSequencer(LockSession session, LockCaller caller, long instance, long handle) {
@@ -98,19 +116,19 @@ final class LockReads {
     private void answerRead(LockSession session, LockCaller caller, Bytes path, int wishes) {
         LockNode node = table.node(path);
         boolean uses = node != null
-                && node.isEphemeral()
+                && node.lifetime() != Lifetime.PERMANENT
                 && (wishes & LockRequest.USE) != 0
                 && !caller.lease().used.contains(node.instance());
         if (node != null && !LockRights.mayRead(table, session, node)) {
             answers.send(caller, LockStatus.NO_PERMISSION, 0);
         } else if (node != null
                 && (wishes & LockRequest.USE) != 0
-                && caller.master().deleting.contains(node.instance())) {
+                && caller.master().unused.deleting.contains(node.instance())) {
             answers.send(caller, LockStatus.BUSY, 0);
         } else if (uses && !caller.lease().hasRoom(MasterMemory.USE_BYTES)) {
             answers.send(caller, LockStatus.TOO_MANY, 0);
         } else if (observes(caller, path, wishes)) {
-            boolean mayCache = mayCache(caller, path, wishes);
+            boolean mayCache = mayCache(session, caller, path, wishes);
             if (node != null && uses) {
                 caller.lease().use(node.instance(), table);
             }
@@ -133,7 +151,7 @@ final class LockReads {
         } else if (listBytes(node) > caller.master().memory.maxBytes) {
             answers.send(caller, LockStatus.TOO_MANY, 0);
         } else if (observes(caller, path, wishes)) {
-            boolean mayCache = mayCache(caller, path, wishes);
+            boolean mayCache = mayCache(session, caller, path, wishes);
             answers.send(
                     caller,
                     LockStatus.OK,
@@ -159,8 +177,11 @@ final class LockReads {
         return false;
     }
 
-    private static boolean mayCache(LockCaller caller, Bytes path, int wishes) {
-        return (wishes & LockRequest.CACHE) != 0 && caller.master().caches().cache(caller.lease(), path);
+    /** The next master must know of each cache, so the log must have the mark. */
+    private boolean mayCache(LockSession session, LockCaller caller, Bytes path, int wishes) {
+        return (wishes & LockRequest.CACHE) != 0
+                && session.mayHaveCached(path, table.node(path))
+                && caller.master().caches().cache(caller.lease(), path);
     }
 
     private void answerLocks(LockSession session, LockCaller caller, long after) {

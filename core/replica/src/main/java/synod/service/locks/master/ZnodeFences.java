@@ -21,6 +21,11 @@ final class ZnodeFences implements LockFences {
     }
 
     @Override
+    public void onDeleted(Bytes lock, long timeMillis) {
+        zookeeper.get().deleteFence(lock, timeMillis);
+    }
+
+    @Override
     public int version(Bytes lock) {
         return zookeeper.get().fenceVersion(lock);
     }

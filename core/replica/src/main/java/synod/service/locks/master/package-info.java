@@ -3,8 +3,8 @@
  *
  * <p>The leader of the log is the master. Only the master answers clients; all other servers refuse their requests. {@link
  * synod.service.locks.master.LockMaster} has the leases of the sessions and the events for them. It loses them with its leadership. A new
- * master gives a full lease to every session in the replicated state, and serves requests when each session knows about the
- * change or has expired.
+ * master gives a full lease to every session in the replicated state, and serves each session when it knows about the
+ * change. Only a few calls wait for other sessions, see {@link synod.service.locks.master.FailOver}.
  *
  * <p>The master also records which nodes each client may have in its cache. A change of a node waits until no cache contains the
  * old state, see {@link synod.service.locks.master.CacheInvalidation}.

@@ -29,7 +29,8 @@ public sealed interface LockCommand {
         SET_STRETCH(12),
         FENCED(13),
         ADOPT(14),
-        END_CELL_DELAY(15);
+        END_CELL_DELAY(15),
+        MARK_CACHED(16);
 
         /** The number of this kind in the log. */
         final int code;
@@ -69,9 +70,30 @@ public sealed interface LockCommand {
             long session,
             Bytes path,
             boolean isDirectory,
-            boolean isEphemeral,
+            Lifetime lifetime,
             Bytes content,
             @Nullable AclNames acl) implements LockCommand {
+        /** Creates the command for a permanent or an ephemeral node. */
+        public Create(
+                long session,
+                Bytes path,
+                boolean isDirectory,
+                boolean isEphemeral,
+                Bytes content,
+                @Nullable AclNames acl) {
+            this(session, path, isDirectory, isEphemeral ? Lifetime.EPHEMERAL : Lifetime.PERMANENT, content, acl);
+        }
+
+        /** Returns true if the master deletes the node when no client has it open. */
+        public boolean isEphemeral() {
+            return lifetime == Lifetime.EPHEMERAL;
+        }
+
+        /** Returns the same command with a lifetime that feature level 1 knows. */
+        public Create atFirstLevel() {
+            return new Create(session, path, isDirectory, isEphemeral(), content, acl);
+        }
+
         @Override
         public Kind kind() {
             return Kind.CREATE;
@@ -86,7 +108,7 @@ public sealed interface LockCommand {
         }
     }
 
-    /** Deletes an ephemeral node that no client has open. Only the master sends this command. */
+    /** Deletes a node that is not permanent, and that no client has open. Only the master sends this command. */
     record DeleteUnused(long instance) implements LockCommand {
         @Override
         public Kind kind() {
@@ -183,6 +205,14 @@ public sealed interface LockCommand {
         @Override
         public Kind kind() {
             return Kind.END_CELL_DELAY;
+        }
+    }
+
+    /** Adds a path to the {@link CacheMarks} of a session. Only the master sends this command, from feature level 2 on. */
+    record MarkCached(long session, Bytes path) implements LockCommand {
+        @Override
+        public Kind kind() {
+            return Kind.MARK_CACHED;
         }
     }
 

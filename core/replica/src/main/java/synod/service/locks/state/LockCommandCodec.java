@@ -15,7 +15,7 @@ import synod.service.locks.state.LockHold.Mode;
  * command       = leadership:8  kind:1  fields
  * open session  = key:8  is super:1  count:4  principal*  label  lease:4
  * end session   = session:8  has expired:1
- * create        = session:8  path  is directory:1  is ephemeral:1  content  has lists:1  (read  write  change)
+ * create        = session:8  path  is directory:1  lifetime:1  content  has lists:1  (read  write  change)
  * delete        = session:8  instance:8
  * delete unused = instance:8
  * set content   = session:8  instance:8  expected:8  content
@@ -28,6 +28,7 @@ import synod.service.locks.state.LockHold.Mode;
  * fenced        = sequencer kind:1 fields
  * adopt         = ensemble:8
  * end cell delay = number:8
+ * mark cached   = session:8  path
  * </pre>
  */
 public final class LockCommandCodec {
@@ -90,6 +91,7 @@ public final class LockCommandCodec {
             case SET_STRETCH -> out.writeByte(((LockCommand.SetStretch) command).factor());
             case ADOPT -> out.writeLong(((LockCommand.Adopt) command).ensemble());
             case END_CELL_DELAY -> out.writeLong(((LockCommand.EndCellDelay) command).number());
+            case MARK_CACHED -> writeMarkCached(out, (LockCommand.MarkCached) command);
             case FENCED -> {
                 LockCommand.Fenced fenced = (LockCommand.Fenced) command;
                 out.writeSized(fenced.sequencer().encode());
@@ -104,6 +106,11 @@ public final class LockCommandCodec {
         writeStrings(out, open.principals());
         out.writeSized(open.label());
         out.writeInt(open.leaseMillis());
+    }
+
+    private static void writeMarkCached(ByteWriter out, LockCommand.MarkCached mark) {
+        out.writeLong(mark.session());
+        out.writeSized(mark.path());
     }
 
     private static void writeAcquire(ByteWriter out, LockCommand.Acquire acquire) {
@@ -134,7 +141,7 @@ public final class LockCommandCodec {
         out.writeLong(create.session());
         out.writeSized(create.path());
         out.writeBoolean(create.isDirectory());
-        out.writeBoolean(create.isEphemeral());
+        out.writeByte(LockStateCodec.flag(create.lifetime()));
         out.writeSized(create.content());
         AclNames acl = create.acl();
         out.writeBoolean(acl != null);
@@ -174,7 +181,7 @@ public final class LockCommandCodec {
                         in.readLong(),
                         readString(in),
                         in.readBoolean(),
-                        in.readBoolean(),
+                        LockStateCodec.lifetime(in.readByte()),
                         readString(in),
                         in.readBoolean() ? readAcl(in) : null);
             case DELETE -> new LockCommand.Delete(in.readLong(), in.readLong());
@@ -207,6 +214,7 @@ public final class LockCommandCodec {
             case FENCED -> readFenced(in);
             case ADOPT -> new LockCommand.Adopt(in.readLong());
             case END_CELL_DELAY -> new LockCommand.EndCellDelay(in.readLong());
+            case MARK_CACHED -> new LockCommand.MarkCached(in.readLong(), readString(in));
         };
     }
 

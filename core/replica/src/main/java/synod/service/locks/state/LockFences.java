@@ -27,6 +27,9 @@ public interface LockFences {
     /** Returns the version of the fence of a lock, which is odd while the lock is exclusively held; -1 if there is no fence. */
     int version(Bytes lock);
 
+    /** The node of a lock was deleted. A later fence of this name must not repeat a version. */
+    default void onDeleted(Bytes lock, long timeMillis) {}
+
     /** Marks all fences as free, with versions above those that the origin of restored data can have used. Returns the new zxid. */
     default long leap(long timeMillis) {
         return 0;

@@ -42,7 +42,7 @@ public final class LockHandover {
     }
 
     /** Returns true if clients must neither take locks nor change nodes. */
-    boolean isReadOnly() {
+    public boolean isReadOnly() {
         return mode != WriteMode.WRITABLE;
     }
 

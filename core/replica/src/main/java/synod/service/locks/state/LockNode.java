@@ -9,7 +9,7 @@ import synod.tree.Hash64;
  * @param instance a number that is higher than those of all earlier nodes
  * @param path the absolute path within the cell
  * @param isDirectory true for a directory, which has no content
- * @param isEphemeral true if the master deletes the node when no client has it open
+ * @param lifetime tells when the master deletes the node
  * @param owner the {@link LockSession#owner} of the creator, whose quota the node uses; empty for none
  * @param acl the names of the access lists
  * @param aclGeneration the number of changes of {@code acl}
@@ -23,7 +23,7 @@ public record LockNode(
         long instance,
         Bytes path,
         boolean isDirectory,
-        boolean isEphemeral,
+        Lifetime lifetime,
         Bytes owner,
         AclNames acl,
         long aclGeneration,
@@ -39,23 +39,17 @@ public record LockNode(
             long instance,
             Bytes path,
             boolean isDirectory,
-            boolean isEphemeral,
+            Lifetime lifetime,
             Bytes owner,
             AclNames acl,
             Bytes content) {
         return new LockNode(
-                instance,
-                path,
-                isDirectory,
-                isEphemeral,
-                owner,
-                acl,
-                0,
-                content,
-                0,
-                checksum(content),
-                0,
-                NodeLock.FREE);
+                instance, path, isDirectory, lifetime, owner, acl, 0, content, 0, checksum(content), 0, NodeLock.FREE);
+    }
+
+    /** Returns true if the master deletes the node when no client has it open. */
+    public boolean isEphemeral() {
+        return lifetime == Lifetime.EPHEMERAL;
     }
 
     /** Returns the checksum of a file's content. Clients use it to compare files. */
@@ -65,19 +59,19 @@ public record LockNode(
 
     /** Returns this node for a client that may not read it. The checksum would let the client test guesses of the content. */
     public LockNode withoutContent() {
-        return withContent(Bytes.EMPTY, 0);
+        return withContent(Bytes.EMPTY, 0, lifetime);
     }
 
     LockNode withContent(Bytes next) {
-        return withContent(next, contentGeneration + 1);
+        return withContent(next, contentGeneration + 1, lifetime.afterChange());
     }
 
-    private LockNode withContent(Bytes next, long generation) {
+    private LockNode withContent(Bytes next, long generation, Lifetime nextLifetime) {
         return new LockNode(
                 instance,
                 path,
                 isDirectory,
-                isEphemeral,
+                nextLifetime,
                 owner,
                 acl,
                 aclGeneration,
@@ -93,7 +87,7 @@ public record LockNode(
                 instance,
                 path,
                 isDirectory,
-                isEphemeral,
+                lifetime.afterChange(),
                 owner,
                 next,
                 aclGeneration + 1,
@@ -109,7 +103,7 @@ public record LockNode(
                 instance,
                 path,
                 isDirectory,
-                isEphemeral,
+                lifetime,
                 owner,
                 acl,
                 aclGeneration,
@@ -125,7 +119,7 @@ public record LockNode(
                 next,
                 path,
                 isDirectory,
-                isEphemeral,
+                lifetime,
                 owner,
                 acl,
                 aclGeneration,
@@ -141,7 +135,7 @@ public record LockNode(
                 instance,
                 path,
                 isDirectory,
-                isEphemeral,
+                lifetime,
                 owner,
                 acl,
                 aclGeneration,

@@ -1,6 +1,7 @@
 package synod.service.locks.state;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 
 /**
@@ -12,8 +13,16 @@ import synod.kernel.Bytes;
  * @param principals the identities that the client has proved, in the form in which access lists contain them
  * @param label the host and the process of the client, for operators
  * @param leaseMillis the duration of the lease, between {@link #MIN_LEASE_MILLIS} and {@link #MAX_LEASE_MILLIS}
+ * @param cached the nodes that the client may have cached; null if the session began at feature level 1, which does not record them
  */
-public record LockSession(long id, long key, boolean isSuper, List<Bytes> principals, Bytes label, int leaseMillis) {
+public record LockSession(
+        long id,
+        long key,
+        boolean isSuper,
+        List<Bytes> principals,
+        Bytes label,
+        int leaseMillis,
+        @Nullable CacheMarks cached) {
     /** The shortest lease. A change of the master takes about this long. */
     public static final int MIN_LEASE_MILLIS = 1_000;
 
@@ -37,6 +46,29 @@ public record LockSession(long id, long key, boolean isSuper, List<Bytes> princi
     /** Copies the list. */
     public LockSession {
         principals = List.copyOf(principals);
+    }
+
+    /** Creates a session of feature level 1. */
+    public LockSession(long id, long key, boolean isSuper, List<Bytes> principals, Bytes label, int leaseMillis) {
+        this(id, key, isSuper, principals, label, leaseMillis, null);
+    }
+
+    /** Returns true if the session began at feature level 1. */
+    public boolean isOfFirstLevel() {
+        return cached == null;
+    }
+
+    /**
+     * Returns false if no master has allowed the client to cache a path.
+     *
+     * @param node the node with this path, or null
+     */
+    public boolean mayHaveCached(Bytes path, @Nullable LockNode node) {
+        return cached == null || cached.covers(path, node);
+    }
+
+    LockSession withCached(CacheMarks marks) {
+        return new LockSession(id, key, isSuper, principals, label, leaseMillis, marks);
     }
 
     /**

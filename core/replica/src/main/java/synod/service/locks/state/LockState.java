@@ -22,6 +22,7 @@ final class LockState {
     private static final int SESSION_BYTES = 2_000;
     private static final int PRINCIPAL_BYTES = 48;
     private static final int REQUEST_BYTES = 160;
+    private static final int MARK_BYTES = 20;
 
     /** Orders paths by their number of components, and then by their bytes. So siblings are neighbours. */
     private static final Comparator<Bytes> BY_DEPTH = Comparator.comparingInt(LockState::depth)
@@ -47,6 +48,9 @@ final class LockState {
 
     /** The ensemble that has granted the locks; 0 if no master has recorded it. */
     long ensemble;
+
+    /** The highest generation of a lock whose node the master has deleted. New locks begin there. */
+    long firstGeneration;
 
     private CellState cell = CellState.NEW;
     private int requests;
@@ -100,7 +104,8 @@ final class LockState {
         for (Bytes principal : session.principals()) {
             bytes += PRINCIPAL_BYTES + principal.length();
         }
-        return bytes;
+        CacheMarks cached = session.cached();
+        return bytes + (cached == null ? 0 : (long) MARK_BYTES * cached.marks().size());
     }
 
     CellState cell() {
@@ -137,7 +142,7 @@ final class LockState {
     }
 
     long digest() {
-        long digest = Hash64.fold(Hash64.fold(sum, sessionsOpened), lastInstance);
+        long digest = Hash64.fold(Hash64.fold(sum + firstGeneration, sessionsOpened), lastInstance);
         return hasHandover()
                 ? Hash64.fold(Hash64.fold(Hash64.fold(digest, ensemble), delay.number()), delay.millis())
                 : digest;
@@ -145,7 +150,7 @@ final class LockState {
 
     /** Returns true if the fields that feature level 1 lacks are in use. */
     boolean hasHandover() {
-        return ensemble != 0 || delay.number() != 0;
+        return ensemble != 0 || delay.number() != 0 || firstGeneration != 0;
     }
 
     @Nullable

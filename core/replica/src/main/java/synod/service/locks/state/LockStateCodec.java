@@ -12,10 +12,11 @@ import synod.tree.Hash64;
  * The layout of sessions and nodes in snapshots. Strings and contents have their length in front.
  *
  * <pre>
- * session = id:8  key:8  is super:1  count:4  principal*  label  lease:4
+ * session = id:8  key:8  kind:1  count:4  principal*  label  lease:4  (cache marks)
+ * kind    = 1 for a super user, plus 2 if the session has cache marks
  * node    = instance:8  path  is directory:1  flags:1  (owner)  read  write  change  acl generation:8
  *           content generation:8  checksum:8  children:4  lock generation:8  count:4  hold*  count:4  waiter*
- * flags   = 1 if the node is ephemeral, plus 2 if it has an owner
+ * flags   = 1 if the node is ephemeral, plus 2 if it has an owner, plus 4 if it exists only for a lock
  * hold    = session:8  handle:8  mode:1  delay:4  is delayed:1  has fence:1  since:8
  * </pre>
  *
@@ -26,26 +27,37 @@ public final class LockStateCodec {
     private static final int HOLD_BYTES = 31;
     private static final int EPHEMERAL = 1;
     private static final int OWNED = 2;
+    private static final int FOR_LOCK = 4;
+    private static final int SUPER = 1;
+    private static final int MARKED = 2;
 
     private LockStateCodec() {}
 
     static void writeSession(ByteWriter out, LockSession session) {
         out.writeLong(session.id());
         out.writeLong(session.key());
-        out.writeBoolean(session.isSuper());
+        CacheMarks cached = session.cached();
+        out.writeByte((session.isSuper() ? SUPER : 0) | (cached == null ? 0 : MARKED));
         LockCommandCodec.writeStrings(out, session.principals());
         out.writeSized(session.label());
         out.writeInt(session.leaseMillis());
+        if (cached != null) {
+            cached.write(out);
+        }
     }
 
     static LockSession readSession(ByteReader in) throws MalformedBytesException {
+        long id = in.readLong();
+        long key = in.readLong();
+        int kind = in.readByte();
         return new LockSession(
-                in.readLong(),
-                in.readLong(),
-                in.readBoolean(),
+                id,
+                key,
+                (kind & SUPER) != 0,
                 LockCommandCodec.readStrings(in),
                 LockCommandCodec.readString(in),
-                in.readInt());
+                in.readInt(),
+                (kind & MARKED) == 0 ? null : CacheMarks.read(in));
     }
 
     /** Writes a node without its content. */
@@ -54,7 +66,7 @@ public final class LockStateCodec {
         out.writeSized(node.path());
         out.writeBoolean(node.isDirectory());
         boolean isOwned = node.owner().length() > 0;
-        out.writeByte((node.isEphemeral() ? EPHEMERAL : 0) | (isOwned ? OWNED : 0));
+        out.writeByte(flag(node.lifetime()) | (isOwned ? OWNED : 0));
         if (isOwned) {
             out.writeSized(node.owner());
         }
@@ -68,6 +80,24 @@ public final class LockStateCodec {
         writeHolds(out, node.lock().waiters());
     }
 
+    /** Returns the bits of a lifetime. Those of feature level 1 are also the value of a boolean. */
+    static int flag(Lifetime lifetime) {
+        return switch (lifetime) {
+            case PERMANENT -> 0;
+            case EPHEMERAL -> EPHEMERAL;
+            case FOR_LOCK -> FOR_LOCK;
+        };
+    }
+
+    static Lifetime lifetime(int flag) throws MalformedBytesException {
+        return switch (flag) {
+            case 0 -> Lifetime.PERMANENT;
+            case EPHEMERAL -> Lifetime.EPHEMERAL;
+            case FOR_LOCK -> Lifetime.FOR_LOCK;
+            default -> throw new MalformedBytesException("a node with the flags " + flag);
+        };
+    }
+
     /** Reads a node that is followed by its content. */
     public static LockNode readNode(ByteReader in) throws MalformedBytesException {
         LockNode node = readNodeWithoutContent(in);
@@ -75,7 +105,7 @@ public final class LockStateCodec {
                 node.instance(),
                 node.path(),
                 node.isDirectory(),
-                node.isEphemeral(),
+                node.lifetime(),
                 node.owner(),
                 node.acl(),
                 node.aclGeneration(),
@@ -92,9 +122,7 @@ public final class LockStateCodec {
         Bytes path = LockCommandCodec.readString(in);
         boolean isDirectory = in.readBoolean();
         int flags = in.readByte();
-        if ((flags & ~(EPHEMERAL | OWNED)) != 0) {
-            throw new MalformedBytesException("node " + instance + " has the flags " + flags);
-        }
+        Lifetime lifetime = lifetime(flags & ~OWNED);
         Bytes owner = (flags & OWNED) == 0 ? Bytes.EMPTY : LockCommandCodec.readString(in);
         AclNames acl = LockCommandCodec.readAcl(in);
         long aclGeneration = in.readLong();
@@ -106,7 +134,7 @@ public final class LockStateCodec {
                 instance,
                 path,
                 isDirectory,
-                (flags & EPHEMERAL) != 0,
+                lifetime,
                 owner,
                 acl,
                 aclGeneration,

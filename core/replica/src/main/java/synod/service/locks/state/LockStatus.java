@@ -36,7 +36,7 @@ public enum LockStatus {
     BAD_ARGUMENT(15),
     /** This server is not the master. */
     NOT_MASTER(16),
-    /** A new master waits until all sessions know it, or a change must wait for the end of a {@link CellDelay}. */
+    /** A new master waits for a session that concerns this call, or a change must wait for the end of a {@link CellDelay}. */
     TAKING_OVER(17),
     /** The client observes too many nodes, or the cell has too many sessions, keys or requests for locks. */
     TOO_MANY(18),

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.SnapshotSection;
 import synod.kernel.StateMachine;
@@ -36,14 +37,28 @@ public final class LockTable implements StateMachine {
     /** The time of the current command. */
     private long timeMillis;
 
+    private int featureLevel;
+
     /** Creates the state of a new cell: the root directory, and the directory of the access lists. */
     public LockTable(LockFences fences) {
         this(new LockState(), fences);
-        state.put(
-                LockNode.create(state.nextInstance(0), Paths.ROOT, true, false, Bytes.EMPTY, AclNames.OPEN, Bytes.EMPTY)
-                        .withChildren(1));
         state.put(LockNode.create(
-                state.nextInstance(0), AclNames.DIRECTORY, true, false, Bytes.EMPTY, AclNames.READ_ONLY, Bytes.EMPTY));
+                        state.nextInstance(0),
+                        Paths.ROOT,
+                        true,
+                        Lifetime.PERMANENT,
+                        Bytes.EMPTY,
+                        AclNames.OPEN,
+                        Bytes.EMPTY)
+                .withChildren(1));
+        state.put(LockNode.create(
+                state.nextInstance(0),
+                AclNames.DIRECTORY,
+                true,
+                Lifetime.PERMANENT,
+                Bytes.EMPTY,
+                AclNames.READ_ONLY,
+                Bytes.EMPTY));
     }
 
     LockTable(LockState state, LockFences fences) {
@@ -63,6 +78,7 @@ public final class LockTable implements StateMachine {
         LockCommand command = LockCommandCodec.read(in);
         value = 0;
         timeMillis = turn.timeMillis();
+        featureLevel = turn.featureLevel();
         if (leadership > turn.leadership()) {
             throw LockRule.SAME_LEADERSHIP.broken("leadership " + leadership + " has not begun at slot " + turn.slot());
         }
@@ -98,7 +114,8 @@ public final class LockTable implements StateMachine {
                     SET_STRETCH,
                     FENCED,
                     ADOPT,
-                    END_CELL_DELAY -> false;
+                    END_CELL_DELAY,
+                    MARK_CACHED -> false;
         };
     }
 
@@ -131,6 +148,7 @@ public final class LockTable implements StateMachine {
             }
             case ADOPT -> handover.adopt(((LockCommand.Adopt) command).ensemble(), timeMillis);
             case END_CELL_DELAY -> endCellDelay(((LockCommand.EndCellDelay) command).number());
+            case MARK_CACHED -> markCached((LockCommand.MarkCached) command);
         };
     }
 
@@ -177,7 +195,28 @@ public final class LockTable implements StateMachine {
         }
         value = state.nextSession();
         state.put(new LockSession(
-                value, open.key(), open.isSuper(), open.principals(), open.label(), open.leaseMillis()));
+                value,
+                open.key(),
+                open.isSuper(),
+                open.principals(),
+                open.label(),
+                open.leaseMillis(),
+                featureLevel >= FeatureLevel.SECOND ? CacheMarks.NONE : null));
+        return LockStatus.OK;
+    }
+
+    private LockStatus markCached(LockCommand.MarkCached mark) {
+        LockSession session = state.session(mark.session());
+        if (session == null) {
+            return LockStatus.NO_SESSION;
+        }
+        CacheMarks marks = session.cached();
+        LockNode node = state.node(mark.path());
+        if (marks != null && !marks.covers(mark.path(), node)) {
+            state.remove(session);
+            state.put(session.withCached(
+                    fences.room().admitsSessions() ? marks.with(mark.path(), node) : CacheMarks.ALL));
+        }
         return LockStatus.OK;
     }
 
@@ -235,13 +274,16 @@ public final class LockTable implements StateMachine {
         long last = state.lastInstance();
 
         LockNode node = LockNode.create(
-                state.nextInstance(fences.instanceFloor()),
-                path,
-                create.isDirectory(),
-                create.isEphemeral(),
-                session.owner(),
-                acl == null ? parent.acl() : acl,
-                create.content());
+                        state.nextInstance(fences.instanceFloor()),
+                        path,
+                        create.isDirectory(),
+                        create.content().length() > 0 || acl != null
+                                ? create.lifetime().afterChange()
+                                : create.lifetime(),
+                        session.owner(),
+                        acl == null ? parent.acl() : acl,
+                        create.content())
+                .withLock(new NodeLock(state.firstGeneration, List.of(), List.of()));
         if (node.instance() <= last) {
             throw LockRule.INSTANCE_GROWS.broken(node.instance() + " after " + last);
         }
@@ -272,10 +314,15 @@ public final class LockTable implements StateMachine {
         if (node == null) {
             return LockStatus.NO_NODE;
         }
-        if (!node.isEphemeral()) {
+        if (node.lifetime() == Lifetime.PERMANENT) {
             return LockStatus.BAD_ARGUMENT;
         }
-        return remove(node);
+        LockStatus result = remove(node);
+        if (result == LockStatus.OK && node.lifetime() == Lifetime.FOR_LOCK) {
+            // No client has asked for this deletion, so none expects that generations begin again.
+            state.firstGeneration = Math.max(state.firstGeneration, node.lock().generation());
+        }
+        return result;
     }
 
     private LockStatus remove(LockNode node) {
@@ -292,7 +339,9 @@ public final class LockTable implements StateMachine {
         }
         state.remove(node);
         state.put(parent.withChildren(parent.children() - 1));
-
+        if (featureLevel >= FeatureLevel.SECOND && !handover.isReadOnly()) {
+            fences.onDeleted(node.path(), timeMillis);
+        }
         observer.onChange(node, LockObserver.Change.DELETED);
         return LockStatus.OK;
     }

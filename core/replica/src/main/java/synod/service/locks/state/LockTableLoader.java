@@ -55,6 +55,9 @@ public final class LockTableLoader implements SectionLoader<LockTable> {
             state.ensemble = in.readLong();
             state.delay = new CellDelay(in.readLong(), in.readInt());
         }
+        if (in.remaining() > 0) {
+            state.firstGeneration = in.readLong();
+        }
         if (sessionsLeft < 0 || nodesLeft < 1) {
             throw new MalformedBytesException(sessionsLeft + " sessions and " + nodesLeft + " nodes for locks");
         }

@@ -31,7 +31,9 @@ final class FenceWrite extends TreeTransaction {
         if (!FencePaths.isUsed(state.tree(), fence, isWanted)) {
             return false;
         }
+        int first = FencePaths.firstVersion(state.tree(), fence);
         FencePaths.write(state.tree(), fence, lock, isHeld, zxid, timeMillis, changes);
+        FencePaths.raise(state.tree(), fence, first, changes);
         FencePaths.raise(state.tree(), fence, firstVersion.getAsInt(), changes);
         return true;
     }

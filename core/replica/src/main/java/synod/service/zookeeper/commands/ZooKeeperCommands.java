@@ -167,11 +167,18 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
      * Writes the fence of a lock, see {@link FencePaths}. The lock service calls this while it applies a command.
      *
      * @param isHeld true if the lock has a new exclusive holder, false if it has none
-     * @param isWanted true to create a missing fence; its version then is 1
+     * @param isWanted true to create a missing fence; it then begins above all deleted ones
      */
     public void writeFence(Bytes lock, boolean isHeld, boolean isWanted, long timeMillis) {
         long before = state.zxid();
         fence.apply(lock, isHeld, isWanted, timeMillis);
+        state.history().onApplied(before, state);
+    }
+
+    /** Deletes the fence of a lock whose node is deleted, unless a guard needs it. */
+    public void deleteFence(Bytes lock, long timeMillis) {
+        long before = state.zxid();
+        state.transaction(new FenceDeletion(state, lock), timeMillis);
         state.history().onApplied(before, state);
     }
 

@@ -19,7 +19,8 @@ import synod.tree.Request;
  * fails.
  *
  * <p>All clients may read these znodes. None may write them, not even the super user: a new znode would begin with version 0 and
- * accept old checks again.
+ * accept old checks again. The servers delete a fence with the node of its lock. They keep the highest version of all deleted fences as
+ * the version of {@code /synod/fences}, and new fences begin there. So mirrors and exports have this number too.
  */
 public final class FencePaths {
     /** The parent of all fences. */
@@ -28,7 +29,7 @@ public final class FencePaths {
     /** The version that matches all others. No fence has it. */
     static final int ANY_VERSION = -1;
 
-    /** Fences are never deleted, so their number needs a limit. Guards get theirs in any case. */
+    /** Permanent nodes keep their fences, so their number needs a limit. Guards get theirs in any case. */
     static final int MAX_FENCES = 50_000;
 
     /** No client can prove this identity. */
@@ -107,6 +108,28 @@ public final class FencePaths {
         return tree.execute(new Request.Multi(parts), WRITER, zxid, timeMillis, changes);
     }
 
+    /** Returns the even version at which a missing fence must begin; 0 if the fence exists. */
+    public static int firstVersion(Tree tree, Bytes fence) {
+        Znode found = new Znode();
+        return !tree.find(fence, found) && tree.find(ROOT, found) ? found.version() & ~1 : 0;
+    }
+
+    /** Deletes the fence of a free lock at this zxid. Returns false if there is none, or if it must stay. */
+    public static boolean delete(Tree tree, Bytes fence, long zxid, long timeMillis, Changes changes) {
+        Znode found = new Znode();
+        if (!tree.find(fence, found) || found.numChildren() > 0 || tree.guards.needs(fence)) {
+            return false;
+        }
+        // An import can contain a fence that looks held.
+        int last = found.version() + (found.version() & 1);
+        if (last + 1 == ANY_VERSION) {
+            return false;
+        }
+        tree.execute(new Request.Delete(fence, ANY_VERSION), WRITER, zxid, timeMillis, changes);
+        raise(tree, ROOT, last, changes);
+        return true;
+    }
+
     /** Raises a fence to an even version or the one after it, unless it is higher already. Its meaning stays. */
     public static void raise(Tree tree, Bytes path, int first, Changes changes) {
         ZnodeRow fence = first == 0 ? null : tree.rows().find(path);
@@ -120,7 +143,7 @@ public final class FencePaths {
     public static void leap(Tree tree, int distance, Changes changes) {
         for (Bytes path : tree.rows().paths(ROOT)) {
             ZnodeRow fence = tree.rows().find(path);
-            if (fence != null && !path.equals(ROOT)) {
+            if (fence != null && (!path.equals(ROOT) || fence.version() != 0)) {
                 tree.rows()
                         .put(
                                 fence.withCounters(

@@ -128,7 +128,7 @@ class LockMasterTest {
     }
 
     @Test
-    void newMasterServesAfterAllSessionsKnowIt() throws MalformedBytesException {
+    void newMasterServesEachSessionThatKnowsIt() throws MalformedBytesException {
         server.lead();
         long one = server.open();
         long two = server.open();
@@ -140,10 +140,8 @@ class LockMasterTest {
         assertThat(reply.readEvents()).hasSize(1);
         server.keepAlive(one, 1);
         server.tick(SECOND);
-        assertThat(server.call(LockOperation.READ, one, 7, LockServer.ROOT).status())
+        assertThat(server.call(LockOperation.READ, two, 7, LockServer.ROOT).status())
                 .isEqualTo(LockStatus.TAKING_OVER);
-        server.keepAlive(two, 1);
-        server.tick(SECOND);
         assertThat(server.call(LockOperation.READ, one, 7, LockServer.ROOT).status())
                 .isEqualTo(LockStatus.OK);
     }

@@ -49,6 +49,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
     private int fence = -1;
     boolean isLeaseValid = true;
     boolean isLogStalled;
+    int level = FeatureLevel.FIRST;
 
     LockServer() {
         this(1L << 30);
@@ -224,7 +225,7 @@ final class LockServer implements CommandLog, Turn, ClientPort, LockFences {
 
     @Override
     public int featureLevel() {
-        return FeatureLevel.FIRST;
+        return level;
     }
 
     @Override

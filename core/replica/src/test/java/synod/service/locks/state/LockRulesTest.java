@@ -170,8 +170,8 @@ class LockRulesTest {
     @Test
     void lk7DamagedContentIsFound() {
         byte[] content = {1, 2, 3};
-        LockNode node =
-                LockNode.create(9, Paths.of("/file"), false, false, Bytes.EMPTY, AclNames.OPEN, Bytes.wrap(content));
+        LockNode node = LockNode.create(
+                9, Paths.of("/file"), false, Lifetime.PERMANENT, Bytes.EMPTY, AclNames.OPEN, Bytes.wrap(content));
         assertThat(LockTable.content(node).length()).isEqualTo(3);
         content[1] ^= 4;
         assertThatThrownBy(() -> LockTable.content(node))

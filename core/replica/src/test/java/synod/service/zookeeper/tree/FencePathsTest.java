@@ -68,6 +68,20 @@ class FencePathsTest {
     }
 
     @Test
+    void deletedFencesLeaveTheirHighestVersion() {
+        write(true);
+        write(true);
+        write(false);
+        assertThat(FencePaths.firstVersion(tree, FENCE)).isZero();
+        assertThat(FencePaths.delete(tree, FENCE, ++zxid, 0, changes)).isTrue();
+        assertThat(tree.find(FENCE, new Znode())).isFalse();
+        assertThat(FencePaths.delete(tree, FENCE, zxid + 1, 0, changes)).isFalse();
+        assertThat(FencePaths.firstVersion(tree, FENCE)).isEqualTo(4);
+        FencePaths.leap(tree, 100, changes);
+        assertThat(FencePaths.firstVersion(tree, FENCE)).isGreaterThanOrEqualTo(104);
+    }
+
+    @Test
     void versionNeverMeansAny() {
         assertThat(FencePaths.next(-2, true)).isEqualTo(1);
         assertThat(FencePaths.next(-3, true)).isEqualTo(1);

@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.MalformedBytesException;
 import synod.service.locks.master.LockOperation;
 import synod.service.locks.master.LockReply;
 import synod.service.locks.master.LockRequest;
+import synod.service.locks.state.Lifetime;
 import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockHold.Mode;
 import synod.service.locks.state.LockStatus;
@@ -17,7 +19,7 @@ import synod.tree.Paths;
 
 /**
  * A client with a lock that nobody else wants. After the reply to a release, the lock must be
- * free for the next request, and its sequencer must be invalid for every client.
+ * free for the next request, and its sequencer must be invalid for every client. The client also deletes its node, and the versions of the fence must still rise.
  */
 final class SoleHolder implements LockConnection.Owner {
     private static final long MAX_PAUSE_NANOS = 200_000_000L;
@@ -38,6 +40,10 @@ final class SoleHolder implements LockConnection.Owner {
     private boolean hasReleased;
 
     private boolean isPausing;
+    private boolean deletes;
+
+    /** The version of the fence at the last grant to the present session; -1 if there was none. */
+    private int fence = -1;
 
     SoleHolder(List<Sequencer> releases, World world, SplittableRandom random) {
         this.releases = releases;
@@ -64,6 +70,8 @@ final class SoleHolder implements LockConnection.Owner {
             create();
         } else if (releasing != null) {
             release(releasing);
+        } else if (deletes) {
+            delete();
         } else if (!releases.isEmpty() && random.nextBoolean()) {
             check(releases.get(releases.size() - 1 - random.nextInt(Math.min(2, releases.size()))));
         } else {
@@ -72,7 +80,8 @@ final class SoleHolder implements LockConnection.Owner {
     }
 
     private void create() {
-        LockCommand create = new LockCommand.Create(connection.session(), path(), false, false, Bytes.EMPTY, null);
+        LockCommand create =
+                new LockCommand.Create(connection.session(), path(), false, Lifetime.FOR_LOCK, Bytes.EMPTY, null);
         connection.request(
                 LockOperation.COMMAND,
                 LockRequest.command(create),
@@ -85,7 +94,7 @@ final class SoleHolder implements LockConnection.Owner {
 
     private void acquire() {
         LockCommand.Acquire acquire =
-                new LockCommand.Acquire(connection.session(), handle, instance, Mode.EXCLUSIVE, false, 0, false);
+                new LockCommand.Acquire(connection.session(), handle, instance, Mode.EXCLUSIVE, false, 0, true);
         connection.request(LockOperation.ACQUIRE, LockRequest.acquire(acquire, 0), 0, reply -> {
             // After a switch of the sites, a cell grants no lock for some time. That is before the first grant of a
             // session.
@@ -94,11 +103,36 @@ final class SoleHolder implements LockConnection.Owner {
                 throw new ViolationException("a lock is not free after its release was confirmed");
             }
             if (reply.status() == LockStatus.OK) {
+                checkFence(reply);
                 releasing = new Sequencer(path(), instance, reply.value(), Mode.EXCLUSIVE);
                 connection.proceed();
             } else {
+                // A late copy of a deletion can have removed the node.
+                instance = reply.status() == LockStatus.NO_NODE ? 0 : instance;
                 pause();
             }
+        });
+    }
+
+    private void checkFence(LockReply reply) {
+        try {
+            reply.readPath();
+            int next = reply.readFence();
+            if (next != -1 && next <= fence) {
+                throw new ViolationException("a fence has version " + next + " after version " + fence);
+            }
+            fence = Math.max(fence, next);
+        } catch (MalformedBytesException e) {
+            throw LockConnection.unreadable(e);
+        }
+    }
+
+    private void delete() {
+        Bytes fields = LockRequest.command(new LockCommand.Delete(connection.session(), instance));
+        connection.request(LockOperation.COMMAND, fields, 0, reply -> {
+            deletes = false;
+            instance = 0;
+            pause();
         });
     }
 
@@ -109,6 +143,7 @@ final class SoleHolder implements LockConnection.Owner {
             hasReleased = true;
             releasing = null;
             handle++;
+            deletes = random.nextInt(4) == 0;
             pause();
         });
     }
@@ -144,5 +179,7 @@ final class SoleHolder implements LockConnection.Owner {
         instance = 0;
         releasing = null;
         hasReleased = false;
+        deletes = false;
+        fence = -1;
     }
 }

@@ -12,12 +12,15 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.service.locks.master.LockOperation;
 import synod.service.locks.master.LockReply;
 import synod.service.locks.master.LockRequest;
+import synod.service.locks.state.Lifetime;
 import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockHold.Mode;
+import synod.service.locks.state.LockStatus;
 import synod.sim.disk.Chance;
 import synod.sim.disk.SimDisk;
 import synod.sim.host.SimServer;
@@ -25,6 +28,7 @@ import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.world.WorldSettings;
 import synod.sim.world.zookeeper.WorldRun;
+import synod.tree.Paths;
 
 /** Planned faults of three simulated servers, while one client holds a lock and another waits for it. */
 final class LockScenariosTest {
@@ -148,6 +152,67 @@ final class LockScenariosTest {
             assertThat(cell.holder.generation + cell.waiter.generation).isEqualTo(2);
             assertThat(cell.world.now() - healed)
                     .isGreaterThan((LockConnection.LEASE_MILLIS + DELAY_MILLIS) * MILLISECOND);
+        });
+    }
+
+    /** Opens a session, creates a node and acquires its lock. */
+    private static final class Newcomer implements LockConnection.Owner {
+        final LockConnection connection;
+        long instance;
+        boolean holds;
+
+        Newcomer(World world) {
+            connection = new LockConnection(world, new SplittableRandom(world.nextConnection()), this);
+            connection.avoidLongDelays();
+            connection.connect();
+        }
+
+        @Override
+        public void proceed() {
+            long session = connection.session();
+            if (instance == 0) {
+                LockCommand create =
+                        new LockCommand.Create(session, Paths.of("/free"), false, Lifetime.FOR_LOCK, Bytes.EMPTY, null);
+                connection.request(LockOperation.COMMAND, LockRequest.command(create), 0, reply -> {
+                    instance = reply.value();
+                    connection.proceed();
+                });
+            } else if (!holds) {
+                LockCommand.Acquire acquire =
+                        new LockCommand.Acquire(session, 1, instance, Mode.EXCLUSIVE, false, 0, true);
+                connection.request(
+                        LockOperation.ACQUIRE,
+                        LockRequest.acquire(acquire, 0),
+                        0,
+                        reply -> holds = reply.status() == LockStatus.OK);
+            }
+        }
+
+        @Override
+        public List<LockRequest.Handle> handles() {
+            return List.of(new LockRequest.Handle(instance, 1));
+        }
+
+        @Override
+        public void onEvent(LockReply.Event event) {}
+
+        @Override
+        public void onSessionLost() {
+            holds = false;
+        }
+    }
+
+    @Test
+    void freeLockDoesNotWaitForDeadClientsAfterFailOver() {
+        play(cell -> {
+            cell.holder.connection.pause(100 * SECOND);
+            cell.waiter.connection.pause(100 * SECOND);
+            cell.master().crashHere();
+            cell.master();
+            long elected = cell.world.now();
+            Newcomer newcomer = new Newcomer(cell.world);
+            await(cell.world, () -> newcomer.holds);
+            assertThat(cell.world.now() - elected).as("simulated time").isLessThan(SECOND);
         });
     }
 
