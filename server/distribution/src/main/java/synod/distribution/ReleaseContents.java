@@ -46,6 +46,7 @@ final class ReleaseContents {
             }
         }
         program.copy("bin/synod", project.resolve("bin/synod"))
+                .copy("bin/lock-job.pl", project.resolve("bin/lock-job.pl"))
                 .copy("LICENSE", project.resolve("LICENSE"))
                 .file("NOTICE", notice())
                 .file("sbom.json", SbomComponent.document(version, time, components));

@@ -76,7 +76,7 @@ final class ImageIT extends PodTestCase {
                 /bin/bash --version; openssl version; keytool -help; getent hosts localhost; hostname -d; ps -ef
                 test -z "$(find /usr /opt -perm /6000 -type f)"
                 test ! -e /etc/apt
-                synod create /a b; synod lock --locks localhost:2190 job -- true; zkServer.sh version
+                synod create /a b; synod lock --locks localhost:2190 job -- sh -c ': >&7' 7>&1; zkServer.sh version
                 """);
         assertThat(get(pod, 8080, "/metrics")).contains("\nznode_count ", "\njvm_");
         pod.stop();

@@ -22,7 +22,7 @@ record UserShell(Path folder) {
             until grep -qs ready: "$data.log"; do kill -0 $server; sleep 0.1; done
             "$SYNOD" create --server 127.0.0.1:$CLIENTS /hello world
             echo "read $("$SYNOD" get --server 127.0.0.1:$CLIENTS /hello)"
-            "$SYNOD" lock --locks 127.0.0.1:$LOCKS job -- echo locked
+            "$SYNOD" lock --locks 127.0.0.1:$LOCKS job -- sh -c 'echo locked >&7' 7>&1
             """;
 
     /** Runs a script of bash, which must succeed. Returns its output. */

@@ -77,14 +77,22 @@ final class LockServers {
      * @throws IllegalArgumentException if an address is invalid; the message is for the user
      */
     LockClientSettings settings(String command, @Nullable String cell) {
+        return settings(command, cell, ProcessHandle.current().pid());
+    }
+
+    Duration connectTimeout() {
+        return Duration.ofNanos((long) (connectSeconds * 1e9));
+    }
+
+    /** Returns the settings of a client whose label names this process. */
+    LockClientSettings settings(String command, @Nullable String cell, long pid) {
         silence();
         if (connectSeconds < 0 || Double.isNaN(connectSeconds)) {
             throw new IllegalArgumentException("--connect-timeout must not be negative");
         }
         LockClientSettings settings = LockClientSettings.of(servers(cell))
-                .withLabel(host() + " pid " + ProcessHandle.current().pid() + " "
-                        + command.substring(0, Math.min(LABEL_CHARS, command.length())))
-                .withConnectTimeout(Duration.ofNanos((long) (connectSeconds * 1e9)))
+                .withLabel(host() + " pid " + pid + " " + command.substring(0, Math.min(LABEL_CHARS, command.length())))
+                .withConnectTimeout(connectTimeout())
                 .withTls(tls.forLocks());
         List<String> lines = logins();
         List<Auth> logins = ConnectionOptions.credentials(lines);

@@ -4,11 +4,10 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +17,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
-import synod.client.lock.HeldLock;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.client.lock.LockOptions;
@@ -40,9 +38,12 @@ import synod.client.tls.TlsConfigurationException;
             "  SYNOD_FENCE_PATH       znode for a check in each multi of a ZooKeeper client,",
             "  SYNOD_FENCE_VERSION    and its version. Late writes then have no effect",
             "",
-            "If the connection to the lock service is lost for longer than the lease,",
-            "another client can get the lock. The command then gets SIGTERM, and SIGKILL",
-            "after the lock delay, but after 10 seconds at the latest. The same happens if",
+            "The command runs in its own process group, and gets the signals that you send",
+            "to synod lock. The lock stays until all processes of the group have ended.",
+            "",
+            "The command continues while the lock service is silent for up to four fifths",
+            "of the lease. Shortly before the lease ends, the group gets SIGTERM and then",
+            "SIGKILL. A lock delay adds up to 10 seconds between them. The same happens if",
             "the ensemble is fenced or becomes a mirror.",
             "",
             "Exit codes: that of the command; 1 the lock is not free, 2 invalid command",
@@ -62,8 +63,13 @@ public final class LockVerb implements Callable<Integer> {
     private static final int LOST = 4;
     private static final int REFUSED = 5;
     private static final int NOT_STARTED = 127;
-    private static final long STOP_MILLIS = 10_000;
-    private static final long MIN_STOP_MILLIS = 20;
+    private static final long MAX_STOP_NANOS = 10_000_000_000L;
+    private static final long MIN_STOP_NANOS = 20_000_000;
+
+    /** The last part of the lease, which is reserved for stopping the job. */
+    private static final double RESERVE = 0.08;
+
+    private static final long MAX_RESERVE_NANOS = 1_000_000_000;
 
     @Mixin
     private LockServers servers = new LockServers();
@@ -73,7 +79,8 @@ public final class LockVerb implements Callable<Integer> {
             paramLabel = Durations.LABEL,
             converter = Durations.Seconds.class,
             description =
-                    "Maximum time to wait for the lock; 0 to try once. Default: no limit." + Durations.BARE_SECONDS)
+                    "Maximum time to wait for the lock, also if the servers are silent; 0 to try once. Default: no limit."
+                            + Durations.BARE_SECONDS)
     private @Nullable Double waitSeconds;
 
     @Option(names = "--shared", description = "Shares the lock with other commands that also use --shared.")
@@ -115,8 +122,6 @@ public final class LockVerb implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    private volatile boolean isLost;
-
     private int fail(int code, String message) {
         PrintWriter err = spec.commandLine().getErr();
         err.println("synod: " + message);
@@ -131,39 +136,80 @@ public final class LockVerb implements Callable<Integer> {
             // In "lock a backup --shared", the option is probably meant for the command.
             return fail(USAGE, "put -- before the command, and the options of the lock before the --");
         }
-        LockClientSettings settings;
-        LockOptions options;
-        try {
-            options = (isShared ? LockOptions.SHARED : LockOptions.EXCLUSIVE)
-                    .withLockDelay(Duration.ofMillis(Math.round(lockDelaySeconds * 1_000)))
-                    .withFence();
-            settings = servers.settings("lock " + name, LockClient.cellOf(name).orElse(null))
-                    .withLease(Duration.ofMillis(Math.round(leaseSeconds * 1_000)));
-        } catch (IllegalArgumentException | TlsConfigurationException | UsageException e) {
-            return fail(USAGE, String.valueOf(e.getMessage()));
-        }
         if (leaseSeconds < 1 || leaseSeconds > 60) {
             return fail(USAGE, "--lease must be 1 to 60 seconds");
         }
         if (waitSeconds != null && (waitSeconds < 0 || waitSeconds.isNaN())) {
             return fail(USAGE, "--wait must not be negative");
         }
-        Duration limit = waitSeconds == null ? null : Duration.ofMillis((long) (waitSeconds * 1_000));
-        try (LockClient client = LockClient.connect(settings)) {
-            Optional<HeldLock> lock = client.acquire(name, options, limit);
-            return lock.isEmpty()
-                    ? fail(NOT_FREE, "the lock " + name + " is not free" + reason(client))
-                    : run(client, lock.get());
-        } catch (LockServiceException e) {
-            return fail(exitCode(e.reason()), String.valueOf(e.getMessage()));
+        String launcher = System.getenv(LauncherJob.VARIABLE);
+        // Java has replaced the bytes that it cannot decode.
+        if (name.indexOf('\ufffd') >= 0) {
+            return fail(USAGE, "the name of the lock must be UTF-8" + (launcher == null ? ". Set LC_ALL=C.UTF-8" : ""));
+        }
+        if (launcher == null && String.join("", command).indexOf('\ufffd') >= 0) {
+            return fail(
+                    USAGE,
+                    "an argument is not text in the encoding of the locale. Install Perl, or set LC_ALL=C.UTF-8");
+        }
+        Job job;
+        try {
+            job = launcher == null ? new ChildJob(command) : new LauncherJob(launcher, command.size(), keepsRunning);
+        } catch (IOException e) {
+            return notStarted(e);
+        }
+        int code = LOST;
+        try {
+            code = lockAndRun(job);
+            return code;
+        } finally {
+            job.onReleased(code);
         }
     }
 
-    private String reason(LockClient client) throws InterruptedException {
-        String holders = LockText.holders(client.locks(), client.path(name));
-        return holders.isEmpty()
-                ? ", but has no holder now. After a switch, a promotion or a restore, former leases must end first"
-                : holders;
+    private int notStarted(IOException failure) {
+        return fail(NOT_STARTED, "cannot start " + command.get(0) + ": " + failure.getMessage());
+    }
+
+    private static Duration duration(double seconds) {
+        return Duration.ofMillis(Math.round(seconds * 1_000));
+    }
+
+    private int lockAndRun(Job job) throws InterruptedException {
+        LockAttempt.Result result;
+        try {
+            LockOptions options = (isShared ? LockOptions.SHARED : LockOptions.EXCLUSIVE)
+                    .withLockDelay(duration(lockDelaySeconds))
+                    .withFence();
+            result = new LockAttempt(name, options, waitSeconds == null ? null : duration(waitSeconds))
+                    .await(() -> settings(job), servers.connectTimeout(), job.end());
+        } catch (IllegalArgumentException | TlsConfigurationException | UsageException e) {
+            return fail(USAGE, String.valueOf(e.getMessage()));
+        } catch (LockServiceException e) {
+            return fail(exitCode(e.reason()), String.valueOf(e.getMessage()));
+        }
+        if (result instanceof LockAttempt.Granted granted) {
+            try (LockClient client = granted.client()) {
+                job.start(granted.variables());
+                return watch(client, job);
+            } catch (IOException e) {
+                return notStarted(e);
+            }
+        }
+        if (result instanceof LockAttempt.NotFree refusal) {
+            return fail(NOT_FREE, "the lock " + name + " is not free" + refusal.holders());
+        }
+        return job.end().isDone()
+                ? job.end().join()
+                : fail(
+                        NO_ANSWER,
+                        "no answer from the lock service within the time of --wait. Check it with synod status");
+    }
+
+    private LockClientSettings settings(Job job) {
+        return servers.settings("lock " + name, LockClient.cellOf(name).orElse(null), job.visiblePid())
+                .withLease(duration(leaseSeconds))
+                .withEarlyRenewal();
     }
 
     /** Separates the failures that a script can repeat from those that need a person. */
@@ -175,71 +221,28 @@ public final class LockVerb implements Callable<Integer> {
         };
     }
 
-    private int run(LockClient client, HeldLock lock) throws InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().put("SYNOD_LOCK", lock.path());
-        builder.environment().put("SYNOD_LOCK_TOKEN", lock.token().toString());
-        builder.environment().put("SYNOD_SEQUENCER", lock.sequencer());
-        lock.fence().ifPresent(fence -> {
-            builder.environment().put("SYNOD_FENCE_PATH", fence.path());
-            builder.environment().put("SYNOD_FENCE_VERSION", Integer.toString(fence.version()));
-        });
-        Process process;
-        try {
-            process = builder.start();
-        } catch (IOException e) {
-            return fail(NOT_STARTED, "cannot start " + command.get(0) + ": " + e.getMessage());
+    /** Waits for the end of the job. If the lease ends first, the job must have ended before the next holder begins. */
+    private int watch(LockClient client, Job job) throws InterruptedException {
+        Semaphore changes = new Semaphore(0);
+        client.listen(state -> changes.release());
+        CompletableFuture<Integer> end = job.end().whenComplete((code, failure) -> changes.release());
+        long reserve = keepsRunning ? 0 : Math.min(MAX_RESERVE_NANOS, (long) (leaseSeconds * 1e9 * RESERVE));
+        long left = client.leaseLeft().toNanos();
+        while (left > reserve && !job.end().isDone()) {
+            changes.tryAcquire(left - reserve, TimeUnit.NANOSECONDS);
+            left = client.leaseLeft().toNanos();
         }
-        // After Ctrl-C or SIGTERM, the lock must stay held until the command has ended.
-        Thread stop = new Thread(
-                () -> {
-                    stop(process, STOP_MILLIS);
-                    client.close();
-                },
-                "synod-lock-stop");
-        Runtime.getRuntime().addShutdownHook(stop);
-        client.listen(state -> onState(state, process));
-        if (client.state() != LockClient.State.SAFE) {
-            onState(client.state(), process);
+        if (job.end().isDone()) {
+            return end.join();
         }
-        int code = process.waitFor();
-        synchronized (this) {
-            // This waits until the other processes of a stopped command have ended too.
-            removeHook(stop);
-            return isLost && !keepsRunning ? LOST : code;
-        }
-    }
-
-    private static void removeHook(Thread stop) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(stop);
-        } catch (IllegalStateException e) {
-            // This process is ending, and the hook has stopped the command.
-        }
-    }
-
-    private void onState(LockClient.State state, Process process) {
-        if (state == LockClient.State.SAFE || state == LockClient.State.CLOSED || isLost) {
-            return;
-        }
-        isLost = true;
         if (keepsRunning) {
             fail(LOST, "the lock " + name + " may belong to another client now; the command continues");
-        } else {
-            fail(LOST, "the lock " + name + " may belong to another client now: stopping the command");
-            // The command must have ended when the next holder begins.
-            stop(process, Math.min(STOP_MILLIS, MIN_STOP_MILLIS + Math.round(lockDelaySeconds * 1_000)));
+            return end.join();
         }
-    }
-
-    private synchronized void stop(Process process, long millis) {
-        // A shell does not pass the signal on to the programs that it has started.
-        List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
-                .toList();
-        all.forEach(ProcessHandle::destroy);
-        CompletableFuture.allOf(all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, millis, TimeUnit.MILLISECONDS)
-                .join();
-        all.forEach(ProcessHandle::destroyForcibly);
+        // The message comes last, because a full pipe or a stopped terminal would delay the signals.
+        job.stop(Math.min(
+                MAX_STOP_NANOS,
+                Math.max(MIN_STOP_NANOS, left / 2) + duration(lockDelaySeconds).toNanos()));
+        return fail(LOST, "the lock " + name + " may belong to another client now: the command was stopped");
     }
 }
