@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +26,7 @@ import synod.server.process.FatalExit;
 import synod.server.process.HostEnvironment;
 import synod.testkit.Http;
 
-/** Tests of {@code /api/v1/locks}. They are in this module because they need the lock port. */
+/** Tests of {@code /api/v1/locks} and of the metrics. They are in this module because they need the lock port. */
 @Timeout(120)
 @SuppressWarnings("try") // The locks only have to stay held.
 final class LocksApiTest {
@@ -64,6 +66,27 @@ final class LocksApiTest {
                 Features.ALL,
                 exit,
                 HostEnvironment.real());
+    }
+
+    @Test
+    void metricsShowTheLocksWithoutTheirNames() throws IOException, InterruptedException {
+        try (Server server = start("");
+                LockClient client = connect(server);
+                HeldLock held = client.acquire("vault")) {
+            assertThat(client.tryAcquire("vault", Duration.ZERO)).isEmpty();
+            Http admin = Http.at(Objects.requireNonNull(server.http()).adminPort());
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(admin.get("/metrics").body())
+                            .contains(
+                                    "\nsynod_locks_sessions 1\n",
+                                    "\nsynod_locks_nodes 3\n",
+                                    "\nsynod_locks_held 1\n",
+                                    "\nsynod_locks_grants_total 1\n",
+                                    "\nsynod_locks_replies_total{status=\"locked\"} 1\n")
+                            .containsPattern("\nsynod_locks_quota_used_ratio [0-9.]+E-6\n")
+                            .doesNotContain("vault"));
+        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -52,6 +53,7 @@ public final class DnsResponder implements AutoCloseable {
     private final int port;
     private final PortQuota quota;
     private final Map<InetAddress, Integer> counts = new HashMap<>();
+    private final Map<DnsAnswer.Code, Long> responses = new ConcurrentHashMap<>();
 
     /**
      * Opens the port.
@@ -76,9 +78,17 @@ public final class DnsResponder implements AutoCloseable {
     /** Returns the response to a message; null if it is no query. */
     private @Nullable Bytes answer(byte[] message, boolean isDatagram) {
         DnsQuery query = DnsQuery.read(message);
-        return query == null
-                ? null
-                : new CellZone(cell, servers.get()).answer(query).encode(query, isDatagram);
+        if (query == null) {
+            return null;
+        }
+        DnsAnswer answer = new CellZone(cell, servers.get()).answer(query);
+        responses.merge(answer.code(), 1L, Long::sum);
+        return answer.encode(query, isDatagram);
+    }
+
+    /** Returns the number of responses with a code. Any thread may call it. */
+    long responses(DnsAnswer.Code code) {
+        return responses.getOrDefault(code, 0L);
     }
 
     private static ChannelInitializer<Channel> initializer(Consumer<Channel> action) {

@@ -80,6 +80,12 @@ final class LockPort implements AutoCloseable {
         }
     }
 
+    /** Returns null if the server has no DNS port. */
+    @Nullable
+    DnsResponder dns() {
+        return dns;
+    }
+
     /** Returns the ports, for a log line. */
     String describe() {
         return "locks on port " + number + (dns == null ? "" : " and DNS on port " + dns.port());

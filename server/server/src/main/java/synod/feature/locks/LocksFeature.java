@@ -3,6 +3,7 @@ package synod.feature.locks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import synod.feature.AdminPort;
@@ -17,9 +18,11 @@ import synod.server.config.PropertiesText;
 import synod.server.config.ServerConfiguration;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
+import synod.server.metrics.Metric;
+import synod.server.metrics.MetricsSink;
 import synod.server.net.ConnectionBudget;
 
-/** The lock service: its port, its DNS responder, and the lists of locks and guards. */
+/** The lock service: its port, its DNS responder, its metrics, and the lists of locks and guards. */
 public final class LocksFeature implements Feature {
     private static final String PORT = "synod.locks.port";
 
@@ -51,6 +54,11 @@ public final class LocksFeature implements Feature {
     }
 
     @Override
+    public List<Metric> metrics() {
+        return LockMetrics.ALL;
+    }
+
+    @Override
     public OpenFeature open(FeatureContext context) {
         LockSettings settings = context.configuration().find(LockKeys.GROUP);
         context.overview().offer(Overview.Fact.HAS_LOCKS, () -> settings != null);
@@ -60,7 +68,8 @@ public final class LocksFeature implements Feature {
     private static final class Open implements OpenFeature {
         private final FeatureContext context;
         private final @Nullable LockSettings settings;
-        private @Nullable LockPort lockPort;
+        private final LockMetrics metrics = new LockMetrics();
+        private volatile @Nullable LockPort lockPort;
 
         /** @param settings null if this server has no lock port */
         Open(FeatureContext context, @Nullable LockSettings settings) {
@@ -87,7 +96,16 @@ public final class LocksFeature implements Feature {
         }
 
         @Override
+        public void metrics(MetricsSink sink) {
+            LockPort port = lockPort;
+            metrics.write(sink, port == null ? null : port.dns());
+        }
+
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // The task ends with the event loop.
         public void start() throws IOException {
+            context.loop()
+                    .scheduleWithFixedDelay(() -> metrics.refresh(context.node().replica()), 1, 1, TimeUnit.SECONDS);
             if (settings != null) {
                 lockPort = LockPort.open(settings, context);
             }

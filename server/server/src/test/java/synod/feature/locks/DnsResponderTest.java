@@ -223,6 +223,7 @@ class DnsResponderTest {
                         .startsWith(message(i == 0 ? "8001" : "8400 0001 0014"));
             }
             assertThat(sent.get()).isEqualTo(queries.size());
+            assertThat(responder.responses(DnsAnswer.Code.FORMERR)).isOne();
         }
     }
 }

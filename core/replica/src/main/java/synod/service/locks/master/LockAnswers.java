@@ -1,5 +1,7 @@
 package synod.service.locks.master;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -26,8 +28,24 @@ final class LockAnswers {
     /** The leadership of this server as the master; 0 if it is not the master. */
     private long epoch;
 
+    private final long[] replies = new long[LockStatus.values().length];
+    private long grants;
+
     LockAnswers(ClientPort port) {
         this.port = port;
+    }
+
+    /** Returns the number of replies for each status, in the order of its constants. */
+    List<Long> replies() {
+        List<Long> counts = new ArrayList<>();
+        for (long count : replies) {
+            counts.add(count);
+        }
+        return List.copyOf(counts);
+    }
+
+    long grants() {
+        return grants;
     }
 
     void setEpoch(long newEpoch) {
@@ -52,6 +70,7 @@ final class LockAnswers {
      * @param fence the version of its fence; -1 if there is none
      */
     void sendAcquired(long connection, long call, long generation, LockNode node, int fence) {
+        grants++;
         send(connection, call, LockStatus.OK, generation, fields -> {
             fields.writeSized(node.path());
             fields.writeInt(fence);
@@ -68,10 +87,12 @@ final class LockAnswers {
                 fields -> writeEvents(fields, lease));
     }
 
+    @SuppressWarnings("EnumOrdinal") // The indexes are neither stored nor sent.
     private void send(long connection, long call, LockStatus status, long value, Consumer<ByteWriter> fields) {
         if (connection == 0) {
             return;
         }
+        replies[status.ordinal()]++;
         out.reset();
         out.reserveInt();
         out.writeLong(call);

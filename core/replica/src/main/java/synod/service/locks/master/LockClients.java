@@ -56,6 +56,7 @@ final class LockClients implements ClientSide, LockObserver {
     private @Nullable LockMaster master;
     private long now;
     private long lastCall;
+    private long expiredSessions;
     private boolean isLeading;
 
     /** Waits for the state that contains everything up to this server's leadership; 0 if nothing waits. */
@@ -76,6 +77,21 @@ final class LockClients implements ClientSide, LockObserver {
 
     LockTable table() {
         return table;
+    }
+
+    MasterFigures figures() {
+        LockMaster current = master;
+        int waitingChanges = current == null
+                ? 0
+                : (int) current.held().stream()
+                        .filter(call -> !call.isSubmitted)
+                        .count();
+        return new MasterFigures(
+                current == null ? 0 : current.failOver.silentSessions(),
+                waitingChanges,
+                answers.grants(),
+                expiredSessions,
+                answers.replies());
     }
 
     @Override
@@ -407,6 +423,9 @@ final class LockClients implements ClientSide, LockObserver {
         LockMaster current = master;
         if (current != null && status == LockStatus.OK) {
             onDone(current, command, value);
+            if (command instanceof LockCommand.EndSession end && end.hasExpired()) {
+                expiredSessions++;
+            }
         }
         if (current != null
                 && status != LockStatus.OTHER_LEADERSHIP

@@ -81,6 +81,11 @@ public final class LockService implements Service<LockTable> {
                         + " nodes and sessions of the lock service: delete them, or add --drop " + NAME);
     }
 
+    /** Returns the figures of a server's lock service, given its client side. Only the thread of the replica may call it. */
+    public static MasterFigures figures(ClientSide side) {
+        return ((LockClients) side).figures();
+    }
+
     /** Returns the state of a server's lock service, given its client side. Only the thread of the replica may read it. */
     public static LockTable table(ClientSide side) {
         return ((LockClients) side).table();

@@ -44,6 +44,7 @@ final class LockState {
     private final ByteWriter scratch = new ByteWriter(256);
 
     final LockUsage usage = new LockUsage();
+    final LockCounts counts = new LockCounts();
     CellDelay delay = CellDelay.NONE;
 
     /** The ensemble that has granted the locks; 0 if no master has recorded it. */
@@ -216,9 +217,11 @@ final class LockState {
             usage.add(node, 1);
         } else {
             sum -= hash(before);
+            counts.add(before.lock(), -1);
             usage.resize(node, node.content().length() - before.content().length());
         }
         sum += hash(node);
+        counts.add(node.lock(), 1);
         dataBytes += memory(node) - (before == null ? 0 : memory(before));
         requests += node.lock().size() - (before == null ? 0 : before.lock().size());
     }

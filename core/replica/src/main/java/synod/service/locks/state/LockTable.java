@@ -546,6 +546,11 @@ public final class LockTable implements StateMachine {
         return state.usage.total();
     }
 
+    /** Returns the numbers of the locks in use. */
+    public LockCounts counts() {
+        return state.counts;
+    }
+
     /** Returns an estimate of the heap that the nodes need. */
     public long dataBytes() {
         return state.dataBytes();

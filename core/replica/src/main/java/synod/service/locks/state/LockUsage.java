@@ -13,7 +13,9 @@ import synod.service.zookeeper.access.BytesComparator;
 public final class LockUsage {
     static final long SUBTREE_BYTES = 32L << 20;
     static final long OWNER_BYTES = 64L << 20;
-    static final long CELL_BYTES = 128L << 20;
+
+    /** The quota for all nodes together. */
+    public static final long CELL_BYTES = 128L << 20;
 
     /** The cost of a node in addition to its path, owner and content. So the quotas also limit the number of nodes. */
     private static final int NODE_BYTES = 256;
