@@ -138,22 +138,34 @@ class Session:
 
     def _create(self, path, is_directory):
         try:
-            self.call("Create", path=path, is_directory=is_directory)
+            self.call("Create", path=path, is_directory=is_directory, for_lock=True)
         except LockError as error:
-            if error.status != "EXISTS":
+            if error.status == "NO_DIRECTORY":
+                parent = path.rpartition("/")[0]
+                found = self.call("Read", path=parent)
+                if found.HasField("node") and not found.node.is_directory:
+                    raise
+                self._create(parent, is_directory=True)
+            elif error.status != "EXISTS":
                 raise
 
     def acquire(self, path):
         """Waits for an exclusive lock, and returns its generation. Creates the missing nodes."""
-        while not (found := self.call("Read", path=path)).HasField("node"):
-            parts = path.split("/")
-            for count in range(2, len(parts) + 1):
-                self._create("/".join(parts[:count]), is_directory=count < len(parts))
-        # A repeated request has the same handle, so it keeps its place in the queue.
-        request = {"node": found.node.instance, "handle": next(self._handles)}
-        generation = self.call("Acquire", **request).generation
-        self._held[path] = request
-        return generation
+        while True:
+            found = self.call("Read", path=path)
+            if not found.HasField("node"):
+                self._create(path, is_directory=False)
+                continue
+            # A repeated request has the same handle, so it keeps its place in the queue.
+            request = {"node": found.node.instance, "handle": next(self._handles)}
+            try:
+                generation = self.call("Acquire", **request).generation
+                self._held[path] = request
+                return generation
+            except LockError as error:
+                # The master deletes the nodes of unused locks.
+                if error.status != "NO_NODE":
+                    raise
 
     def release(self, path):
         """Releases a lock. Fails if the session has ended before."""
