@@ -149,12 +149,17 @@ public final class SimDisk implements Disk {
 
     /** Ends the process. Its open files become invalid, and its writes stay in the page cache. */
     public void restart() {
+        endProcess();
+    }
+
+    private void endProcess() {
         incarnation++;
+        isNextFsyncFailing = false;
     }
 
     /** Simulates a power loss. Writes without an fsync survive or not, and all remaining data is durable. */
     public void crash(CrashStyle style) {
-        incarnation++;
+        endProcess();
         if (style != CrashStyle.KEPT && isAnythingUnforced()) {
             // This crash may lose the journal's note about the last fsync. So loseNewest must not damage the data of
             // that
@@ -198,7 +203,7 @@ public final class SimDisk implements Disk {
         capacityBytes = bytes;
     }
 
-    /** Makes the next fsync fail. */
+    /** Makes the next fsync of this process fail. */
     public void failNextFsync() {
         isNextFsyncFailing = true;
     }
