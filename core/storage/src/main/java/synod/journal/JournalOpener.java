@@ -65,6 +65,8 @@ final class JournalOpener {
         try {
             findCandidates();
             identity = identity();
+            // A killed process may have left the name of a segment that is visible and not durable.
+            disk.fsyncDirectory();
             disk.delete(Segment.SPARE);
             disk.delete(Watermark.UNFINISHED);
             // Old records in a reused file must belong to a segment whose number is never used again.

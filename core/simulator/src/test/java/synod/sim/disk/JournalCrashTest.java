@@ -97,6 +97,27 @@ class JournalCrashTest {
     }
 
     @Test
+    void recordsAfterAKilledProcessSurviveALaterPowerLoss() {
+        Scene scene = new Scene();
+        scene.run(Operation.LARGER_THAN_A_SEGMENT);
+        for (Moment killed : scene.moments) {
+            SimDisk disk = killed.disk();
+            disk.restart();
+            Journal journal =
+                    Journal.open(disk, SETTINGS, (position, record) -> {}).journal();
+            long last = journal.append(record(journal.lastPosition() + 1, 60));
+            journal.fsync();
+            disk.crash(CrashStyle.LOST);
+
+            List<Long> found = new ArrayList<>();
+            assertThat(Journal.open(disk, SETTINGS, (position, record) -> found.add(position))
+                            .damage())
+                    .isEmpty();
+            assertThat(found).contains(last);
+        }
+    }
+
+    @Test
     void survivesAPowerLossAtEveryBoundary() {
         for (List<Operation> sequence : sequences()) {
             Scene scene = new Scene();
