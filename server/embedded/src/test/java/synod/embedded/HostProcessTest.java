@@ -44,9 +44,9 @@ class HostProcessTest extends ClientsTestCase {
         left.removeAll(before);
         // The threads of the JDK itself have other groups.
         left.removeIf(thread -> !Thread.currentThread().getThreadGroup().equals(thread.getThreadGroup()));
-        assertThat(left).noneMatch(thread -> thread.getName().startsWith("globalEventExecutor"));
         for (Thread thread : left) {
-            // A thread that has reported its end may still run its last instructions.
+            // A thread that has reported its end may still run its last instructions, and Netty's global one idles for
+            // a second.
             thread.join(END_MILLIS);
             assertThat(thread.isAlive()).as(thread.getName()).isFalse();
         }
