@@ -192,7 +192,8 @@ my $had_terminal = take_terminal_back();
 $holder_status //= await_holder();
 exit WEXITSTATUS($holder_status) if WIFEXITED($holder_status) && WEXITSTATUS($holder_status) != 0;
 exit WEXITSTATUS($job_status) if WIFEXITED($job_status);
-exit $LOST if WIFSIGNALED($holder_status) && WTERMSIG($job_status) == SIGKILL;
+fail($LOST, 'the process that holds the lock was killed: stopping the command')
+    if WIFSIGNALED($holder_status) && WTERMSIG($job_status) == SIGKILL;
 # After Ctrl-C, a shell ends its script only if it has got the signal too, and if its child has died of it.
 signal_self('INT', $had_terminal) if WTERMSIG($job_status) == SIGINT;
 exit 128 + WTERMSIG($job_status);
