@@ -41,7 +41,7 @@ class LeaderElectionTest {
 
     /** A candidate that simply repeats its create has two znodes, and waits behind itself for ever. */
     @Test
-    void lostReplyLeavesNoSecondZnode(SynodServer server) throws Exception {
+    void candidateIsElectedAfterALostReply(SynodServer server) throws Exception {
         Candidate first = join("first", server.connectString());
         first.awaitElected();
         server.loseNextReply(ELECTION);
@@ -49,7 +49,8 @@ class LeaderElectionTest {
         Candidate second = join("second", server.connectString());
 
         assertEquals(1, server.lostReplies());
-        assertEquals(2, second.client.getChildren().forPath(ELECTION).size());
+        first.latch.close();
+        second.awaitElected();
     }
 
     @Test
