@@ -89,16 +89,14 @@ final class DemoVerb implements Callable<Integer> {
             names = "--down",
             paramLabel = Durations.LABEL,
             converter = Durations.IntMillis.class,
-            description = "Time until the crashed process restarts (${DEFAULT-VALUE}).",
+            description = "Time until the crashed process restarts (${DEFAULT-VALUE})." + Durations.BARE_MILLIS,
             defaultValue = "1500ms")
     private int downMillis = 1500;
 
     @Option(
             names = "--folder",
-            paramLabel = Durations.LABEL,
-            converter = Durations.IntMillis.class,
-            description = "Folder for the data of the processes; must be new or empty. Default: a temporary folder."
-                    + Durations.BARE_MILLIS)
+            paramLabel = "DIR",
+            description = "Folder for the data of the processes; must be new or empty. Default: a temporary folder.")
     private @Nullable Path folder;
 
     @Option(names = "--json", description = "Prints the result as one JSON object.")
