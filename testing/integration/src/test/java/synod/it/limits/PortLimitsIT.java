@@ -155,8 +155,11 @@ final class PortLimitsIT {
         openIdle(metricsPort, 200);
         ZooKeeper client = connect();
         assertThat(get(adminPort, "/health/live")).startsWith("HTTP/1.1 200");
-        assertThat(get(metricsPort, "/metrics"))
-                .containsPattern("synod_port_refused_total\\{port=\"locks\",limit=\"address\"} [1-9]");
+        // The lock port has its own thread, which may not have accepted all connections yet.
+        Awaitility.await()
+                .atMost(Cluster.MAX_WAIT)
+                .untilAsserted(() -> assertThat(get(metricsPort, "/metrics"))
+                        .containsPattern("synod_port_refused_total\\{port=\"locks\",limit=\"address\"} [1-9]"));
 
         openIdle(server.clientPort(), 600);
         for (int i = 0; i < 20; i++) {
