@@ -119,8 +119,8 @@ class CuratorRetriesTest extends ClientsTestCase {
         assertThat(policies).allMatch(policy -> policy.breaker().state() == BreakerState.OPEN);
     }
 
-    /** The counts of all clients until their last request has a result. */
-    private record Storm(int retries, int lostConnections, int successes) {}
+    /** The counts of all clients until their last request has a result. The time is only printed. */
+    private record Storm(int retries, int lostConnections, int successes, long millis) {}
 
     private static Storm storm(Supplier<RetryPolicy> policies) throws Exception {
         AtomicInteger retries = new AtomicInteger();
@@ -151,9 +151,10 @@ class CuratorRetriesTest extends ClientsTestCase {
                             })
                             .forPath("/");
                 }
+                long began = System.nanoTime();
                 server.resume();
                 results.await();
-                return new Storm(retries.get(), lost.get(), successes.get());
+                return new Storm(retries.get(), lost.get(), successes.get(), (System.nanoTime() - began) / 1_000_000);
             } finally {
                 clients.forEach(CuratorFramework::close);
             }
