@@ -200,8 +200,7 @@ class TransferIT {
         try (Cluster apache = Cluster.prepare(
                 APACHE, List.of("tickTime=" + TICK_MILLIS, "extendedTypesEnabled=true", "snapCount=100"))) {
             ServerProcess server = apache.servers().get(0);
-            server.install(Path.of("../third-party/zookeeper-" + release, "target/lib/*")
-                    .toAbsolutePath());
+            server.useApacheRelease(release);
             apache.startAndWait();
             assertThat(server.ask("srvr").orElseThrow()).contains("version: " + release + ".");
             ZooKeeper zk = Clients.connect(server.address(), TIMEOUT_MILLIS, event -> {});

@@ -175,6 +175,16 @@ public final class Cluster implements AutoCloseable {
         return cluster;
     }
 
+    /**
+     * Selects the release that {@link Product#APACHE} means for all servers, from their next start on.
+     *
+     * @param release 3.4 to 3.9
+     */
+    public Cluster useApacheRelease(String release) {
+        servers.forEach(server -> server.useApacheRelease(release));
+        return this;
+    }
+
     /** Starts all servers, and waits until they serve. */
     public Cluster startAndWait() {
         servers.forEach(ServerProcess::start);

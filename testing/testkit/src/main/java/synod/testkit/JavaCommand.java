@@ -47,6 +47,27 @@ public final class JavaCommand {
         return withClasspath(String.join(File.pathSeparator, JARS), Archive.OPTION, "-Xmx128m", "synod.cli.Main");
     }
 
+    /**
+     * Returns the class path of a server of Apache ZooKeeper.
+     *
+     * @param release 3.4 to 3.9
+     */
+    public static String classpathOfApache(String release) {
+        Path jars = Path.of("..", "third-party", "zookeeper-" + release, "target", "lib")
+                .toAbsolutePath()
+                .normalize();
+        if (!Files.isDirectory(jars)) {
+            throw new AssertionError("no jars in " + jars + "; 'mvn package -pl testing/integration -am' fetches them");
+        }
+        // The releases leave the log, the metrics and the compression to their user.
+        Stream<String> provided = JARS.stream()
+                .filter(jar ->
+                        Path.of(jar).getFileName().toString().matches("(slf4j-api|logback|metrics-core|snappy)-.*"));
+        return String.join(
+                File.pathSeparator,
+                Stream.concat(provided, Stream.of(jars + File.separator + "*")).toList());
+    }
+
     /** Returns a command with other classes, which cannot use the archive. */
     static List<String> withClasspath(String classpath, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

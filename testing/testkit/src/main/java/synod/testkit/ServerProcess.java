@@ -36,6 +36,7 @@ public final class ServerProcess {
     private boolean isLogRead = true;
     private List<String> launcher = List.of();
     private @Nullable String classpath;
+    private @Nullable String apacheClasspath;
 
     ServerProcess(Product product, int id, Path folder, int clientPort) {
         this.product = product;
@@ -47,6 +48,15 @@ public final class ServerProcess {
     /** Runs another product from the next start on. */
     public void use(Product other) {
         product = other;
+    }
+
+    /**
+     * Selects the release that {@link Product#APACHE} means for this server, from the next start on.
+     *
+     * @param release 3.4 to 3.9
+     */
+    public void useApacheRelease(String release) {
+        apacheClasspath = JavaCommand.classpathOfApache(release);
     }
 
     /** Returns the product that this server runs. */
@@ -102,7 +112,8 @@ public final class ServerProcess {
         if (isAlive()) {
             throw new IllegalStateException("server " + id + " runs already");
         }
-        List<String> command = classpath == null ? JavaCommand.of() : JavaCommand.withClasspath(classpath);
+        String other = product == Product.APACHE && apacheClasspath != null ? apacheClasspath : classpath;
+        List<String> command = other == null ? JavaCommand.of() : JavaCommand.withClasspath(other);
         command.addAll(0, launcher);
         command.addAll(javaOptions);
         if (isLogRead) {

@@ -38,17 +38,14 @@ final class MigrationPlan {
 
     private void checkServer(LiveServer server) {
         String runs = server.address() + " runs " + server.product();
+        ApacheRelease release = ApacheRelease.of(server.version());
         if (!ROLES.contains(server.role())) {
             problems.add(server.address() + " is " + server.role()
                     + ", and no working member of an ensemble. Move a single server with synod snapshot import");
-        } else if (!server.version().startsWith("3.9.")) {
-            problems.add(runs
-                    + ", and only 3.9 is supported. Upgrade to 3.9.5 first, or move to a new ensemble with synod mirror add"
-                    + " --zookeeper (docs/move/with-a-mirror.md), or stop the ensemble and use synod snapshot import");
-        } else if (server.version().matches("3\\.9\\.3\\D.*")) {
-            warnings.add(runs + ", whose leaders can lose data (ZOOKEEPER-4925). Upgrade to 3.9.5 first");
-        } else if (server.version().matches("3\\.9\\.[01]\\D.*")) {
-            warnings.add(runs + ", whose followers can lose data (ZOOKEEPER-4785). Upgrade to 3.9.5 first");
+        } else if (release.problem() != null) {
+            problems.add(runs + ", " + release.problem());
+        } else if (!server.isSynod() && release.warning() != null) {
+            warnings.add("the ensemble has " + server.product() + ", " + release.warning());
         }
     }
 

@@ -46,7 +46,7 @@ class MigrationPlanTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.4.14-abc", "3.8.4-abc", "3.10.0-abc", ""})
+    @ValueSource(strings = {"3.4.14-abc", "3.10.0-abc", ""})
     void otherReleasesAreRefused(String version) {
         assertThat(new MigrationPlan(
                                 servers(version),
@@ -56,7 +56,28 @@ class MigrationPlanTest {
                         .problems())
                 .singleElement()
                 .asString()
-                .contains("Upgrade to 3.9.5");
+                .contains("only 3.5 to 3.9", "synod mirror add", "synod snapshot import");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.5.4-beta-abc, 1, 0",
+        "3.5.5-abc, 0, 1",
+        "3.6.4--abc, 0, 1",
+        "3.7.2-abc, 0, 1",
+        "3.8.0-11+deb12u2, 0, 1",
+        "3.8.1.7.2.18.0-641, 0, 1",
+        "3.8.5-abc, 0, 0",
+        "3.9.1-abc, 0, 1",
+        "3.9.2-abc, 0, 0"
+    })
+    void stableReleasesSinceThreeFiveAreAccepted(String version, int problems, int warnings) {
+        MigrationPlan plan = new MigrationPlan(servers(version), MEMBERS, List.of(), (config, id) -> List.of());
+
+        assertThat(plan.problems()).hasSize(problems);
+        assertThat(plan.warnings())
+                .filteredOn(line -> line.contains("can lose data"))
+                .hasSize(warnings);
     }
 
     @Test

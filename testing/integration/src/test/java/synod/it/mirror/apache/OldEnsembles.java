@@ -2,9 +2,7 @@ package synod.it.mirror.apache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,15 +54,8 @@ final class OldEnsembles {
     /** Returns servers of a version such as 3.4 that are not started yet. */
     static Cluster prepare(String version, int size) {
         Cluster cluster = Cluster.prepare(new Shape(Product.APACHE, size), List.of("tickTime=" + TICK_MILLIS));
-        Path jars = Path.of("..", "third-party", "zookeeper-" + version, "target", "lib")
-                .toAbsolutePath();
-        assertThat(jars)
-                .as("'mvn package -pl testing/integration -am' fetches the jars")
-                .isDirectory();
-        cluster.servers().forEach(server -> {
-            server.install(Path.of(jars + File.separator + "*"));
-            server.addJavaOptions(List.of(superUser(), "-Dzookeeper.forceSync=no"));
-        });
+        cluster.useApacheRelease(version);
+        cluster.servers().forEach(server -> server.addJavaOptions(List.of(superUser(), "-Dzookeeper.forceSync=no")));
         return cluster;
     }
 
