@@ -36,7 +36,6 @@
     <module>server/embedded</module>
     <module>testing/benchmarks</module>
     <module>server/cli</module>
-    <module>testing/jta-tests</module>
     <module>testing/third-party</module>
     <module>testing/integration</module>
   </modules>
@@ -91,11 +90,13 @@
 
     <!-- The transaction manager, and the resources and frameworks of its tests. -->
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
+    <activemq.version>6.2.10</activemq.version>
     <agroal.version>2.8</agroal.version>
-    <artemis.version>2.56.0</artemis.version>
     <derby.version>10.16.1.1</derby.version>
     <h2.version>2.5.252</h2.version>
+    <jakarta.resource.version>2.1.0</jakarta.resource.version>
     <jboss.logging.version>3.6.1.Final</jboss.logging.version>
+    <jboss.transaction.version>8.0.0.Final</jboss.transaction.version>
     <mariadb.version>3.5.11</mariadb.version>
     <narayana.version>7.3.4.Final</narayana.version>
     <postgresql.version>42.7.14</postgresql.version>

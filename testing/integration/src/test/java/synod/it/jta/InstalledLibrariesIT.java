@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,9 +16,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import synod.testkit.JavaCommand;
 import synod.testkit.Ports;
 
 /**
@@ -26,6 +28,7 @@ import synod.testkit.Ports;
  * other projects come from the repository of this build, which has them because it has built the examples too.
  */
 @Tag("full")
+@ExtendWith(Machines.Removal.class)
 final class InstalledLibrariesIT {
     private static final String VERSION = System.getProperty("synod.version", "");
     private static final List<String> LIBRARIES = List.of(
@@ -164,8 +167,9 @@ final class InstalledLibrariesIT {
                         "clientPort=" + port,
                         "admin.enableServer=false",
                         "synod.locks.port=" + locks));
-        List<String> command = List.of("synod.cli.Main", "server", configuration.toString());
-        try (Program server = Program.java(folder.resolve("server.log"), Machines.SYNOD, command)) {
+        List<String> command = JavaCommand.ofSynod();
+        command.addAll(List.of("server", configuration.toString()));
+        try (Program server = new Program(folder.resolve("server.log"), Map.of(), command)) {
             server.awaitOutput("ready: serving clients");
             // The JVM starts only if the names of the modules are right, and no two of them share a package.
             String output = run(

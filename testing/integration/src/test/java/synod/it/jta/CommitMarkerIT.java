@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +19,7 @@ import org.apache.derby.jdbc.EmbeddedDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import synod.registry.OutcomeEntry;
 
 /** Item 96: PostgreSQL takes part without XA, beside MariaDB with XA. */
 @Tag("full")
+@ExtendWith(Machines.Removal.class)
 final class CommitMarkerIT {
     /** Ends a commit as the death of its process does: the manager only closes its connections. */
     private static final class CoordinatorDiedError extends Error {

@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,13 +13,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import javax.transaction.xa.XAResource;
-import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
-import org.apache.activemq.artemis.core.server.JournalType;
-import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
-import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
-import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import synod.jta.RecoverableResource;
 import synod.jta.RecoveryConnector;
 import synod.jta.ResourceKind;
@@ -27,8 +28,9 @@ import synod.jta.SynodTransactions;
 import synod.jta.TransactionSettings;
 import synod.testkit.Ports;
 
-/** Moves messages from Artemis into PostgreSQL while the application is killed again and again. */
+/** Moves messages from ActiveMQ into PostgreSQL while the application is killed again and again. */
 @Tag("full")
+@ExtendWith(Machines.Removal.class)
 final class MessagesIT {
     private static final int KILLS = Integer.getInteger("synod.jta.kills", 8);
     private static final int MESSAGES_PER_KILL = 40;
@@ -53,12 +55,13 @@ final class MessagesIT {
                 System.exit(System.in.read());
             }
         };
+        ActiveMQXAConnectionFactory broker = new ActiveMQXAConnectionFactory(arguments[2]);
+        broker.getPrefetchPolicy().setAll(0);
+        broker.getRedeliveryPolicy().setMaximumRedeliveries(-1);
         try (SynodTransactions transactions = SynodTransactions.start(TransactionSettings.builder(arguments[0], realm)
                         .instance("mover")
                         .parallelCalls(0)
                         .build());
-                ActiveMQXAConnectionFactory broker =
-                        new ActiveMQXAConnectionFactory(arguments[2] + "?consumerWindowSize=0");
                 jakarta.jms.XAConnection connection = broker.createXAConnection()) {
             DataSource database = transactions.dataSource(
                     "pg", ResourceKind.POSTGRESQL, Steps.of(Machines.xa(arguments[1]), "pg", stop));
@@ -93,37 +96,30 @@ final class MessagesIT {
         Machines machines = Machines.get();
         String realm = machines.name("messages");
         String url = "tcp://127.0.0.1:" + Ports.free();
-        ConfigurationImpl configuration = new ConfigurationImpl();
-        configuration.setBrokerInstance(machines.folder.resolve(realm).toFile());
-        configuration
-                .setSecurityEnabled(false)
-                .setJournalType(JournalType.NIO)
-                .setJMXManagementEnabled(false)
-                .setMaxDiskUsage(-1);
-        configuration
-                .addAcceptorConfiguration("tcp", url)
-                .addAddressSetting(
-                        "#", new AddressSettings().setMaxDeliveryAttempts(-1).setAutoDeleteQueues(false));
-        EmbeddedActiveMQ broker =
-                new EmbeddedActiveMQ().setConfiguration(configuration).start();
+        BrokerService broker = new BrokerService();
+        broker.setDataDirectoryFile(machines.folder.resolve(realm).toFile());
+        broker.setUseJmx(false);
+        broker.setUseShutdownHook(false);
+        broker.addConnector(url);
+        broker.start();
         try {
             int count = KILLS * MESSAGES_PER_KILL;
             Machines.execute(machines.postgres, "CREATE TABLE " + realm + " (id int)");
             send(url, realm, count);
+            Destination queue = broker.getDestination(new ActiveMQQueue(realm));
             for (int kill = 0; kill <= KILLS; kill++) {
                 int choice = kill % (STEPS.size() + 1);
                 String step = kill == KILLS ? "never" : choice == STEPS.size() ? "anywhere" : STEPS.get(choice);
                 try (Program mover = Program.java(
                         machines.log(realm + "-"),
-                        System.getProperty("java.class.path"),
                         List.of(MessagesIT.class.getName(), machines.servers, machines.postgres, url, realm, step))) {
                     mover.awaitOutput("kill me");
                     if (kill == KILLS) {
                         Program.await(
                                 "the last message",
-                                () -> broker.getActiveMQServer()
-                                                        .locateQueue(realm)
-                                                        .getMessageCount()
+                                () -> queue.getDestinationStatistics()
+                                                        .getMessages()
+                                                        .getCount()
                                                 == 0
                                         && machines.prepared() == 0
                                         && machines.entries(realm).isEmpty());
@@ -140,8 +136,7 @@ final class MessagesIT {
     }
 
     private static void send(String url, String queue, int count) throws Exception {
-        try (ActiveMQXAConnectionFactory broker = new ActiveMQXAConnectionFactory(url);
-                jakarta.jms.Connection connection = broker.createConnection()) {
+        try (jakarta.jms.Connection connection = new ActiveMQConnectionFactory(url).createConnection()) {
             Session session = connection.createSession(Session.SESSION_TRANSACTED);
             MessageProducer producer = session.createProducer(session.createQueue(queue));
             for (int id = 0; id < count; id++) {

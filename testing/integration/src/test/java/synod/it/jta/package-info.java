@@ -1,5 +1,5 @@
 /** Tests of the transaction manager with real databases, a real broker and real Synod servers. */
 @NullMarked
-package synod.jtatests;
+package synod.it.jta;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;

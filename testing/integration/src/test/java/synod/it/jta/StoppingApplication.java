@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Synchronization;

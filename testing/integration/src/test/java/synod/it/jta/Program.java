@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,7 +33,8 @@ final class Program implements AutoCloseable {
         this.process = builder.start();
     }
 
-    static Program java(Path output, String classPath, List<String> arguments) throws IOException {
+    static Program java(Path output, List<String> arguments) throws IOException {
+        String classPath = System.getProperty("java.class.path");
         List<String> command = new ArrayList<>(List.of(JAVA, "-Xmx256m", "-XX:+UseSerialGC", "-cp", classPath));
         if (!NarayanaComparisonIT.IS_MEASURING) {
             command.add("-XX:TieredStopAtLevel=1");

@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;

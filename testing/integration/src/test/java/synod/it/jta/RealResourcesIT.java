@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,6 +29,7 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import synod.client.Auth;
 import synod.jta.RecoverableResource;
 import synod.jta.ResourceKind;
@@ -37,6 +38,7 @@ import synod.transactions.xa.XaEvent;
 
 /** Tests the manager on the peculiarities of real drivers, and the commands for operators. */
 @Tag("full")
+@ExtendWith(Machines.Removal.class)
 final class RealResourcesIT {
     static {
         // H2 runs as in production. Its own assertion about old versions can fail when it closes after a recovered

@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,9 +11,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the commands of {@code docs/develop/transactions.md} that follow a comment for this test. */
 @Tag("full")
+@ExtendWith(Machines.Removal.class)
 final class TransactionExamplesIT {
     private static final Pattern TESTED = Pattern.compile("<!-- test: (\\w+) -->\\s*```\\n([^`]+)```");
 

@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,6 +29,7 @@ import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import synod.jta.RecoverableResource;
 import synod.jta.ResourceKind;
 import synod.jta.SynodTransactions;
@@ -39,6 +40,7 @@ import synod.jta.TransactionSettings;
  * {@code -Dsynod.measure=true} it only shows briefly that the comparison works.
  */
 @Tag("full")
+@ExtendWith(Machines.Removal.class)
 final class NarayanaComparisonIT {
     static final boolean IS_MEASURING = Boolean.getBoolean("synod.measure");
 
@@ -257,7 +259,6 @@ final class NarayanaComparisonIT {
     private static Program start(Machines machines, String realm, String role, String place) throws IOException {
         return Program.java(
                 machines.log(realm + "-"),
-                System.getProperty("java.class.path"),
                 List.of(NarayanaComparisonIT.class.getName(), role, place, machines.postgres, machines.mariadb, realm));
     }
 

@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import java.io.File;
 import java.io.IOException;
@@ -22,6 +22,8 @@ import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.xa.PGXADataSource;
 import synod.client.Call;
@@ -36,22 +38,30 @@ import synod.registry.OutcomeEntry;
 import synod.registry.RegistryCommand;
 import synod.registry.RegistryRequest;
 import synod.testkit.Cluster;
+import synod.testkit.JavaCommand;
 import synod.testkit.Ports;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 
-/** Three Synod servers, and PostgreSQL and MariaDB in a temporary folder. All tests of this module share them. */
+/** Three Synod servers, and PostgreSQL and MariaDB in a temporary folder. The tests of one class share them. */
 final class Machines {
+    /** Removes the machines after a test class, because idle servers would slow down other tests. */
+    static final class Removal implements AfterAllCallback {
+        @Override
+        public void afterAll(ExtensionContext context) {
+            removeShared();
+        }
+    }
+
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
-    /** The libraries of the servers. Those of the tests have an older Netty. */
-    static final String SYNOD = System.getProperty(
-            "synod.classpath",
-            ROOT + "/server/cli/target/lib/*" + File.pathSeparator + ROOT + "/server/cli/target/lib/shell/*");
-
     private static final String MARIADB = "/usr/sbin/mariadbd";
-    private static @Nullable Machines shared;
+    private static volatile @Nullable Machines shared;
+
+    static {
+        Runtime.getRuntime().addShutdownHook(new Thread(Machines::removeShared));
+    }
 
     final Path folder = Files.createTempDirectory("synod-jta");
     final Map<String, Program> running = new ConcurrentHashMap<>();
@@ -66,11 +76,21 @@ final class Machines {
     static synchronized Machines get() throws Exception {
         Assumptions.assumeTrue(
                 postgresPrograms() != null && new File(MARIADB).exists(), "needs postgresql and mariadb-server-core");
-        if (shared == null) {
-            shared = new Machines();
+        Machines machines = shared;
+        if (machines == null) {
+            machines = new Machines();
+            shared = machines;
         }
-        shared.startAll();
-        return shared;
+        machines.startAll();
+        return machines;
+    }
+
+    private static void removeShared() {
+        Machines machines = shared;
+        shared = null;
+        if (machines != null) {
+            machines.remove();
+        }
     }
 
     private static @Nullable String postgresPrograms() {
@@ -80,7 +100,6 @@ final class Machines {
     }
 
     private Machines() throws Exception {
-        Runtime.getRuntime().addShutdownHook(new Thread(this::remove));
         int postgresPort = Ports.free();
         int mariadbPort = Ports.free();
         run("sh", "-c", "chmod 777 .");
@@ -122,7 +141,6 @@ final class Machines {
         mariadb = "jdbc:mariadb://127.0.0.1:" + mariadbPort + "/bank?user=root&createDatabaseIfNotExist=true";
         servers = ensemble.connectString();
         for (ServerProcess server : ensemble.servers()) {
-            server.useClasspath(SYNOD);
             if (NarayanaComparisonIT.IS_MEASURING) {
                 server.addJavaOptions(List.of("-XX:TieredStopAtLevel=4"));
             }
@@ -147,7 +165,7 @@ final class Machines {
     }
 
     static String synodCommand() {
-        return "'" + Program.JAVA + "' -XX:TieredStopAtLevel=1 -cp '" + SYNOD + "' synod.cli.Main";
+        return JavaCommand.ofSynod().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
     }
 
     /** Starts everything that is not running, and waits until it serves. */

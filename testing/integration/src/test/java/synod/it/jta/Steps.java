@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

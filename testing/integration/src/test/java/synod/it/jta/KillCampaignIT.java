@@ -1,4 +1,4 @@
-package synod.jtatests;
+package synod.it.jta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import synod.transactions.xa.XaEvent;
  * table in {@code docs/develop/transactions.md}.
  */
 @Tag("full")
+@ExtendWith(Machines.Removal.class)
 final class KillCampaignIT {
     private static final int STEPS = StoppingApplication.STEPS.size();
     private static final int DECIDED = StoppingApplication.DECIDED;
@@ -67,7 +69,6 @@ final class KillCampaignIT {
     private Program application(String style) throws Exception {
         Program application = Program.java(
                 machines.log(realm + "-"),
-                System.getProperty("java.class.path"),
                 List.of(
                         StoppingApplication.class.getName(),
                         machines.servers,
