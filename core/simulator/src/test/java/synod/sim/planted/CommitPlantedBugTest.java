@@ -51,8 +51,8 @@ final class CommitPlantedBugTest {
                 PlantedBug.of(
                         "a participant in doubt aborts after a timeout",
                         "twophase.Participant",
-                        "                inquire(now, part, out);\n",
-                        "                become(part, State.ABORTED, out);\n                abortHere(part, out);\n"),
+                        "part -> inquire(now, part, out)",
+                        "part -> abortAlone(part, out)"),
                 PlantedBug.of(
                                 "a missing vote counts as yes",
                                 "twophase.Coordinator",
@@ -75,7 +75,7 @@ final class CommitPlantedBugTest {
                 PlantedBug.of(
                         "a restart does not restore the locks of prepared transactions",
                         "twophase.Participant",
-                        "        part.members = prepared.members();\n        parts.put(part.id, part);\n",
+                        "        part.members = prepared.members();\n        parts.put(part);\n",
                         "        part.members = prepared.members();\n"),
                 PlantedBug.of(
                         "presumed commit does not abort after a crash of the coordinator",

@@ -3,8 +3,6 @@ package synod.commit.paxos;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.commit.CommitAction.Conclude;
 import synod.commit.CommitAction.Enlisted;
@@ -16,9 +14,10 @@ import synod.commit.CommitNote.InDoubt;
 import synod.commit.CommitNote.Reason;
 import synod.commit.CommitNote.StateChanged;
 import synod.commit.CommitNote.UnexplainedCommit;
-import synod.commit.CommitRule;
 import synod.commit.CountedEffects;
 import synod.commit.Event.Begin;
+import synod.commit.LocalPart;
+import synod.commit.LocalParts;
 import synod.commit.Outcome;
 import synod.commit.TransactionId;
 import synod.commit.Vote;
@@ -48,40 +47,54 @@ final class Participant {
         PREPARING_RESOURCE,
         PREPARED,
         COMMITTED,
-        ABORTED;
-
-        boolean isBeforeVote() {
-            return this == WORKING || this == PREPARING_RESOURCE;
-        }
+        ABORTED
     }
 
-    private static final class Part {
-        final TransactionId id;
+    private static final class Part extends LocalPart {
         State state;
-        List<NodeId> members = List.of();
         boolean reportsToApplication;
-        long since;
-        long deadline;
-        int tries;
 
         @Nullable
         Tally tally;
 
         Part(TransactionId id, State state, long since, long deadline) {
-            this.id = id;
+            super(id, since, deadline);
             this.state = state;
-            this.since = since;
-            this.deadline = deadline;
+        }
+
+        @Override
+        public boolean isWorking() {
+            return state == State.WORKING;
+        }
+
+        @Override
+        public boolean isBeforeVote() {
+            return state == State.WORKING || state == State.PREPARING_RESOURCE;
+        }
+
+        @Override
+        public boolean isInDoubt() {
+            return state == State.PREPARED;
+        }
+
+        @Override
+        public @Nullable Outcome outcome() {
+            return state == State.COMMITTED ? Outcome.COMMITTED : state == State.ABORTED ? Outcome.ABORTED : null;
         }
     }
 
     private final NodeId self;
     private final PaxosCommitSettings settings;
-    private final TreeMap<TransactionId, Part> parts = new TreeMap<>();
+    private final LocalParts<Part> parts;
 
     Participant(NodeId self, PaxosCommitSettings settings) {
         this.self = self;
+        this.parts = new LocalParts<>(self);
         this.settings = settings;
+    }
+
+    LocalParts<?> parts() {
+        return parts;
     }
 
     /** Restores a part that is in doubt. The first tick asks for the outcome. */
@@ -89,18 +102,18 @@ final class Participant {
         Part part = new Part(prepared.transaction(), State.PREPARED, now, now);
         part.members = prepared.members();
         part.tally = new Tally(part.members, settings.quorum());
-        parts.put(part.id, part);
+        parts.put(part);
     }
 
     void restore(Concluded concluded, long now) {
         State state = concluded.outcome() == Outcome.COMMITTED ? State.COMMITTED : State.ABORTED;
-        parts.put(concluded.transaction(), new Part(concluded.transaction(), state, now, Long.MAX_VALUE));
+        parts.put(new Part(concluded.transaction(), state, now, Long.MAX_VALUE));
     }
 
     /** Returns records that restore the current state, for a checkpoint. */
     List<Record> retained() {
         List<Record> records = new ArrayList<>();
-        for (Part part : parts.values()) {
+        for (Part part : parts.all()) {
             switch (part.state) {
                 case PREPARED -> records.add(new Prepared(part.id, part.members));
                 case COMMITTED -> records.add(new Concluded(part.id, Outcome.COMMITTED));
@@ -111,53 +124,13 @@ final class Participant {
         return records;
     }
 
-    /** Returns the oldest transaction of {@code origin} that has not ended here, or null. */
-    @Nullable
-    TransactionId oldestOpen(NodeId origin) {
-        for (Part part : parts.tailMap(TransactionId.first(origin)).values()) {
-            if (!part.id.origin().equals(origin)) {
-                return null;
-            }
-            if (part.state.isBeforeVote() || part.state == State.PREPARED) {
-                return part.id;
-            }
-        }
-        return null;
-    }
-
-    /** Forgets transactions that have ended everywhere. */
-    void forgetBelow(TransactionId mark) {
-        TransactionId oldest = oldestOpen(mark.origin());
-        if (oldest != null && oldest.compareTo(mark) < 0) {
-            throw CommitRule.F1.broken(oldest + " has not ended here, but must be forgotten with all below " + mark);
-        }
-        parts.subMap(TransactionId.first(mark.origin()), mark).clear();
-    }
-
-    long deadline() {
-        long earliest = Long.MAX_VALUE;
-        for (Part part : parts.values()) {
-            earliest = Math.min(earliest, part.deadline);
-        }
-        return earliest;
-    }
-
     void onJoined(long now, TransactionId id, CountedEffects<Message, Record> out) {
-        Part part = parts.get(id);
-        if (part == null) {
-            parts.put(id, new Part(id, State.WORKING, now, now + settings.phaseTimeoutNanos()));
-            out.note(new StateChanged(id, "working"));
-        } else if (part.state != State.WORKING) {
-            out.note(new Ignored(id, "work", Reason.TOO_LATE));
-            if (part.state == State.ABORTED) {
-                out.deliver(new Conclude(id, Outcome.ABORTED));
-            }
-        }
+        parts.onJoined(new Part(id, State.WORKING, now, now + settings.phaseTimeoutNanos()), out);
     }
 
     /** Joins an open transaction. Without an answer of the registrar the part aborts after the usual timeout. */
     void onJoining(long now, TransactionId id, CountedEffects<Message, Record> out) {
-        boolean isNew = !parts.containsKey(id);
+        boolean isNew = !parts.knows(id);
         onJoined(now, id, out);
         if (isNew) {
             // Safe before the disk: the request promises nothing.
@@ -254,12 +227,7 @@ final class Participant {
     }
 
     void onAbandon(TransactionId id, CountedEffects<Message, Record> out) {
-        Part part = parts.get(id);
-        if (part == null || !part.state.isBeforeVote()) {
-            out.note(new Ignored(id, "abandon", Reason.TOO_LATE));
-        } else {
-            abortHere(part, out);
-        }
+        parts.onAbandon(id, out, part -> abortHere(part, out));
     }
 
     private void abortHere(Part part, CountedEffects<Message, Record> out) {
@@ -296,20 +264,10 @@ final class Participant {
             }
             return;
         }
+        parts.requirePossible(part, outcome, from);
         switch (part.state) {
-            case WORKING, PREPARING_RESOURCE -> {
-                if (outcome == Outcome.COMMITTED) {
-                    throw CommitRule.AC3.broken(id + " is committed without the vote of " + self);
-                }
-                conclude(part, outcome, from, out);
-            }
-            case PREPARED -> conclude(part, outcome, from, out);
-            case COMMITTED, ABORTED -> {
-                if (outcome != (part.state == State.COMMITTED ? Outcome.COMMITTED : Outcome.ABORTED)) {
-                    throw CommitRule.T8.broken(id + " is " + part.state + " here, but " + outcome + " at " + from);
-                }
-                out.send(from, new Acknowledged(id, outcome));
-            }
+            case WORKING, PREPARING_RESOURCE, PREPARED -> conclude(part, outcome, from, out);
+            case COMMITTED, ABORTED -> out.send(from, new Acknowledged(id, outcome));
         }
     }
 
@@ -324,16 +282,7 @@ final class Participant {
     }
 
     void onTick(long now, long coin, CountedEffects<Message, Record> out) {
-        for (Part part : List.copyOf(parts.values())) {
-            if (now < part.deadline) {
-                continue;
-            }
-            if (part.state.isBeforeVote()) {
-                abortHere(part, out);
-            } else if (part.state == State.PREPARED) {
-                inquire(now, coin, part, out);
-            }
-        }
+        parts.onTick(now, part -> abortHere(part, out), part -> inquire(now, coin, part, out));
     }
 
     /** P6: asks the leader for the outcome, and then one acceptor after the other. Each of them can lead. */
@@ -356,34 +305,10 @@ final class Participant {
         out.note(new StateChanged(part.id, state.name().toLowerCase(Locale.ROOT)));
     }
 
-    /** Returns the transactions that are prepared without a known outcome. */
-    List<TransactionId> inDoubt() {
-        List<TransactionId> ids = new ArrayList<>();
-        for (Part part : parts.values()) {
-            if (part.state == State.PREPARED) {
-                ids.add(part.id);
-            }
-        }
-        return ids;
-    }
-
-    /** Returns the outcomes of the parts that have ended here. */
-    Map<TransactionId, Outcome> concluded() {
-        TreeMap<TransactionId, Outcome> concluded = new TreeMap<>();
-        for (Part part : parts.values()) {
-            if (part.state == State.COMMITTED) {
-                concluded.put(part.id, Outcome.COMMITTED);
-            } else if (part.state == State.ABORTED) {
-                concluded.put(part.id, Outcome.ABORTED);
-            }
-        }
-        return concluded;
-    }
-
     /** Returns a line for each part. */
     List<String> view() {
         List<String> lines = new ArrayList<>();
-        for (Part part : parts.values()) {
+        for (Part part : parts.all()) {
             lines.add(part.id + " participant: " + part.state.name().toLowerCase(Locale.ROOT)
                     + (part.tries > 0 ? ", asked " + part.tries + " times" : ""));
         }

@@ -236,22 +236,22 @@ public final class PaxosCommit implements CommitProcess<Message, Record> {
 
     @Override
     public long deadline() {
-        return Math.min(leader.deadline(), Math.min(participant.deadline(), acceptor.deadline()));
+        return Math.min(leader.deadline(), Math.min(participant.parts().deadline(), acceptor.deadline()));
     }
 
     @Override
     public List<TransactionId> inDoubt() {
-        return participant.inDoubt();
+        return participant.parts().inDoubt();
     }
 
     @Override
     public Map<TransactionId, Outcome> concluded() {
-        return participant.concluded();
+        return participant.parts().concluded();
     }
 
     @Override
     public @Nullable TransactionId oldestOpen(NodeId origin) {
-        TransactionId oldest = participant.oldestOpen(origin);
+        TransactionId oldest = participant.parts().oldestOpen(origin);
         if (origin.equals(self)) {
             oldest = TransactionId.older(oldest, TransactionId.older(leader.oldestUndecided(self), registrar.oldest()));
         }
@@ -260,7 +260,7 @@ public final class PaxosCommit implements CommitProcess<Message, Record> {
 
     @Override
     public void forgetBelow(TransactionId mark) {
-        participant.forgetBelow(mark);
+        participant.parts().forgetBelow(mark);
         acceptor.forgetBelow(mark);
         leader.forgetBelow(mark);
     }

@@ -3,8 +3,6 @@ package synod.commit.threephase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.commit.CommitAction.Conclude;
@@ -16,9 +14,10 @@ import synod.commit.CommitNote.Ignored;
 import synod.commit.CommitNote.InDoubt;
 import synod.commit.CommitNote.Reason;
 import synod.commit.CommitNote.StateChanged;
-import synod.commit.CommitRule;
 import synod.commit.CountedEffects;
 import synod.commit.Event.Begin;
+import synod.commit.LocalPart;
+import synod.commit.LocalParts;
 import synod.commit.Outcome;
 import synod.commit.TransactionId;
 import synod.commit.Vote;
@@ -42,9 +41,7 @@ import synod.paxos.Ballot;
  * lead the termination itself ({@link Termination}).
  */
 final class Participant {
-    private static final class Part {
-        final TransactionId id;
-        List<NodeId> members = List.of();
+    private static final class Part extends LocalPart {
         Phase phase;
         Ballot lastElected;
         Ballot lastAttempt = Ballot.ZERO;
@@ -53,23 +50,37 @@ final class Participant {
         /** The coordinator has crashed after its first phase, and now asks for the outcome like the participants. */
         boolean isLeaderless;
 
-        long since;
-        long deadline;
-        int tries;
-
         @Nullable
         Termination termination;
 
         Part(TransactionId id, Phase phase, long since, long deadline) {
-            this.id = id;
+            super(id, since, deadline);
             this.phase = phase;
-            this.since = since;
-            this.deadline = deadline;
             this.lastElected = Coordinator.first(id);
         }
 
         boolean hasEnded() {
             return phase == Phase.COMMITTED || phase == Phase.ABORTED;
+        }
+
+        @Override
+        public boolean isWorking() {
+            return phase == Phase.WORKING;
+        }
+
+        @Override
+        public boolean isBeforeVote() {
+            return isWorking();
+        }
+
+        @Override
+        public boolean isInDoubt() {
+            return !isWorking() && !hasEnded();
+        }
+
+        @Override
+        public @Nullable Outcome outcome() {
+            return phase == Phase.COMMITTED ? Outcome.COMMITTED : phase == Phase.ABORTED ? Outcome.ABORTED : null;
         }
     }
 
@@ -80,7 +91,7 @@ final class Participant {
     private final long incarnation;
     private final ThreePhaseVariant variant;
     private final long phaseTimeoutNanos;
-    private final TreeMap<TransactionId, Part> parts = new TreeMap<>();
+    private final LocalParts<Part> parts;
     private final TreeSet<NodeId> suspected = new TreeSet<>();
 
     Participant(NodeId self, long incarnation, ThreePhaseSettings settings) {
@@ -89,9 +100,14 @@ final class Participant {
                     "an incarnation must be 1 to 2^" + INCARNATION_BITS + " - 1, not " + incarnation);
         }
         this.self = self;
+        this.parts = new LocalParts<>(self);
         this.incarnation = incarnation;
         this.variant = settings.variant();
         this.phaseTimeoutNanos = settings.phaseTimeoutNanos();
+    }
+
+    LocalParts<?> parts() {
+        return parts;
     }
 
     void restore(Record.Part written, long now) {
@@ -100,17 +116,17 @@ final class Participant {
         part.lastElected = written.lastElected();
         part.lastAttempt = written.lastAttempt();
         part.isRecovering = true;
-        parts.put(part.id, part);
+        parts.put(part);
     }
 
     void restore(Concluded concluded, long now) {
         Phase phase = concluded.outcome() == Outcome.COMMITTED ? Phase.COMMITTED : Phase.ABORTED;
-        parts.put(concluded.transaction(), new Part(concluded.transaction(), phase, now, Long.MAX_VALUE));
+        parts.put(new Part(concluded.transaction(), phase, now, Long.MAX_VALUE));
     }
 
     List<Record> retained() {
         List<Record> records = new ArrayList<>();
-        for (Part part : parts.values()) {
+        for (Part part : parts.all()) {
             switch (part.phase) {
                 case WORKING -> {}
                 case UNCERTAIN, PRE_COMMITTED, PRE_ABORTED -> records.add(written(part));
@@ -125,25 +141,8 @@ final class Participant {
         return new Record.Part(part.id, part.members, part.phase, part.lastElected, part.lastAttempt);
     }
 
-    long deadline() {
-        long earliest = Long.MAX_VALUE;
-        for (Part part : parts.values()) {
-            earliest = Math.min(earliest, part.deadline);
-        }
-        return earliest;
-    }
-
     void onJoined(long now, TransactionId id, CountedEffects<Message, Record> out) {
-        Part part = parts.get(id);
-        if (part == null) {
-            parts.put(id, new Part(id, Phase.WORKING, now, now + phaseTimeoutNanos));
-            out.note(new StateChanged(id, "working"));
-        } else if (part.phase != Phase.WORKING) {
-            out.note(new Ignored(id, "work", Reason.TOO_LATE));
-            if (part.phase == Phase.ABORTED) {
-                out.deliver(new Conclude(id, Outcome.ABORTED));
-            }
-        }
+        parts.onJoined(new Part(id, Phase.WORKING, now, now + phaseTimeoutNanos), out);
     }
 
     /** Reports an abort, because an application must ask the coordinator to begin. */
@@ -185,12 +184,7 @@ final class Participant {
     }
 
     void onAbandon(TransactionId id, CountedEffects<Message, Record> out) {
-        Part part = parts.get(id);
-        if (part == null || part.phase != Phase.WORKING) {
-            out.note(new Ignored(id, "abandon", Reason.TOO_LATE));
-        } else {
-            abortAlone(part, out);
-        }
+        parts.onAbandon(id, out, part -> abortAlone(part, out));
     }
 
     private void abortAlone(Part part, CountedEffects<Message, Record> out) {
@@ -260,15 +254,12 @@ final class Participant {
         Part part = parts.get(id);
         if (part == null) {
             out.note(new Ignored(id, decided, Reason.UNKNOWN));
-        } else if (part.hasEnded()) {
-            boolean isSame = (part.phase == Phase.COMMITTED) == (outcome == Outcome.COMMITTED);
-            if (!isSame && variant.needsQuorum()) {
-                throw CommitRule.T8.broken(id + " is " + name(part.phase) + " here, but " + outcome + " at " + from);
-            }
-        } else if (part.phase == Phase.WORKING && outcome == Outcome.COMMITTED) {
-            throw CommitRule.AC3.broken(id + " is committed without the vote of " + self);
-        } else {
+        } else if (!part.hasEnded()) {
+            parts.requirePossible(part, outcome, from);
             conclude(part, outcome, out);
+        } else if (variant.needsQuorum()) {
+            // The other variants can split an outcome, which is what they demonstrate.
+            parts.requirePossible(part, outcome, from);
         }
     }
 
@@ -306,16 +297,7 @@ final class Participant {
     // ---- termination without the coordinator
 
     void onTick(long now, long coin, CountedEffects<Message, Record> out) {
-        for (Part part : List.copyOf(parts.values())) {
-            if (now < part.deadline) {
-                continue;
-            }
-            if (part.phase == Phase.WORKING) {
-                abortAlone(part, out);
-            } else if (!part.hasEnded()) {
-                silence(now, coin, part, out);
-            }
-        }
+        parts.onTick(now, part -> abortAlone(part, out), part -> silence(now, coin, part, out));
     }
 
     private void silence(long now, long coin, Part part, CountedEffects<Message, Record> out) {
@@ -401,7 +383,7 @@ final class Participant {
         Part part = parts.get(id);
         if (part == null) {
             part = new Part(id, Phase.ABORTED, now, Long.MAX_VALUE);
-            parts.put(id, part);
+            parts.put(part);
         } else if (part.phase == Phase.WORKING) {
             abortAlone(part, out);
         }
@@ -451,7 +433,7 @@ final class Participant {
 
     void onSuspected(NodeId process, CountedEffects<Message, Record> out) {
         suspected.add(process);
-        for (Part part : List.copyOf(parts.values())) {
+        for (Part part : parts.all()) {
             Termination running = part.termination;
             if (variant == ThreePhaseVariant.SKEEN && running != null) {
                 step(part, running.onSuspected(suspected), out);
@@ -501,56 +483,9 @@ final class Participant {
 
     // ---- state
 
-    boolean knows(TransactionId id) {
-        return parts.containsKey(id);
-    }
-
-    /** Returns the oldest transaction of {@code origin} that has not ended here, or null. */
-    @Nullable
-    TransactionId oldestOpen(NodeId origin) {
-        for (Part part : parts.tailMap(TransactionId.first(origin)).values()) {
-            if (!part.id.origin().equals(origin)) {
-                return null;
-            }
-            if (!part.hasEnded()) {
-                return part.id;
-            }
-        }
-        return null;
-    }
-
-    /** Forgets transactions that have ended everywhere. */
-    void forgetBelow(TransactionId mark) {
-        TransactionId oldest = oldestOpen(mark.origin());
-        if (oldest != null && oldest.compareTo(mark) < 0) {
-            throw CommitRule.F1.broken(oldest + " has not ended here, but must be forgotten with all below " + mark);
-        }
-        parts.subMap(TransactionId.first(mark.origin()), mark).clear();
-    }
-
-    List<TransactionId> inDoubt() {
-        List<TransactionId> ids = new ArrayList<>();
-        for (Part part : parts.values()) {
-            if (part.phase != Phase.WORKING && !part.hasEnded()) {
-                ids.add(part.id);
-            }
-        }
-        return ids;
-    }
-
-    Map<TransactionId, Outcome> concluded() {
-        TreeMap<TransactionId, Outcome> concluded = new TreeMap<>();
-        for (Part part : parts.values()) {
-            if (part.hasEnded()) {
-                concluded.put(part.id, part.phase == Phase.COMMITTED ? Outcome.COMMITTED : Outcome.ABORTED);
-            }
-        }
-        return concluded;
-    }
-
     List<String> view() {
         List<String> lines = new ArrayList<>();
-        for (Part part : parts.values()) {
+        for (Part part : parts.all()) {
             StringBuilder line = new StringBuilder(part.id + " participant: " + name(part.phase));
             if (variant == ThreePhaseVariant.E3PC && !part.hasEnded()) {
                 line.append(", last elected ").append(part.lastElected);

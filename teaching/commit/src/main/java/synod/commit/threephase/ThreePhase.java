@@ -134,7 +134,7 @@ public final class ThreePhase implements CommitProcess<Message, Record> {
                 if (isOrigin) {
                     coordinator.onAsk(from, (Ask) message, out);
                 }
-                if (!isOrigin || participant.knows(id)) {
+                if (!isOrigin || participant.parts().knows(id)) {
                     participant.onAsk(from, (Ask) message, out);
                 }
             }
@@ -154,35 +154,35 @@ public final class ThreePhase implements CommitProcess<Message, Record> {
         if (isOrigin && coordinator.knows(id)) {
             coordinator.onDecided(from, decided, out);
         }
-        if (!isOrigin || participant.knows(id)) {
+        if (!isOrigin || participant.parts().knows(id)) {
             participant.onDecided(from, decided, out);
         }
     }
 
     @Override
     public long deadline() {
-        return Math.min(coordinator.deadline(), participant.deadline());
+        return Math.min(coordinator.deadline(), participant.parts().deadline());
     }
 
     @Override
     public List<TransactionId> inDoubt() {
-        return participant.inDoubt();
+        return participant.parts().inDoubt();
     }
 
     @Override
     public Map<TransactionId, Outcome> concluded() {
-        return participant.concluded();
+        return participant.parts().concluded();
     }
 
     @Override
     public @Nullable TransactionId oldestOpen(NodeId origin) {
         TransactionId led = origin.equals(self) ? coordinator.oldestOpen() : null;
-        return TransactionId.older(led, participant.oldestOpen(origin));
+        return TransactionId.older(led, participant.parts().oldestOpen(origin));
     }
 
     @Override
     public void forgetBelow(TransactionId mark) {
-        participant.forgetBelow(mark);
+        participant.parts().forgetBelow(mark);
         coordinator.forgetBelow(mark);
     }
 

@@ -3,8 +3,6 @@ package synod.commit.twophase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.commit.CommitAction.Conclude;
@@ -16,9 +14,10 @@ import synod.commit.CommitNote.InDoubt;
 import synod.commit.CommitNote.Reason;
 import synod.commit.CommitNote.StateChanged;
 import synod.commit.CommitNote.UnexplainedCommit;
-import synod.commit.CommitRule;
 import synod.commit.CountedEffects;
 import synod.commit.Event.Begin;
+import synod.commit.LocalPart;
+import synod.commit.LocalParts;
 import synod.commit.Outcome;
 import synod.commit.TransactionId;
 import synod.commit.Vote;
@@ -47,11 +46,7 @@ final class Participant {
         PREPARED,
         READ_ONLY,
         COMMITTED,
-        ABORTED;
-
-        boolean isBeforeVote() {
-            return this == WORKING || this == PREPARING_RESOURCE;
-        }
+        ABORTED
     }
 
     /** Use of the resource's answer. */
@@ -63,53 +58,71 @@ final class Participant {
         ONE_PHASE
     }
 
-    private static final class Part {
-        final TransactionId id;
+    private static final class Part extends LocalPart {
         State state;
         Purpose purpose = Purpose.VOTE;
-        List<NodeId> members = List.of();
         boolean reportsToApplication;
-        long since;
-        long deadline;
-        int tries;
         /** Other participants that are prepared and do not know the outcome. */
         final TreeSet<NodeId> preparedPeers = new TreeSet<>();
 
         Part(TransactionId id, State state, long since, long deadline) {
-            this.id = id;
+            super(id, since, deadline);
             this.state = state;
-            this.since = since;
-            this.deadline = deadline;
+        }
+
+        @Override
+        public boolean isWorking() {
+            return state == State.WORKING;
+        }
+
+        @Override
+        public boolean isBeforeVote() {
+            return state == State.WORKING || state == State.PREPARING_RESOURCE;
+        }
+
+        @Override
+        public boolean isInDoubt() {
+            return state == State.PREPARED;
+        }
+
+        @Override
+        public @Nullable Outcome outcome() {
+            return state == State.COMMITTED ? Outcome.COMMITTED : state == State.ABORTED ? Outcome.ABORTED : null;
         }
     }
 
     private final NodeId self;
     private final TwoPhaseSettings settings;
     private final Presumption presumption;
-    private final TreeMap<TransactionId, Part> parts = new TreeMap<>();
+    private final LocalParts<Part> parts;
 
     Participant(NodeId self, TwoPhaseSettings settings) {
         this.self = self;
+        this.parts = new LocalParts<>(self);
         this.settings = settings;
         this.presumption = settings.presumption();
+    }
+
+    LocalParts<?> parts() {
+        return parts;
     }
 
     /** Restores a part that is in doubt. The first tick asks for the outcome. */
     void restore(Prepared prepared, long now) {
         Part part = new Part(prepared.transaction(), State.PREPARED, now, now);
         part.members = prepared.members();
-        parts.put(part.id, part);
+        parts.put(part);
     }
 
     void restore(Concluded concluded, long now) {
         State state = concluded.outcome() == Outcome.COMMITTED ? State.COMMITTED : State.ABORTED;
-        parts.put(concluded.transaction(), new Part(concluded.transaction(), state, now, Long.MAX_VALUE));
+        parts.put(new Part(concluded.transaction(), state, now, Long.MAX_VALUE));
     }
 
     /** Returns records that restore the current state, for a checkpoint. */
     List<Record> retained() {
         List<Record> records = new ArrayList<>();
-        for (Part part : parts.values()) {
+        for (Part part : parts.all()) {
             switch (part.state) {
                 case PREPARED -> records.add(new Prepared(part.id, part.members));
                 case COMMITTED -> records.add(new Concluded(part.id, Outcome.COMMITTED));
@@ -120,48 +133,8 @@ final class Participant {
         return records;
     }
 
-    /** Returns the oldest transaction of {@code origin} that has not ended here, or null. */
-    @Nullable
-    TransactionId oldestOpen(NodeId origin) {
-        for (Part part : parts.tailMap(TransactionId.first(origin)).values()) {
-            if (!part.id.origin().equals(origin)) {
-                return null;
-            }
-            if (part.state.isBeforeVote() || part.state == State.PREPARED) {
-                return part.id;
-            }
-        }
-        return null;
-    }
-
-    /** Forgets transactions that have ended everywhere. */
-    void forgetBelow(TransactionId mark) {
-        TransactionId oldest = oldestOpen(mark.origin());
-        if (oldest != null && oldest.compareTo(mark) < 0) {
-            throw CommitRule.F1.broken(oldest + " has not ended here, but must be forgotten with all below " + mark);
-        }
-        parts.subMap(TransactionId.first(mark.origin()), mark).clear();
-    }
-
-    long deadline() {
-        long earliest = Long.MAX_VALUE;
-        for (Part part : parts.values()) {
-            earliest = Math.min(earliest, part.deadline);
-        }
-        return earliest;
-    }
-
     void onJoined(long now, TransactionId id, CountedEffects<Message, Record> out) {
-        Part part = parts.get(id);
-        if (part == null) {
-            parts.put(id, new Part(id, State.WORKING, now, now + settings.phaseTimeoutNanos()));
-            out.note(new StateChanged(id, "working"));
-        } else if (part.state != State.WORKING) {
-            out.note(new Ignored(id, "work", Reason.TOO_LATE));
-            if (part.state == State.ABORTED) {
-                out.deliver(new Conclude(id, Outcome.ABORTED));
-            }
-        }
+        parts.onJoined(new Part(id, State.WORKING, now, now + settings.phaseTimeoutNanos()), out);
     }
 
     /** Handles the application's request to commit. This participant votes first, and then asks the coordinator to begin. */
@@ -294,13 +267,7 @@ final class Participant {
     }
 
     void onAbandon(TransactionId id, CountedEffects<Message, Record> out) {
-        Part part = parts.get(id);
-        if (part == null || !part.state.isBeforeVote()) {
-            out.note(new Ignored(id, "abandon", Reason.TOO_LATE));
-        } else {
-            become(part, State.ABORTED, out);
-            abortHere(part, out);
-        }
+        parts.onAbandon(id, out, part -> abortAlone(part, out));
     }
 
     void onDecided(NodeId from, Decided decided, CountedEffects<Message, Record> out) {
@@ -315,25 +282,13 @@ final class Participant {
             }
             return;
         }
+        parts.requirePossible(part, outcome, from);
         switch (part.state) {
-            case WORKING, PREPARING_RESOURCE -> {
-                if (outcome == Outcome.COMMITTED) {
-                    throw CommitRule.AC3.broken(id + " is committed without the vote of " + self);
-                }
-                become(part, State.ABORTED, out);
-                concluded(part, outcome, out);
-            }
-            case PREPARED -> {
+            case WORKING, PREPARING_RESOURCE, PREPARED -> {
                 become(part, outcome == Outcome.COMMITTED ? State.COMMITTED : State.ABORTED, out);
                 concluded(part, outcome, out);
             }
-            case READ_ONLY -> acknowledge(id, outcome, out);
-            case COMMITTED, ABORTED -> {
-                if (outcome != (part.state == State.COMMITTED ? Outcome.COMMITTED : Outcome.ABORTED)) {
-                    throw CommitRule.T8.broken(id + " is " + part.state + " here, but " + outcome + " at " + from);
-                }
-                acknowledge(id, outcome, out);
-            }
+            case READ_ONLY, COMMITTED, ABORTED -> acknowledge(id, outcome, out);
         }
     }
 
@@ -372,6 +327,11 @@ final class Participant {
         }
     }
 
+    private void abortAlone(Part part, CountedEffects<Message, Record> out) {
+        become(part, State.ABORTED, out);
+        abortHere(part, out);
+    }
+
     /** Aborts the part before its vote. */
     private void abortHere(Part part, CountedEffects<Message, Record> out) {
         out.deliver(new Conclude(part.id, Outcome.ABORTED));
@@ -391,8 +351,7 @@ final class Participant {
         }
         switch (part.state) {
             case WORKING, PREPARING_RESOURCE -> {
-                become(part, State.ABORTED, out);
-                abortHere(part, out);
+                abortAlone(part, out);
                 // After a crash it could receive the same work again, and must not vote yes.
                 out.persist(new Concluded(id, Outcome.ABORTED));
                 out.send(from, new Decided(id, Outcome.ABORTED));
@@ -414,17 +373,7 @@ final class Participant {
     }
 
     void onTick(long now, CountedEffects<Message, Record> out) {
-        for (Part part : List.copyOf(parts.values())) {
-            if (now < part.deadline) {
-                continue;
-            }
-            if (part.state.isBeforeVote()) {
-                become(part, State.ABORTED, out);
-                abortHere(part, out);
-            } else if (part.state == State.PREPARED) {
-                inquire(now, part, out);
-            }
-        }
+        parts.onTick(now, part -> abortAlone(part, out), part -> inquire(now, part, out));
     }
 
     /** Asks the coordinator for the outcome, and from the second time on also the other participants. */
@@ -459,39 +408,10 @@ final class Participant {
         return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns the transactions that are prepared without a known outcome. */
-    List<TransactionId> inDoubt() {
-        List<TransactionId> ids = new ArrayList<>();
-        for (Part part : parts.values()) {
-            if (part.state == State.PREPARED) {
-                ids.add(part.id);
-            }
-        }
-        return ids;
-    }
-
-    /** Returns true if this participant has data about {@code id}. */
-    boolean knows(TransactionId id) {
-        return parts.containsKey(id);
-    }
-
-    /** Returns the outcomes of the parts that have ended here. */
-    Map<TransactionId, Outcome> concluded() {
-        TreeMap<TransactionId, Outcome> concluded = new TreeMap<>();
-        for (Part part : parts.values()) {
-            if (part.state == State.COMMITTED) {
-                concluded.put(part.id, Outcome.COMMITTED);
-            } else if (part.state == State.ABORTED) {
-                concluded.put(part.id, Outcome.ABORTED);
-            }
-        }
-        return concluded;
-    }
-
     /** Returns a line for each part. */
     List<String> view() {
         List<String> lines = new ArrayList<>();
-        for (Part part : parts.values()) {
+        for (Part part : parts.all()) {
             StringBuilder line = new StringBuilder(part.id + " participant: " + name(part.state));
             if (part.state == State.PREPARED && part.tries > 0) {
                 line.append(", in doubt, asked ").append(part.tries).append(" times");

@@ -135,7 +135,7 @@ public final class TwoPhase implements CommitProcess<Message, Record> {
     /** Handles an outcome from the coordinator, from a participant that was asked, or from the only participant. */
     private void onDecided(NodeId from, Decided decided, boolean isOrigin, CountedEffects<Message, Record> out) {
         TransactionId id = decided.transaction();
-        if (isOrigin && (coordinator.isOnePhase(id) || !participant.knows(id))) {
+        if (isOrigin && (coordinator.isOnePhase(id) || !participant.parts().knows(id))) {
             coordinator.onDecided(from, decided, out);
         } else {
             participant.onDecided(from, decided, out);
@@ -144,28 +144,28 @@ public final class TwoPhase implements CommitProcess<Message, Record> {
 
     @Override
     public long deadline() {
-        return Math.min(coordinator.deadline(), participant.deadline());
+        return Math.min(coordinator.deadline(), participant.parts().deadline());
     }
 
     @Override
     public List<TransactionId> inDoubt() {
-        return participant.inDoubt();
+        return participant.parts().inDoubt();
     }
 
     @Override
     public Map<TransactionId, Outcome> concluded() {
-        return participant.concluded();
+        return participant.parts().concluded();
     }
 
     @Override
     public @Nullable TransactionId oldestOpen(NodeId origin) {
         TransactionId led = origin.equals(self) ? coordinator.oldestOpen() : null;
-        return TransactionId.older(led, participant.oldestOpen(origin));
+        return TransactionId.older(led, participant.parts().oldestOpen(origin));
     }
 
     @Override
     public void forgetBelow(TransactionId mark) {
-        participant.forgetBelow(mark);
+        participant.parts().forgetBelow(mark);
         coordinator.forgetBelow(mark);
     }
 

@@ -6,13 +6,11 @@ import static synod.transactions.record.SharedFields.readEnum;
 import static synod.transactions.record.SharedFields.readList;
 import static synod.transactions.record.SharedFields.readNode;
 import static synod.transactions.record.SharedFields.readNodes;
-import static synod.transactions.record.SharedFields.readTransaction;
 import static synod.transactions.record.SharedFields.writeBallot;
 import static synod.transactions.record.SharedFields.writeEnum;
 import static synod.transactions.record.SharedFields.writeList;
 import static synod.transactions.record.SharedFields.writeNode;
 import static synod.transactions.record.SharedFields.writeNodes;
-import static synod.transactions.record.SharedFields.writeTransaction;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -92,9 +90,7 @@ public final class PaxosCommitProtocol implements CommitProtocol<Message, Record
 
     @Override
     public Bytes encodeMessage(Message message) {
-        ByteWriter out = new ByteWriter(64);
-        writeEnum(out, message.kind());
-        writeTransaction(out, message.transaction());
+        ByteWriter out = Envelope.begin(message.kind(), message.transaction());
         switch (message.kind()) {
             case REQUEST -> writeNodes(out, ((Request) message).members());
             case PREPARE -> writeNodes(out, ((Prepare) message).members());
@@ -136,10 +132,7 @@ public final class PaxosCommitProtocol implements CommitProtocol<Message, Record
 
     @Override
     public Message decodeMessage(Bytes bytes) throws MalformedBytesException {
-        ByteReader in = new ByteReader(bytes);
-        Message.Kind kind = readEnum(in, Message.Kind.values());
-        TransactionId id = readTransaction(in);
-        Message message = switch (kind) {
+        return Envelope.read(bytes, Message.Kind.values(), (kind, id, in) -> switch (kind) {
             case REQUEST -> new Request(id, readNodes(in));
             case PREPARE -> new Prepare(id, readNodes(in));
             case DECLINED -> new Declined(id);
@@ -154,16 +147,12 @@ public final class PaxosCommitProtocol implements CommitProtocol<Message, Record
             case FORGET -> new Forget(id);
             case JOIN -> new Join(id);
             case COUNTED -> new Counted(id, readBoolean(in));
-        };
-        in.end();
-        return message;
+        });
     }
 
     @Override
     public Bytes encodeRecord(Record record) {
-        ByteWriter out = new ByteWriter(64);
-        writeEnum(out, record.kind());
-        writeTransaction(out, record.transaction());
+        ByteWriter out = Envelope.begin(record.kind(), record.transaction());
         switch (record.kind()) {
             case PREPARED -> writeNodes(out, ((Prepared) record).members());
             case CONCLUDED -> writeEnum(out, ((Concluded) record).outcome());
@@ -181,17 +170,12 @@ public final class PaxosCommitProtocol implements CommitProtocol<Message, Record
 
     @Override
     public Record decodeRecord(Bytes bytes) throws MalformedBytesException {
-        ByteReader in = new ByteReader(bytes);
-        Record.Kind kind = readEnum(in, Record.Kind.values());
-        TransactionId id = readTransaction(in);
-        Record record = switch (kind) {
+        return Envelope.read(bytes, Record.Kind.values(), (kind, id, in) -> switch (kind) {
             case PREPARED -> new Prepared(id, readNodes(in));
             case CONCLUDED -> new Concluded(id, readEnum(in, OUTCOMES));
             case INSTANCES -> new Instances(id, readNodes(in), readList(in, PaxosCommitProtocol::readState));
             case FORGOTTEN -> new Forgotten(id);
-        };
-        in.end();
-        return record;
+        });
     }
 
     private static void write(ByteWriter out, Held held) {

@@ -4,11 +4,9 @@ import static synod.transactions.record.SharedFields.readBallot;
 import static synod.transactions.record.SharedFields.readBoolean;
 import static synod.transactions.record.SharedFields.readEnum;
 import static synod.transactions.record.SharedFields.readNodes;
-import static synod.transactions.record.SharedFields.readTransaction;
 import static synod.transactions.record.SharedFields.writeBallot;
 import static synod.transactions.record.SharedFields.writeEnum;
 import static synod.transactions.record.SharedFields.writeNodes;
-import static synod.transactions.record.SharedFields.writeTransaction;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +34,6 @@ import synod.commit.threephase.Record.Decision;
 import synod.commit.threephase.Record.Part;
 import synod.commit.threephase.ThreePhase;
 import synod.commit.threephase.ThreePhaseSettings;
-import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -85,9 +82,7 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
 
     @Override
     public Bytes encodeMessage(Message message) {
-        ByteWriter out = new ByteWriter(64);
-        writeEnum(out, message.kind());
-        writeTransaction(out, message.transaction());
+        ByteWriter out = Envelope.begin(message.kind(), message.transaction());
         switch (message.kind()) {
             case PREPARE -> writeNodes(out, ((Prepare) message).members());
             case VOTED -> writeEnum(out, ((Voted) message).vote());
@@ -125,10 +120,7 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
 
     @Override
     public Message decodeMessage(Bytes bytes) throws MalformedBytesException {
-        ByteReader in = new ByteReader(bytes);
-        Message.Kind kind = readEnum(in, Message.Kind.values());
-        TransactionId id = readTransaction(in);
-        Message message = switch (kind) {
+        return Envelope.read(bytes, Message.Kind.values(), (kind, id, in) -> switch (kind) {
             case PREPARE -> new Prepare(id, readNodes(in));
             case VOTED -> new Voted(id, readEnum(in, VOTES));
             case PRE_COMMIT -> new PreCommit(id, readBallot(in));
@@ -139,16 +131,12 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
             case STANDING -> new Standing(id, readBallot(in), readEnum(in, PHASES), readBallot(in), readBoolean(in));
             case REFUSED -> new Refused(id, readBallot(in), readBallot(in));
             case ASK -> new Ask(id);
-        };
-        in.end();
-        return message;
+        });
     }
 
     @Override
     public Bytes encodeRecord(Record record) {
-        ByteWriter out = new ByteWriter(64);
-        writeEnum(out, record.kind());
-        writeTransaction(out, record.transaction());
+        ByteWriter out = Envelope.begin(record.kind(), record.transaction());
         switch (record.kind()) {
             case ASKED -> writeNodes(out, ((Asked) record).members());
             case ALL_YES -> writeNodes(out, ((AllYes) record).members());
@@ -167,17 +155,12 @@ public final class ThreePhaseProtocol implements CommitProtocol<Message, Record>
 
     @Override
     public Record decodeRecord(Bytes bytes) throws MalformedBytesException {
-        ByteReader in = new ByteReader(bytes);
-        Record.Kind kind = readEnum(in, Record.Kind.values());
-        TransactionId id = readTransaction(in);
-        Record record = switch (kind) {
+        return Envelope.read(bytes, Record.Kind.values(), (kind, id, in) -> switch (kind) {
             case ASKED -> new Asked(id, readNodes(in));
             case ALL_YES -> new AllYes(id, readNodes(in));
             case DECISION -> new Decision(id, readEnum(in, OUTCOMES));
             case PART -> new Part(id, readNodes(in), readEnum(in, PHASES), readBallot(in), readBallot(in));
             case CONCLUDED -> new Concluded(id, readEnum(in, OUTCOMES));
-        };
-        in.end();
-        return record;
+        });
     }
 }

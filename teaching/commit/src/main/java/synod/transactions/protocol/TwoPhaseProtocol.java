@@ -3,10 +3,8 @@ package synod.transactions.protocol;
 import static synod.transactions.record.SharedFields.readBoolean;
 import static synod.transactions.record.SharedFields.readEnum;
 import static synod.transactions.record.SharedFields.readNodes;
-import static synod.transactions.record.SharedFields.readTransaction;
 import static synod.transactions.record.SharedFields.writeEnum;
 import static synod.transactions.record.SharedFields.writeNodes;
-import static synod.transactions.record.SharedFields.writeTransaction;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +30,6 @@ import synod.commit.twophase.Record.Members;
 import synod.commit.twophase.Record.Prepared;
 import synod.commit.twophase.TwoPhase;
 import synod.commit.twophase.TwoPhaseSettings;
-import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -80,9 +77,7 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
 
     @Override
     public Bytes encodeMessage(Message message) {
-        ByteWriter out = new ByteWriter(64);
-        writeEnum(out, message.kind());
-        writeTransaction(out, message.transaction());
+        ByteWriter out = Envelope.begin(message.kind(), message.transaction());
         switch (message.kind()) {
             case REQUEST -> {
                 Request request = (Request) message;
@@ -103,10 +98,7 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
 
     @Override
     public Message decodeMessage(Bytes bytes) throws MalformedBytesException {
-        ByteReader in = new ByteReader(bytes);
-        Message.Kind kind = readEnum(in, Message.Kind.values());
-        TransactionId id = readTransaction(in);
-        Message message = switch (kind) {
+        return Envelope.read(bytes, Message.Kind.values(), (kind, id, in) -> switch (kind) {
             case REQUEST -> new Request(id, readNodes(in), readBoolean(in));
             case PREPARE -> new Prepare(id, readNodes(in));
             case COMMIT_ONE_PHASE -> new CommitOnePhase(id);
@@ -116,16 +108,12 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
             case ACKNOWLEDGED -> new Acknowledged(id);
             case ASK -> new Ask(id);
             case NO_IDEA -> new NoIdea(id, readBoolean(in));
-        };
-        in.end();
-        return message;
+        });
     }
 
     @Override
     public Bytes encodeRecord(Record record) {
-        ByteWriter out = new ByteWriter(64);
-        writeEnum(out, record.kind());
-        writeTransaction(out, record.transaction());
+        ByteWriter out = Envelope.begin(record.kind(), record.transaction());
         switch (record.kind()) {
             case MEMBERS -> writeNodes(out, ((Members) record).members());
             case DECISION -> {
@@ -144,17 +132,12 @@ public final class TwoPhaseProtocol implements CommitProtocol<Message, Record> {
 
     @Override
     public Record decodeRecord(Bytes bytes) throws MalformedBytesException {
-        ByteReader in = new ByteReader(bytes);
-        Record.Kind kind = readEnum(in, Record.Kind.values());
-        TransactionId id = readTransaction(in);
-        Record record = switch (kind) {
+        return Envelope.read(bytes, Record.Kind.values(), (kind, id, in) -> switch (kind) {
             case MEMBERS -> new Members(id, readNodes(in));
             case DECISION -> new Decision(id, readEnum(in, OUTCOMES), readNodes(in));
             case ENDED -> new Ended(id);
             case PREPARED -> new Prepared(id, readNodes(in));
             case CONCLUDED -> new Concluded(id, readEnum(in, OUTCOMES));
-        };
-        in.end();
-        return record;
+        });
     }
 }
