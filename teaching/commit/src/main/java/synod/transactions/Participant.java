@@ -23,6 +23,7 @@ import synod.kernel.Effects;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.kernel.Outbox;
 import synod.transactions.protocol.CommitProtocol;
 import synod.transactions.record.LockMode;
 import synod.transactions.record.StoreJournal;
@@ -49,13 +50,6 @@ public final class Participant<M, R> {
      */
     public record Identity(NodeId self, StoreSettings store, boolean isKnown) {}
 
-    /** A message or an action that waits until the journal is durable up to {@code position}. */
-    private record WaitingEffect<M>(
-            long position,
-            @Nullable NodeId to,
-            @Nullable M message,
-            @Nullable CommitAction action) {}
-
     private final Identity identity;
     private final CommitProtocol<M, R> protocol;
     private final ParticipantPort<M> port;
@@ -65,7 +59,7 @@ public final class Participant<M, R> {
     private final long incarnation;
     private final CommitProcess<M, R> process;
     private final Deque<Event<M>> inbox = new ArrayDeque<>();
-    private final Deque<WaitingEffect<M>> waiting = new ArrayDeque<>();
+    private final Outbox outbox = new Outbox(0);
     private final Deque<TransactionId> wounded = new ArrayDeque<>();
     private long checkpointAt;
     private @Nullable RuntimeException failure;
@@ -209,8 +203,8 @@ public final class Participant<M, R> {
     public void flush(long now) {
         requireRunning();
         runOrStop(() -> {
-            while (!waiting.isEmpty()) {
-                if (waiting.getLast().position > journal.forced()) {
+            while (outbox.size() > 0) {
+                if (outbox.lastPosition() > journal.forced()) {
                     journal.fsync();
                 }
                 performWaiting(now);
@@ -278,14 +272,7 @@ public final class Participant<M, R> {
     }
 
     private void performWaiting(long now) {
-        while (!waiting.isEmpty() && waiting.element().position <= journal.forced()) {
-            WaitingEffect<M> next = waiting.remove();
-            if (next.message != null) {
-                dispatch(Objects.requireNonNull(next.to), next.message);
-            } else {
-                perform(Objects.requireNonNull(next.action));
-            }
-        }
+        outbox.onDurable(journal.forced());
         abandonWounded(now);
         drain(now);
     }
@@ -336,7 +323,7 @@ public final class Participant<M, R> {
 
         @Override
         public void send(NodeId to, M message) {
-            waiting.add(new WaitingEffect<>(journal.last(), to, message, null));
+            outbox.hold(journal.last(), () -> dispatch(to, message));
         }
 
         @Override
@@ -352,7 +339,7 @@ public final class Participant<M, R> {
                     Vote vote = store.prepare(action.transaction(), protocol.allowsReadOnlyVotes());
                     inbox.add(new Event.Voted<>(action.transaction(), vote));
                 }
-                case CONCLUDE, REPORT -> waiting.add(new WaitingEffect<>(journal.last(), null, null, action));
+                case CONCLUDE, REPORT -> outbox.hold(journal.last(), () -> perform(action));
                 case ENLISTED, CLOSED ->
                     throw new IllegalStateException("a participant with a store has no open transactions: " + action);
             }

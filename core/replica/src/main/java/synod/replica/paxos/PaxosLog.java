@@ -9,6 +9,7 @@ import synod.kernel.Effects;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.kernel.Outbox;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
@@ -39,7 +40,7 @@ public final class PaxosLog implements OrderedLog {
     private final LogJournal journal;
     private final Consumer<Note> notes;
     private final boolean isLeaseEnough;
-    private final Outbox<PeerMessage> outbox;
+    private final Outbox outbox;
     private final LargeAnswers largeAnswers;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private final ArrayDeque<Note> reports = new ArrayDeque<>();
@@ -71,7 +72,7 @@ public final class PaxosLog implements OrderedLog {
         this.first = first;
         this.core = core;
         this.largeAnswers = new LargeAnswers(settings);
-        this.outbox = new Outbox<>(journal.durable());
+        this.outbox = new Outbox(journal.durable());
         this.isLeaseEnough = isLeaseEnough;
         this.peers = peers;
         this.journal = journal;
@@ -124,7 +125,7 @@ public final class PaxosLog implements OrderedLog {
     public void onDurable(long now, long journalPosition) {
         eventAt = now;
         journal.onDurable(journalPosition);
-        outbox.onDurable(journalPosition, this::dispatch);
+        outbox.onDurable(journalPosition);
         run(now);
     }
 
@@ -321,7 +322,7 @@ public final class PaxosLog implements OrderedLog {
 
         @Override
         public void send(NodeId to, Message message) {
-            outbox.sendAfter(journal.persisted(), to, new PeerMessage.Paxos(message), PaxosLog.this::dispatch);
+            outbox.performAfter(journal.persisted(), () -> dispatch(to, new PeerMessage.Paxos(message)));
         }
 
         @Override

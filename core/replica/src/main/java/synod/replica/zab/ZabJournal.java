@@ -5,14 +5,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.kernel.Bytes;
+import synod.kernel.Outbox;
 import synod.replica.log.JournalPort;
 import synod.replica.wire.quorum.ZabRecordCodec;
 import synod.zab.Record;
 
 /** The records of a server that uses ZAB, and the messages that wait for them. */
 final class ZabJournal {
-    private record Held(long position, Runnable message) {}
-
     private final JournalPort port;
 
     /** The memory of each record that is not durable, and their sum. */
@@ -22,7 +21,7 @@ final class ZabJournal {
 
     private long written;
     private long durable;
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final Outbox outbox;
 
     /** Positions of the transactions that no own snapshot contains, by their zxid. */
     private final TreeMap<Long, Long> positions = new TreeMap<>();
@@ -39,6 +38,7 @@ final class ZabJournal {
         this.port = port;
         this.written = position;
         this.durable = position;
+        this.outbox = new Outbox(position);
     }
 
     /** Returns the position of the last record. */
@@ -86,11 +86,7 @@ final class ZabJournal {
 
     /** Sends a message when all records so far are durable. */
     void send(Runnable message) {
-        if (durable >= written) {
-            message.run();
-        } else {
-            held.addLast(new Held(written, message));
-        }
+        outbox.performAfter(written, message);
     }
 
     void onDurable(long position) {
@@ -98,9 +94,7 @@ final class ZabJournal {
         while (recordBytes.size() > written - durable) {
             unwrittenBytes -= recordBytes.removeFirst();
         }
-        while (!held.isEmpty() && held.getFirst().position <= durable) {
-            held.removeFirst().message.run();
-        }
+        outbox.onDurable(position);
     }
 
     /** Repeats the epochs and the members, because a snapshot allows the journal to forget the earlier records. */

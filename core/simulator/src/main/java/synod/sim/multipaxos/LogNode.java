@@ -1,6 +1,5 @@
 package synod.sim.multipaxos;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +7,7 @@ import synod.kernel.Bytes;
 import synod.kernel.Effects;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.kernel.Outbox;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.Damage;
@@ -29,9 +29,6 @@ import synod.replica.wire.peer.ValueCodec;
 final class LogNode extends ClusterNode implements Effects<Message, Record, Value> {
     private static final long FETCH_NANOS = 50_000_000;
     private static final int MAX_HELD = 100_000;
-
-    /** Message that waits for the journal. */
-    private record Held(long position, NodeId to, Message message) {}
 
     /** State after a slot. The membership is null until it changes for the first time. */
     record State(long slot, long digest, @Nullable ChosenMembership membership) {
@@ -70,7 +67,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     // In memory.
     private @Nullable MultiPaxos core;
     private final List<Record> unsynced = new ArrayList<>();
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private Outbox outbox = new Outbox(0);
     private boolean isSyncing;
     private long persisted;
     private long durable;
@@ -167,7 +164,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     @Override
     void onEnded(boolean isPowerLoss) {
         core = null;
-        held.clear();
+        outbox = new Outbox(0);
         isSyncing = false;
         // After a power loss, only a part of the unsynced records remains. A killed process loses none.
         int survivors = isPowerLoss ? cluster.diskRandom().nextInt(unsynced.size() + 1) : unsynced.size();
@@ -275,8 +272,8 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             throw new LogViolationException("n" + number + " reports slots up to " + core().chosenUpTo()
                     + " as delivered, but has delivered slots up to " + state.slot);
         }
-        if (held.size() > MAX_HELD) {
-            throw new LogViolationException("n" + number + " has " + held.size() + " waiting messages");
+        if (outbox.size() > MAX_HELD) {
+            throw new LogViolationException("n" + number + " has " + outbox.size() + " waiting messages");
         }
     }
 
@@ -296,11 +293,7 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
     public void send(NodeId to, Message message) {
         beforeEffect();
         cluster.memberships().onSent(this, to, message);
-        if (durable >= persisted) {
-            dispatch(to, message);
-        } else {
-            held.add(new Held(persisted, to, message));
-        }
+        outbox.performAfter(persisted, () -> dispatch(to, message));
     }
 
     @Override
@@ -426,16 +419,9 @@ final class LogNode extends ClusterNode implements Effects<Message, Record, Valu
             unsynced.subList(0, count).clear();
             durable += count;
             isSyncing = false;
-            input(this::release);
+            input(() -> outbox.onDurable(durable));
             flush();
         });
-    }
-
-    private void release() {
-        while (!held.isEmpty() && held.peek().position <= durable) {
-            Held next = held.remove();
-            dispatch(next.to, next.message);
-        }
     }
 
     /** Saves a snapshot of the state, and removes the records that it replaces. */

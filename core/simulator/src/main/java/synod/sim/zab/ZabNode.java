@@ -8,6 +8,7 @@ import synod.kernel.Effects;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.kernel.Outbox;
 import synod.sim.multipaxos.FaultKind;
 import synod.sim.multipaxos.RunTrace;
 import synod.sim.time.EventQueue;
@@ -43,14 +44,11 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
             ZabSettings settings,
             int snapshotInterval) {}
 
-    /** @param journalSize the message waits until this part of the journal is durable */
-    private record Waiting(int journalSize, int to, Message message) {}
-
     private final Shared shared;
     private final int number;
     private final SplittableRandom random;
     private final ZabDisk disk = new ZabDisk();
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private Outbox outbox = new Outbox(0);
     private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
 
     private @Nullable Zab core;
@@ -91,7 +89,7 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
 
     void start() {
         incarnation++;
-        waiting.clear();
+        outbox = new Outbox(0);
         inbox.clear();
         isPaused = false;
         isSyncing = false;
@@ -231,7 +229,7 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
     // Disk.
 
     private void sync() {
-        if (isSyncing || (disk.durable() == disk.size() && waiting.isEmpty())) {
+        if (isSyncing || (disk.durable() == disk.size() && outbox.size() == 0)) {
             return;
         }
         isSyncing = true;
@@ -241,10 +239,7 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
             if (incarnation == current) {
                 isSyncing = false;
                 disk.sync(size);
-                while (!waiting.isEmpty() && waiting.element().journalSize <= size) {
-                    Waiting next = waiting.remove();
-                    transmit(next.to, next.message);
-                }
+                outbox.onDurable(size);
                 sync();
             }
         });
@@ -281,7 +276,7 @@ final class ZabNode implements Effects<Message, Record, Transaction> {
     @Override
     public void send(NodeId to, Message message) {
         effect("sends", message);
-        waiting.add(new Waiting(disk.size(), to.value(), message));
+        outbox.hold(disk.size(), () -> transmit(to.value(), message));
     }
 
     @Override

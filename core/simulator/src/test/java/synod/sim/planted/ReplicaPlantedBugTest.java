@@ -26,8 +26,8 @@ final class ReplicaPlantedBugTest {
                 PlantedBug.of(
                         "an answer leaves before the force",
                         "Outbox",
-                        "        if (position <= durable) {\n            sender",
-                        "        if (position > 0) {\n            sender"),
+                        "        if (position <= durable) {\n            effect",
+                        "        if (position > 0) {\n            effect"),
                 PlantedBug.of(
                         "a vote is counted twice",
                         "multipaxos.Leader",

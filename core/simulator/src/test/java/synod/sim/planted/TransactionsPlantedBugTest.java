@@ -39,7 +39,7 @@ final class TransactionsPlantedBugTest {
                 PlantedBug.of(
                         "messages do not wait for the journal",
                         PARTICIPANT,
-                        "            waiting.add(new WaitingEffect<>(journal.last(), to, message, null));\n",
+                        "            outbox.hold(journal.last(), () -> dispatch(to, message));\n",
                         "            dispatch(to, message);\n"),
                 PlantedBug.of(
                         "the journal is trimmed without regard to open transactions",
@@ -69,16 +69,13 @@ final class TransactionsPlantedBugTest {
                 PlantedBug.of(
                                 "a failed fsync is ignored",
                                 PARTICIPANT,
-                                "                if (waiting.getLast().position > journal.forced()) {\n                    journal.fsync();\n                }\n                performWaiting(now);\n",
-                                "                long durable = journal.last();\n                try {\n                    journal.fsync();\n                } catch (DiskFailureException ignored) {\n                    durable = waiting.getLast().position;\n                }\n                performWaiting(now, durable);\n")
+                                "                if (outbox.lastPosition() > journal.forced()) {\n                    journal.fsync();\n                }\n                performWaiting(now);\n",
+                                "                long durable = journal.last();\n                try {\n                    journal.fsync();\n                } catch (DiskFailureException ignored) {\n                    durable = outbox.lastPosition();\n                }\n                performWaiting(now, durable);\n")
                         .and(
                                 PARTICIPANT,
                                 "    private void performWaiting(long now) {",
                                 "    private void performWaiting(long now, long durable) {")
-                        .and(
-                                PARTICIPANT,
-                                "waiting.element().position <= journal.forced()",
-                                "waiting.element().position <= durable"),
+                        .and(PARTICIPANT, "outbox.onDurable(journal.forced())", "outbox.onDurable(durable)"),
                 PlantedBug.of(
                                 "a page is written before its changes are durable",
                                 "StorePages",
