@@ -6,6 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Effects;
+import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -91,7 +92,13 @@ public final class ZabReplica implements Node {
             @Nullable ProtocolSwitch since) {}
 
     /** Called by {@link ZabStart#start}. */
-    ZabReplica(ZabReplicaSettings settings, ZabPorts ports, ServerStart start, ZabStorage storage, Stored stored) {
+    ZabReplica(
+            ZabReplicaSettings settings,
+            ZabPorts ports,
+            ServerStart start,
+            ZabStorage storage,
+            Stored stored,
+            LevelRange levels) {
         this.settings = settings;
         this.ports = ports;
         this.now = start.now();
@@ -103,7 +110,8 @@ public final class ZabReplica implements Node {
         this.founding = stored.founding == null ? null : new Founding(stored.founding, stored.history);
         this.learners = new LearnerConnections(settings.maxBytes(), settings.memory(), ports, new FromLearners());
         this.limits = new ZabLimits(settings, ports, () -> core, learners, storage, this::drop);
-        this.switcher = new ZabSwitcher(settings.self(), stored.diskId, stored.since, ports, () -> core, learners);
+        this.switcher =
+                new ZabSwitcher(settings.self(), stored.diskId, stored.since, levels, ports, () -> core, learners);
         this.codec = new QuorumMessageCodec(settings.self().value(), switcher::tag);
     }
 

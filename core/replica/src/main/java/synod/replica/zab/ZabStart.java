@@ -9,6 +9,8 @@ import synod.journal.JournalRecord;
 import synod.journal.LostRecords;
 import synod.journal.OpenedJournal;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
+import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.SectionLoader;
 import synod.replica.DiskReader;
@@ -43,6 +45,7 @@ public final class ZabStart implements DiskReader {
     private @Nullable ImportedState received;
     private @Nullable SnapshotStreamReader stream;
     private SectionLoader<ZooKeeperCommands> own;
+    private LevelRange levels = FeatureLevel.SUPPORTED;
 
     /**
      * Creates a start without data.
@@ -53,6 +56,11 @@ public final class ZabStart implements DiskReader {
         this.since = since;
         this.settings = settings;
         this.own = new ZooKeeperService(settings.zookeeper()).loader();
+    }
+
+    /** Lets the server report other feature levels than those of this release, as a simulated older release does. */
+    public void support(LevelRange supported) {
+        levels = supported;
     }
 
     @Override
@@ -146,7 +154,8 @@ public final class ZabStart implements DiskReader {
                 ports,
                 start,
                 storage,
-                new ZabReplica.Stored(restored, commands, founding, opened.diskId(), since));
+                new ZabReplica.Stored(restored, commands, founding, opened.diskId(), since),
+                levels);
         ports.note(new ZabReplicaNote.Loaded(
                 zxid, replica.tree().nodeCount(), replica.status().chosenSlot()));
         return replica;

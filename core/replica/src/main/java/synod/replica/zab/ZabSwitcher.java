@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
+import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.NodeId;
 import synod.multipaxos.NodeNumbers;
@@ -32,6 +33,7 @@ final class ZabSwitcher implements Switcher {
     private final NodeId self;
     private final long diskId;
     private final @Nullable ProtocolSwitch since;
+    private final LevelRange levels;
     private final SwitchPort port;
     private final Supplier<Zab> core;
     private final LearnerConnections learners;
@@ -45,19 +47,21 @@ final class ZabSwitcher implements Switcher {
             NodeId self,
             long diskId,
             @Nullable ProtocolSwitch since,
+            LevelRange levels,
             SwitchPort port,
             Supplier<Zab> core,
             LearnerConnections learners) {
         this.self = self;
         this.diskId = diskId;
         this.since = since;
+        this.levels = levels;
         this.port = port;
         this.core = core;
         this.learners = learners;
     }
 
     ServerTag tag() {
-        return new ServerTag(Math.max(sinceZxid(), core.get().lastLogged()), diskId, FeatureLevel.SUPPORTED);
+        return new ServerTag(Math.max(sinceZxid(), core.get().lastLogged()), diskId, levels);
     }
 
     private long sinceZxid() {
@@ -74,7 +78,7 @@ final class ZabSwitcher implements Switcher {
         if (since != null) {
             return since.featureLevel();
         }
-        int level = FeatureLevel.SUPPORTED.highest();
+        int level = levels.highest();
         for (NodeId member : core.get().members().membership().all()) {
             ServerTag tag = tagOf(member);
             level = Math.min(

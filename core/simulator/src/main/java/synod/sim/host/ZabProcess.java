@@ -79,6 +79,7 @@ final class ZabProcess extends SimProcess implements ZabPorts {
     @Override
     NodeStorage load(boolean hasNewFiles) {
         ZabStart loader = new ZabStart(settings, since);
+        loader.support(server.levels());
         NodeStorage storage = open(loader);
         install(loader.start(storage.opened(), this, drawStart()));
         input(node -> node.onTick(random.nextLong()));

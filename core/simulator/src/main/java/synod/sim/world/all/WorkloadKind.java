@@ -49,10 +49,6 @@ public enum WorkloadKind {
                 kinds.add(kind);
             }
         }
-        if (kinds.contains(UPGRADE)) {
-            // A node with ZAB always reports the feature levels of the present release.
-            kinds.remove(SWITCH);
-        }
         return kinds;
     }
 }

@@ -60,17 +60,7 @@ final class CombinedSimTest {
                 .toList();
         Set<List<WorkloadKind>> missing = new HashSet<>();
         seeds.forEach(seed -> missing.addAll(pairs(WorkloadKind.of(seed))));
-        for (WorkloadKind kind : WorkloadKind.values()) {
-            assertThat(missing).contains(List.of(kind, WorkloadKind.KEYS));
-        }
-        assertThat(missing)
-                .containsAll(pairs(EnumSet.of(
-                        WorkloadKind.LOCKS,
-                        WorkloadKind.XA,
-                        WorkloadKind.MEMBERS,
-                        WorkloadKind.UPGRADE,
-                        WorkloadKind.MIRROR,
-                        WorkloadKind.OVERLOAD)));
+        assertThat(missing).containsAll(pairs(EnumSet.allOf(WorkloadKind.class)));
 
         for (long seed : seeds) {
             Set<WorkloadKind> kinds = WorkloadKind.of(seed);
