@@ -331,13 +331,14 @@ final class DoctorTest {
 
     @Test
     void everyKindHasATestAndARowInTheDocumentation() throws Exception {
-        // DoctorRouteTest, OpenRootTest, DoctorVerbTest and the tests below have these.
+        // DoctorRouteTest, OpenRootTest, DoctorVerbTest, MigrationIT and the tests below have these.
         Set<FindingKind> tested = EnumSet.of(
                 FindingKind.DOUBTFUL_SETTING,
                 FindingKind.UNUSABLE_STORE,
                 FindingKind.REFUSED_WORD,
                 FindingKind.OPEN_ROOT,
                 FindingKind.LISTED_HASH,
+                FindingKind.UNFINISHED_MIGRATION,
                 FindingKind.NO_ANSWER,
                 FindingKind.UNREADY_PODS_HIDDEN,
                 FindingKind.SHORT_GRACE,

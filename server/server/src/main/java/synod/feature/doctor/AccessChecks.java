@@ -43,6 +43,15 @@ public final class AccessChecks {
         return new DoctorReport(List.of(CheckArea.ACCESS), findings);
     }
 
+    /** Returns the finding for an ensemble that has left Apache ZooKeeper behind, but can still return to it. */
+    static DoctorReport unfinishedMigration() {
+        DoctorFinding finding = FindingKind.UNFINISHED_MIGRATION.of(
+                "The ensemble has switched to Multi-Paxos, and its migration is not finished.",
+                "Finish it when you no longer need the way back to ZooKeeper.",
+                Fix.run("synod migrate finish --auth-file ADMIN.auth"));
+        return new DoctorReport(List.of(CheckArea.ACCESS), List.of(finding));
+    }
+
     private static void checkRoot(List<Acl> acl, boolean ownerGetsSnapshots, List<DoctorFinding> findings) {
         boolean hasOwner = acl.stream().anyMatch(entry -> (entry.perms() & Acl.ADMIN) != 0);
         if (isOpen(acl, Acl.ADMIN)) {

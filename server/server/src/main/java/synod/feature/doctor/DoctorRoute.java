@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import synod.feature.AdminPort;
 import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
+import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.members.list.ServerList;
 import synod.server.config.AdminSettings;
@@ -98,9 +99,14 @@ final class DoctorRoute implements OpenFeature {
                 && admin.givesSnapshots()
                 && configuration.access().againstRootOwners() == null;
         // Without a leader, the tree can be old or still empty.
-        return replica == null || !node.isServing()
-                ? DoctorReport.EMPTY
-                : AccessChecks.of(replica.tree(), configuration.rules().skipAcl(), ownerGetsSnapshots);
+        if (replica == null || !node.isServing()) {
+            return DoctorReport.EMPTY;
+        }
+        DoctorReport report =
+                AccessChecks.of(replica.tree(), configuration.rules().skipAcl(), ownerGetsSnapshots);
+        boolean isUnfinished =
+                !node.can(Capability.ZOOKEEPER_PEERS) && replica.switcher().isMigrating();
+        return isUnfinished ? report.plus(AccessChecks.unfinishedMigration()) : report;
     }
 
     /** Runs on the thread of the checks. */

@@ -96,6 +96,10 @@ public enum FindingKind {
             false,
             "The owner of the root can lock others out. By default, it can also download all data with the command snapshot."),
     LISTED_HASH(CheckArea.ACCESS, false, "With the hash, a client can guess the password without asking the server."),
+    UNFINISHED_MIGRATION(
+            CheckArea.ACCESS,
+            false,
+            "While the way back is open, sessions get ZooKeeper's passwords, which any client can compute from their ids."),
     UNUSABLE_STORE(CheckArea.TLS, true, "The server does not start."),
     KEY_MISMATCH(CheckArea.TLS, true, "Every handshake fails."),
     CERTIFICATE_NOT_VALID(CheckArea.TLS, true, "Every handshake fails."),

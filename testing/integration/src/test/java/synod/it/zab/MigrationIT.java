@@ -94,12 +94,16 @@ class MigrationIT {
         assertThat(admin("finish").err()).contains("run synod migrate switch first");
         steps.switchTo("paxos");
         try (ZooKeeper early = Clients.connect(first.address(), 60_000, event -> {})) {
+            assertThat(steps.findings(first)).contains("unfinished-migration");
             assertThat(admin("finish").code()).isZero();
 
             assertThat(admin("switch", "--to=zab").err()).contains("the migration is finished");
             try (ZooKeeper late = Clients.connect(first.address(), 60_000, event -> {})) {
                 assertThat(hasPublicPassword(early)).isTrue();
                 assertThat(hasPublicPassword(late)).isFalse();
+                assertThat(steps.findings(cluster.servers().get(1)))
+                        .contains("\"access\"")
+                        .doesNotContain("unfinished-migration");
                 steps.ask(first, "snapshot?streaming=false");
                 first.stop();
                 assertThat(MigrationSteps.export(first).err()).contains("this server uses Multi-Paxos");

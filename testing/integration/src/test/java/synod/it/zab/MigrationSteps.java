@@ -90,6 +90,14 @@ final class MigrationSteps {
                 .replaceAll("\" ?: ", "\":");
     }
 
+    /** Returns the findings of a server as JSON. It repeats them for some seconds. */
+    String findings(ServerProcess server) throws IOException {
+        return Http.at(adminPorts.get(server.id() - 1))
+                .as("digest super:test")
+                .get("/doctor")
+                .body();
+    }
+
     /** Waits for a leader that can switch. */
     ServerProcess awaitReady() {
         return Awaitility.await("a leader that can switch")
