@@ -48,8 +48,9 @@ public final class BenchCommand {
                    bin/synod bench micro [--quick] [PATTERN]
                    bin/synod bench storm [--pictures DIR] [--seeds N] [SCENARIO...]
 
-            compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about 55 minutes, 9 with --quick.
-                      Scenarios of load: set, get, mix, one, far, peek, create.
+            compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about 70 minutes, 11 with --quick.
+                      Scenarios of load: set, get, mix, one, far, peek, create, and the two
+                      workloads of ClickHouse's keeper-bench-suite: multi-write, multi-read.
                       Trials: heap, restart, snapshot, sessions, watchers, members (servers join and leave), and
                       three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,
                       then SIGCONT).

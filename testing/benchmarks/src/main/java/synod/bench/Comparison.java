@@ -179,11 +179,29 @@ final class Comparison {
     private void turn(GeneratorProcess generator, int contender, int size, int round)
             throws IOException, InterruptedException {
         List<LoadScenario> wanted = wanted(size, false);
+        turn(
+                generator,
+                contender,
+                size,
+                round,
+                wanted.stream().filter(each -> !each.isOfKeeper()).toList());
+        // Each of these gets new servers, and is its own warm-up: the znodes of other scenarios would fill the heap.
+        for (LoadScenario scenario : wanted) {
+            if (scenario.isOfKeeper()) {
+                turn(generator, contender, size, round, List.of(scenario));
+            }
+        }
+    }
+
+    private void turn(GeneratorProcess generator, int contender, int size, int round, List<LoadScenario> wanted)
+            throws IOException, InterruptedException {
         if (wanted.isEmpty()) {
             return;
         }
         try (RunningEnsemble ensemble = start(contender, size)) {
-            warmUp(generator, ensemble.servers());
+            if (!wanted.get(0).isOfKeeper()) {
+                warmUp(generator, ensemble.servers());
+            }
             for (LoadScenario scenario : wanted) {
                 Entry entry = measure(generator, ensemble, contender, scenario, round, settings.seconds * MILLIS);
                 entries.add(entry);
@@ -246,7 +264,8 @@ final class Comparison {
             long millis)
             throws IOException {
         OptionalLong before = ensemble.fsyncs();
-        LoadResult result = generator.run(plan(ensemble.servers(), ensemble.pids(), scenario, millis / 4, millis));
+        long warmUpMillis = scenario.isOfKeeper() ? settings.warmUpSeconds * MILLIS : millis / 4;
+        LoadResult result = generator.run(plan(ensemble.servers(), ensemble.pids(), scenario, warmUpMillis, millis));
         OptionalLong after = ensemble.fsyncs();
         double fsyncs = before.isPresent() && after.isPresent()
                 ? (double) (after.getAsLong() - before.getAsLong()) / result.allOperations()

@@ -164,7 +164,8 @@ public final class LoadConnection implements AutoCloseable {
         prepare(new ClientRequest.CloseSession(), ReplyLength.HEADER);
     }
 
-    private void prepare(ClientRequest next, int length) {
+    /** Prepares any request, whose reply must have this length. */
+    void prepare(ClientRequest next, int length) {
         RequestEncoder.encode(request, lastSent + 1, next);
         replyLength = length;
     }

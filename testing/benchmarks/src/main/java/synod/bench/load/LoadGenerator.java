@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 import synod.bench.system.BlockDevice;
 import synod.bench.system.ProcessUsage;
 import synod.kernel.Bytes;
@@ -53,6 +54,7 @@ public final class LoadGenerator implements AutoCloseable {
     private final Bytes payload;
     private final Bytes[] paths;
     private final Bytes[] parents;
+    private final @Nullable KeeperRequests keeper;
     private final List<LoadConnection> connections = new ArrayList<>();
     private final Selector selector;
     private final Histogram latencies = new Histogram(LONGEST_LATENCY_NANOS, DIGITS);
@@ -82,6 +84,9 @@ public final class LoadGenerator implements AutoCloseable {
         for (int i = 0; i < parents.length; i++) {
             parents[i] = ascii("/bench/" + plan.run() + "-" + i);
         }
+        this.keeper = plan.scenario().isOfKeeper()
+                ? new KeeperRequests(plan.scenario(), "/bench/" + plan.run(), connectionCount(plan))
+                : null;
         this.selector = Selector.open();
     }
 
@@ -179,7 +184,10 @@ public final class LoadGenerator implements AutoCloseable {
         // The first server is the leader. The last one is a follower if there are several.
         int first = scenario == LoadScenario.FAR ? plan.servers().size() - 1 : 0;
         int count = connectionCount(plan);
-        int frameBytes = plan.payloadBytes() + paths[0].length() + parents[0].length() + FRAME_OVERHEAD_BYTES;
+        int frameBytes = plan.payloadBytes()
+                + paths[0].length()
+                + parents[0].length()
+                + (keeper == null ? FRAME_OVERHEAD_BYTES : KeeperRequests.FRAME_BYTES);
         for (int i = 0; i < count; i++) {
             int share = scenario.outstanding / count + (i < scenario.outstanding % count ? 1 : 0);
             connections.add(LoadConnection.connect(
@@ -211,6 +219,12 @@ public final class LoadGenerator implements AutoCloseable {
         if (plan.scenario() == LoadScenario.CREATE) {
             for (Bytes parent : parents) {
                 create(connection, parent);
+            }
+        }
+        if (keeper != null) {
+            for (Bytes path : keeper.tree()) {
+                connection.create(path, KeeperRequests.SMALL_VALUE);
+                expect(connection.exchange(), 0, "create");
             }
         }
         for (LoadConnection each : connections) {
@@ -252,7 +266,7 @@ public final class LoadGenerator implements AutoCloseable {
      * idle.
      */
     private void makeZnodes() throws IOException {
-        if (plan.scenario() == LoadScenario.CREATE) {
+        if (plan.scenario() == LoadScenario.CREATE || keeper != null) {
             return;
         }
         int frameBytes = plan.payloadBytes() + paths[0].length() + FRAME_OVERHEAD_BYTES;
@@ -314,6 +328,9 @@ public final class LoadGenerator implements AutoCloseable {
         }
         turnUntil(now + TimeUnit.MILLISECONDS.toNanos(plan.warmUpMillis()));
 
+        if (keeper != null) {
+            keeper.endWarmUp();
+        }
         latencies.reset();
         long before = answered;
         Usage first = usage();
@@ -426,6 +443,11 @@ public final class LoadGenerator implements AutoCloseable {
     private void issue(LoadConnection connection) {
         issued++;
         inFlight++;
+        if (keeper != null) {
+            keeper.prepare(connection);
+            connection.sent(now);
+            return;
+        }
         if (plan.scenario() == LoadScenario.CREATE) {
             connection.create(fresh(parents[connection.number % parents.length], issued), payload);
             connection.sent(now);

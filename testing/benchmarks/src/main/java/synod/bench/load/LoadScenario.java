@@ -12,7 +12,9 @@ public enum LoadScenario {
     ONE("one", "setData, one outstanding, at the leader", 1, 1, 0, 1),
     FAR("far", "setData, one outstanding, at a follower", 1, 1, 0, 3),
     PEEK("peek", "getData, one outstanding, at the leader", 1, 1, 100, 1),
-    CREATE("create", "create, 256 outstanding", 12, 256, 0, 1);
+    CREATE("create", "create, 256 outstanding", 12, 256, 0, 1),
+    MULTI_WRITE("multi-write", "ClickHouse's mix with 70 % writing multis, 256 outstanding", 12, 256, 20, 1),
+    MULTI_READ("multi-read", "ClickHouse's mix with 75 % multi reads, 256 outstanding", 12, 256, 96, 1);
 
     /** Name on the command line. */
     public final String id;
@@ -42,6 +44,11 @@ public enum LoadScenario {
     /** Returns true if the scenario measures latency, with a single outstanding request. */
     public boolean isLatency() {
         return outstanding == 1;
+    }
+
+    /** Returns true for the workloads of ClickHouse's keeper-bench-suite, which have their own znodes and values. */
+    public boolean isOfKeeper() {
+        return this == MULTI_WRITE || this == MULTI_READ;
     }
 
     public static Optional<LoadScenario> of(String id) {

@@ -10,6 +10,12 @@ public final class ReplyLength {
     /** Bytes of a reply without a record, without its length field: xid, zxid and error code. */
     public static final int HEADER = 16;
 
+    /** Bytes of the header of each part of a multi, and of the mark after the last part. */
+    private static final int PART_HEADER = 9;
+
+    /** Bytes of the reply to a multi, without its parts. */
+    static final int EMPTY_MULTI = HEADER + PART_HEADER;
+
     private static final int STAT = 68;
 
     private ReplyLength() {}
@@ -26,8 +32,18 @@ public final class ReplyLength {
             case OpCode.CREATE, OpCode.SYNC -> HEADER + 4 + pathLength;
             case OpCode.GET_DATA -> HEADER + 4 + dataLength + STAT;
             case OpCode.SET_DATA -> HEADER + STAT;
-            case OpCode.CLOSE_SESSION, OpCode.PING -> HEADER;
+            case OpCode.DELETE, OpCode.CLOSE_SESSION, OpCode.PING -> HEADER;
             default -> throw new IllegalArgumentException("unknown reply length for operation " + type);
         };
+    }
+
+    /** Returns the number of bytes of a successful part of a multi. */
+    static int ofPart(int type, int pathLength, int dataLength) {
+        return PART_HEADER + of(type, pathLength, dataLength) - HEADER;
+    }
+
+    /** Returns the number of bytes of the reply to getChildren, if all names are equally long. */
+    static int ofChildren(int count, int nameLength) {
+        return HEADER + 4 + count * (4 + nameLength);
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LoadGeneratorTest {
     @ParameterizedTest
-    @EnumSource(LoadScenario.class)
+    @EnumSource(names = "MULTI_.*", mode = EnumSource.Mode.MATCH_NONE)
     void countsRepliesOfEveryScenarioAndClosesItsSessions(LoadScenario scenario) throws IOException {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.Fault.NONE)) {
             LoadResult result = LoadGenerator.run(plan(server, scenario, 0));
