@@ -260,6 +260,21 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
+    /** Kills the leader, and waits for the next one. */
+    public void killLeader() {
+        awaitLeader().kill();
+        awaitServing();
+    }
+
+    /** Stops one server after the other with SIGTERM, and starts it again, as an upgrade does. */
+    public void restartEach() {
+        for (ServerProcess server : servers()) {
+            server.stop();
+            server.start();
+            awaitServing();
+        }
+    }
+
     /** Returns the last lines of every server's log. */
     public String logTails(int lines) {
         StringBuilder text = new StringBuilder();
