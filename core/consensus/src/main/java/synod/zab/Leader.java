@@ -272,6 +272,7 @@ final class Leader {
             toLearner(learner, new Message.Commit(link.connection, transaction.zxid()), out);
         }
         link.phase = LearnerLink.Phase.SYNCING;
+        link.initialEnd = committed;
         // The learner removes open proposals from its history and logs them again. So its earlier answers are void.
         acknowledged.remove(learner);
         for (Transaction proposal : open) {
@@ -295,6 +296,10 @@ final class Leader {
         }
         LearnerLink link = current(now, from, message);
         if (link == null) {
+            return;
+        }
+        if (Zxid.counter(zxid) != 0 && zxid <= link.initialEnd) {
+            // Older followers of Apache ZooKeeper answer each transaction of the initial history (ZOOKEEPER-4685).
             return;
         }
         if (link.phase == LearnerLink.Phase.SYNCING && zxid == Zxid.of(epoch, 0)) {

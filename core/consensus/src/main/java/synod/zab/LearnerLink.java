@@ -27,6 +27,9 @@ final class LearnerLink {
     /** Last logged transaction of the learner when it made its promise. */
     long peerZxid;
 
+    /** Last transaction of the initial history that the learner was sent. */
+    long initialEnd = Zxid.UNKNOWN;
+
     /** Time after which the leader gives up the learner if no message arrives. */
     long deadline;
 

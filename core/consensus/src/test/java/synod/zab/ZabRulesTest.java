@@ -158,6 +158,20 @@ class ZabRulesTest {
     }
 
     @Test
+    void answersToTheInitialHistoryAreIgnoredAndEstablishNoLeader() {
+        ServerScript leader = ServerScript.leader(logged(0, 1), logged(0, 2));
+        leader.receive(2, new Message.LearnerInfo(9, 0, false));
+        leader.receive(2, new Message.EpochAck(9, 0, 0));
+        leader.receive(3, new Message.Ack(0, START));
+
+        assertThat(leader.receive(2, new Message.Ack(9, Zxid.of(0, 1)))).isEmpty();
+        assertThat(leader.receive(2, new Message.Ack(9, START))).contains("note " + new ZabNote.Established(1));
+        assertThat(leader.receive(2, new Message.Ack(9, Zxid.of(0, 2)))).isEmpty();
+        assertThat(leader.receive(2, new Message.Ack(9, Zxid.of(1, 1))))
+                .anyMatch(effect -> effect.contains("out of order"));
+    }
+
+    @Test
     void primaryIntegrity() {
         ServerScript leader = ServerScript.leader(logged(0, 1));
         leader.receive(2, new Message.LearnerInfo(9, 0, false));

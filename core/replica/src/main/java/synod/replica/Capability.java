@@ -40,12 +40,6 @@ public enum Capability {
     /** Reads can wait for all writes that were complete before them. */
     LINEARIZABLE_READS,
 
-    /** A session can be known to one server only. */
-    LOCAL_SESSIONS,
-
-    /** A server without a leader can serve clients that only read. */
-    READ_ONLY_CLIENTS,
-
     /** The server can form an ensemble with servers of Apache ZooKeeper, and take over their files. Only ZAB has this. */
     ZOOKEEPER_PEERS;
 

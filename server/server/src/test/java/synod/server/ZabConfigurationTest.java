@@ -37,8 +37,6 @@ class ZabConfigurationTest {
             strings = {
                 "synod.reads=lease",
                 "synod.locks.port=7000",
-                "localSessionsEnabled=true",
-                "readonlymode.enabled=true",
                 "observerMasterPort=2191",
                 "oraclePath=/oracle",
                 "multiAddress.enabled=true"

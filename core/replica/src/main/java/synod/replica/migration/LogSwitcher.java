@@ -96,9 +96,6 @@ public final class LogSwitcher implements Switcher {
         if (!log.isLeading() || applier.end() != null) {
             return "this server does not lead, or a switch has begun";
         }
-        if (log.membership().voters().size() < 2) {
-            return "the ensemble has only one voter: add another one";
-        }
         for (NodeId member : log.membership().all()) {
             PeerMessage.SwitchReport report = reports.get(member);
             if (report == null) {

@@ -35,7 +35,7 @@ import synod.zab.Zxid;
  */
 final class ForwardedWrites implements CommandLog, Writes, Turn {
     /** @param waiter the connection that waits for the result; 0 if there is none */
-    private record Pending(long session, int cxid, long waiter, long bytes) {}
+    private record Pending(long session, int cxid, long waiter, long bytes, WantedStats stats) {}
 
     /** @param bytes the memory that counts against the window; 0 for a packet that has no transaction as its result */
     private record Unsent(QuorumPacket packet, long bytes) {}
@@ -132,7 +132,7 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     private void forward(long session, int cxid, int type, Bytes body, List<Identity> identities) {
         QuorumPacket packet = new ForwardedRequest(session, cxid, type, body, identities).packet();
         long bytes = ZabMemory.cost(packet);
-        pending.addLast(new Pending(session, cxid, submitter, bytes));
+        pending.addLast(new Pending(session, cxid, submitter, bytes, WantedStats.of(type, body)));
         pendingBytes += bytes;
         send(packet, bytes);
     }
@@ -205,14 +205,19 @@ final class ForwardedWrites implements CommandLog, Writes, Turn {
     void apply(OrderedTransaction next, OrderedTransactions state) {
         zxid = next.zxid();
         timeMillis = next.timeMillis();
+        OrderedTransaction result = next;
         Pending first = pending.peekFirst();
         if (first != null && first.session == next.session() && first.cxid == next.cxid()) {
             pending.removeFirst();
             sentBytes -= first.bytes;
             pendingBytes -= first.bytes;
             waiter = first.waiter;
+            result = first.stats.addTo(next);
         }
-        state.apply(next);
+        if (next.type() == OpCode.CLOSE_SESSION) {
+            timeouts.remove(next.session());
+        }
+        state.apply(result);
         waiter = 0;
     }
 

@@ -102,6 +102,12 @@ final class LearnerConnections {
         return found;
     }
 
+    /** Returns true if a server of Apache ZooKeeper is at the other end of a connection. */
+    boolean isApache(long connection) {
+        Learner learner = learners.find(connection);
+        return learner != null && learner.tag == null;
+    }
+
     /** Returns the highest value of all outboxes. */
     long highest(ToLongFunction<LearnerOutbox> value) {
         long[] highest = {0};

@@ -18,6 +18,8 @@ final class LearnerOutbox {
     /** Packets, and the state after a SNAP packet. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>();
 
+    private final ArrayDeque<QuorumPacket> openProposals = new ArrayDeque<>(0);
+    private boolean hasInitialHistory;
     private long backlogBytes;
 
     /** The encoded bytes of the oldest item that the connection has not taken yet. */
@@ -65,8 +67,23 @@ final class LearnerOutbox {
         write();
     }
 
+    /**
+     * Adds an open proposal for a follower of Apache ZooKeeper. During the initial history it waits for NEWLEADER: releases before
+     * 3.9.3 fail at the commit of a proposal that has arrived earlier (ZOOKEEPER-4394).
+     */
+    void addOpenProposal(long now, QuorumPacket packet) {
+        if (hasInitialHistory) {
+            add(now, packet);
+        } else {
+            openProposals.add(packet);
+        }
+    }
+
     /** Marks everything that was added so far as the initial history. */
-    void endInitialHistory() {
+    void endInitialHistory(long now) {
+        openProposals.forEach(packet -> add(now, packet));
+        openProposals.clear();
+        hasInitialHistory = true;
         initialItems = waiting.size();
         initialBacklogBytes = backlogBytes;
         initialBytes = writtenBytes + rest.length();

@@ -1,7 +1,9 @@
 package synod.replica.zab;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
@@ -46,6 +48,9 @@ final class RequestResolver {
 
     private static final List<Identity> SUPER = List.of(Identity.of("super", ""));
 
+    /** A request of an ended session can only be on its way, so the leader need not remember the session for long. */
+    private static final int MAX_ENDED = 10_000;
+
     private final Zab core;
     private final ReconfigRules reconfig;
     private final Tree tree;
@@ -54,6 +59,7 @@ final class RequestResolver {
     private final RequestDecoder decoder;
     private final boolean isBounded;
     private final boolean skipsAcl;
+    private final boolean hasLocalSessions;
     private final Znode node = new Znode();
 
     /** Sessions that begin, or that end, with a transaction that is not applied yet. */
@@ -61,12 +67,16 @@ final class RequestResolver {
 
     private final LongMap<Boolean> ending = new LongMap<>();
 
+    /** The last sessions that have ended, the oldest first. Their late writes must not pass as those of local sessions. */
+    private final Set<Long> ended = new LinkedHashSet<>();
+
     /** The connection over which the requests of a session must come. */
     private final LongMap<Long> owners = new LongMap<>();
 
     RequestResolver(ZooKeeperState state, ZooKeeperSettings settings, Zab core) {
         this.core = core;
         this.skipsAcl = settings.rules().skipAcl();
+        this.hasLocalSessions = settings.sessions().local();
         this.reconfig = settings.reconfig();
         this.tree = state.tree();
         this.sessions = state.sessions();
@@ -140,10 +150,24 @@ final class RequestResolver {
                         : new Txn.Failed(zxid, time, ErrorCode.UNIMPLEMENTED);
             }
             default -> {
+                if (isLocal(session)) {
+                    return operation(request, Caller.NO_SESSION, zxid, time);
+                }
                 ErrorCode refusal = refusal(connection, session);
-                return refusal != ErrorCode.OK ? new Txn.Failed(zxid, time, refusal) : operation(request, zxid, time);
+                return refusal != ErrorCode.OK
+                        ? new Txn.Failed(zxid, time, refusal)
+                        : operation(request, session, zxid, time);
             }
         }
+    }
+
+    /** Only its own server knows a local session. So the leader takes each unknown session for one, as in ZooKeeper. */
+    private boolean isLocal(long session) {
+        return hasLocalSessions
+                && session != 0
+                && !sessions.contains(session)
+                && beginning.find(session) == null
+                && !ended.contains(session);
     }
 
     /** Returns the reason why a session must not write over this connection, or OK. */
@@ -158,7 +182,7 @@ final class RequestResolver {
         return owner == null || owner == connection ? ErrorCode.OK : ErrorCode.SESSION_MOVED;
     }
 
-    private Txn operation(ForwardedRequest request, long zxid, long time) {
+    private Txn operation(ForwardedRequest request, long session, long zxid, long time) {
         ClientRequest decoded;
         try {
             decoded = decoder.decode(request.type(), request.body());
@@ -172,7 +196,7 @@ final class RequestResolver {
             identities.addAll(SUPER);
         }
         if (decoded instanceof ClientRequest.Write write) {
-            Caller caller = new Caller(request.session(), identities, isBounded);
+            Caller caller = new Caller(session, identities, isBounded);
             return tree.prepare(outstanding, write.request(), caller, zxid, time);
         }
         if (decoded instanceof ClientRequest.Refused refused) {
@@ -237,6 +261,9 @@ final class RequestResolver {
         } else if (change.kind() == Txn.Kind.CLOSE_SESSION) {
             ending.remove(transaction.session());
             owners.remove(transaction.session());
+            if (hasLocalSessions && ended.add(transaction.session()) && ended.size() > MAX_ENDED) {
+                ended.remove(ended.iterator().next());
+            }
         }
     }
 }

@@ -366,7 +366,7 @@ public final class ZabReplica implements Node {
         if (core.isEstablished() != (leadership != null)) {
             changeLeadership();
         }
-        service.serveWith(core);
+        service.serveWith(core, now);
     }
 
     private void changeLeadership() {
@@ -498,12 +498,19 @@ public final class ZabReplica implements Node {
             // The waiting packets show the learner that this server works.
             return;
         }
+        if (message instanceof Message.Proposal proposal
+                && learners.isApache(connection)
+                && core.isEstablished()
+                && proposal.transaction().zxid() > core.deliveredUpTo()) {
+            outbox.addOpenProposal(now, codec.encode(message, true));
+            return;
+        }
         outbox.add(now, codec.encode(message, true));
         if (message.kind() == Message.Kind.SNAP) {
             outbox.add(
                     new SnapshotStreamWriter(sessions(), tree(), false), SnapshotStreamWriter.approximateBytes(tree()));
         } else if (message.kind() == Message.Kind.NEW_LEADER) {
-            outbox.endInitialHistory();
+            outbox.endInitialHistory(now);
         }
     }
 
@@ -552,7 +559,7 @@ public final class ZabReplica implements Node {
         if (storage.canAdvance()) {
             return now;
         }
-        long ofHost = Math.min(switcher.deadline(), limits.deadline(now));
+        long ofHost = Math.min(service.deadline(), Math.min(switcher.deadline(), limits.deadline(now)));
         return Math.min(core.deadline(), Math.min(front.clients().deadline(), ofHost));
     }
 
@@ -641,7 +648,7 @@ public final class ZabReplica implements Node {
 
     @Override
     public Status status() {
-        return ZabStatus.of(core, settings, service.isServing(), front.state(), front.clients(), storage.isRunning());
+        return ZabStatus.of(core, settings, service, storage.isRunning());
     }
 
     @Override

@@ -13,27 +13,39 @@ import synod.replica.log.ServerStart;
 import synod.replica.log.ServingMode;
 import synod.replica.wire.quorum.QuorumPacket;
 import synod.replica.wire.quorum.SessionPackets;
+import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.clients.ZooKeeperClients;
 import synod.service.zookeeper.clients.ZooKeeperService;
 import synod.service.zookeeper.commands.OrderedTransactions;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
+import synod.service.zookeeper.session.LocalSessions;
 import synod.wire.zookeeper.OrderedTransaction;
 import synod.zab.Zab;
 import synod.zab.Zxid;
 
 /** The ZooKeeper service of a server with ZAB: its state, which a leader can replace, and its clients. */
 final class ZabService {
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final ZabReplicaSettings settings;
     private final ZabPorts ports;
     private final ServerStart start;
     private final Consumer<long[]> touched;
+    private final SessionIds ids;
     private final ForwardedWrites writes;
     private final ProposalSizes proposals = new ProposalSizes();
     private final ZooKeeperFront front;
     private ZooKeeperCommands commands;
     private OrderedTransactions transactions;
     private boolean isServing;
+    private boolean isReadOnly;
     private boolean isHandingOver;
+
+    /**
+     * The time at which this server lost its leader. {@link #NEVER} if it has one, or if its state may lack transactions that it
+     * has served before: after a start it does not know which transactions of its journal are committed.
+     */
+    private long leaderlessSince = NEVER;
 
     /**
      * @param leader sends a packet to the leader, which can be this server
@@ -50,11 +62,8 @@ final class ZabService {
         this.ports = ports;
         this.start = start;
         this.touched = touched;
-        this.writes = new ForwardedWrites(
-                new SessionIds(settings.self().value(), start.wallMillis()),
-                first.state().sessions(),
-                leader,
-                windowBytes(settings.membership()));
+        this.ids = new SessionIds(settings.self().value(), start.wallMillis());
+        this.writes = new ForwardedWrites(ids, first.state().sessions(), leader, windowBytes(settings.membership()));
         this.commands = first;
         this.transactions = prepare(first);
         this.front = new ZooKeeperFront(first.state(), newClients(start.now(), start.wallMillis()), null);
@@ -75,8 +84,12 @@ final class ZabService {
     }
 
     private ZooKeeperClients newClients(long now, long wallMillis) {
+        // A leader of Apache ZooKeeper refuses a local session whose id begins with its own number.
+        LocalSessions locals = new LocalSessions(
+                () -> ids.next(commands.state().sessions()),
+                settings.zookeeper().tickNanos());
         ZooKeeperClients clients =
-                new ZooKeeperService(settings.zookeeper()).clientSide(commands, writes, ports, start);
+                new ZooKeeperService(settings.zookeeper()).clientSide(commands, locals, writes, ports, start);
         clients.reportTouched(touched);
         clients.advance(now, wallMillis);
         return clients;
@@ -98,8 +111,14 @@ final class ZabService {
         return isServing;
     }
 
+    boolean isReadOnly() {
+        return isReadOnly;
+    }
+
     /** Replaces the state by the one that the leader has sent. No client is connected meanwhile. */
     void replaceState(ZooKeeperCommands arrived, long now, long wallMillis) {
+        isReadOnly = false;
+        leaderlessSince = NEVER;
         front.clients().onServing(ServingMode.NONE);
         front.clients().endOfBatch();
         writes.reset(arrived.state().sessions());
@@ -124,28 +143,53 @@ final class ZabService {
         writes.endOfBatch(front.clients().figures()::sessionOf);
     }
 
-    /** Serves clients as long as the core is in sync. */
-    void serveWith(Zab core) {
-        if (core.isServing() == isServing) {
-            return;
+    /** Serves clients as long as the core is in sync. Some time later it serves clients that only read, if the operator allows it. */
+    void serveWith(Zab core, long now) {
+        if (core.isServing() && !isServing) {
+            beginServing(core);
+        } else if (!core.isServing() && isServing) {
+            endServing(now);
+        } else if (now >= deadline()) {
+            isReadOnly = true;
+            ports.note(new ReplicaNote.ReadOnly(now - leaderlessSince));
+            front.clients().onServing(mode());
         }
-        isServing = core.isServing();
-        if (isServing) {
-            front.clients().acceptEpochStart(Zxid.of(core.epoch(), 0));
-            commands.showVersion(core.members().membership(), core.members().version());
-            ports.note(new ReplicaNote.Serving(Objects.requireNonNull(core.leader())));
-        } else {
-            writes.reset(front.state().sessions());
-            ports.note(new ReplicaNote.NotServing(0));
-        }
+    }
+
+    private void beginServing(Zab core) {
+        isServing = true;
+        isReadOnly = false;
+        leaderlessSince = NEVER;
+        front.clients().acceptEpochStart(Zxid.of(core.epoch(), 0));
+        commands.showVersion(core.members().membership(), core.members().version());
+        ports.note(new ReplicaNote.Serving(Objects.requireNonNull(core.leader())));
         front.clients().onServing(mode());
     }
 
+    private void endServing(long now) {
+        isServing = false;
+        leaderlessSince = now;
+        writes.reset(front.state().sessions());
+        ports.note(new ReplicaNote.NotServing(0));
+        front.clients().onServing(mode());
+        front.clients().endLocalSessions();
+    }
+
+    /** Returns the time at which the read-only mode begins. */
+    long deadline() {
+        long waitNanos = settings.zookeeper().sessions().readOnlyNanos();
+        boolean isDue = !isReadOnly && leaderlessSince != NEVER && waitNanos != SessionRules.NEVER;
+        return isDue ? leaderlessSince + waitNanos : NEVER;
+    }
+
     private ServingMode mode() {
-        if (!isServing) {
+        if (!isServing && !isReadOnly) {
             return ServingMode.NONE;
         }
-        return isHandingOver ? ServingMode.CONNECTED : ServingMode.ALL;
+        if (isHandingOver) {
+            return ServingMode.CONNECTED;
+        }
+        return isServing ? ServingMode.ALL : ServingMode.READ_ONLY;
     }
 
     /** The leader, which can be this server, has answered a question about a session or the end of the history. */

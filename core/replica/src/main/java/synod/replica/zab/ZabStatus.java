@@ -15,19 +15,15 @@ final class ZabStatus {
 
     private ZabStatus() {}
 
-    static Status of(
-            Zab core,
-            ZabReplicaSettings settings,
-            boolean isServing,
-            ZooKeeperState state,
-            ZooKeeperClients clients,
-            boolean isSnapshotRunning) {
+    static Status of(Zab core, ZabReplicaSettings settings, ZabService service, boolean isSnapshotRunning) {
+        ZooKeeperState state = service.front().state();
+        ZooKeeperClients clients = service.front().clients();
         return new Status(
                 role(core),
                 core.leader(),
                 core.epoch(),
-                isServing,
-                false,
+                service.isServing(),
+                service.isReadOnly(),
                 core.members().membership().indexOf(settings.self()) >= 0,
                 core.members().membership().voters().size(),
                 ENSEMBLE,

@@ -101,9 +101,6 @@ final class ZabSwitcher implements Switcher {
         if (!zab.isEstablished() || isProposed || hasLeft) {
             return "this server does not lead, or a switch has begun";
         }
-        if (zab.members().membership().voters().size() < 2) {
-            return "the ensemble has only one voter: add another one";
-        }
         for (NodeId member : zab.members().membership().all()) {
             ServerTag tag = tagOf(member);
             if (!zab.isInSync(member)) {

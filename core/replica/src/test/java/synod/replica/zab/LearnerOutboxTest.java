@@ -2,7 +2,9 @@ package synod.replica.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.wire.quorum.QuorumPacket;
@@ -39,7 +41,7 @@ final class LearnerOutboxTest {
         outbox.add(
                 new SnapshotStreamWriter(new Sessions(Sessions.ZOOKEEPER_SECRET), tree, false),
                 SnapshotStreamWriter.approximateBytes(tree));
-        outbox.endInitialHistory();
+        outbox.endInitialHistory(0);
     }
 
     private boolean confirm() {
@@ -84,9 +86,24 @@ final class LearnerOutboxTest {
 
     @Test
     void laterPacketsAreNoProgressOfTheSynchronization() {
-        outbox.endInitialHistory();
+        outbox.endInitialHistory(0);
         outbox.add(0, PACKET);
         outbox.add(0, PACKET);
         assertThat(confirm()).isFalse();
+    }
+
+    @Test
+    void openProposalsFollowTheInitialHistory() {
+        QuorumPacket newLeader = new QuorumPacket(10, 1, null);
+        QuorumPacket open = new QuorumPacket(2, 2, null);
+        QuorumPacket later = new QuorumPacket(2, 3, null);
+        outbox.addOpenProposal(0, open);
+        outbox.add(0, newLeader);
+        outbox.endInitialHistory(0);
+        outbox.addOpenProposal(0, later);
+
+        ByteWriter expected = new ByteWriter(64);
+        List.of(newLeader, open, later).forEach(packet -> expected.write(packet.encoded()));
+        assertThat(port.written.toBytes()).isEqualTo(expected.toBytes());
     }
 }

@@ -98,7 +98,10 @@ final class ZabProcess extends SimProcess implements ZabPorts {
     @Override
     public void note(Note note) {
         super.note(note);
-        if (note instanceof ClientNote.SessionSilent && zab().status().role() != Status.Role.LEADER) {
+        // Each server ends its own local sessions.
+        if (note instanceof ClientNote.SessionSilent silent
+                && zab().sessions().contains(silent.session())
+                && zab().status().role() != Status.Role.LEADER) {
             throw ZabRule.ONE_EXPIRY_AUTHORITY.broken(server + " ends a session: " + note);
         }
     }

@@ -36,7 +36,7 @@ public interface Workload {
         return false;
     }
 
-    /** Returns true if the ensemble begins with ZAB. It then has local reads, and no local sessions. */
+    /** Returns true if the ensemble begins with ZAB. It then has local reads. */
     default boolean migrates() {
         return false;
     }

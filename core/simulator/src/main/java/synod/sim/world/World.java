@@ -17,6 +17,7 @@ import synod.replica.Status;
 import synod.replica.members.list.ServerList;
 import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.SessionRules;
+import synod.service.zookeeper.session.LocalSessions;
 import synod.sim.disk.CrashStyle;
 import synod.sim.host.RunLog;
 import synod.sim.host.SimNetwork;
@@ -57,6 +58,7 @@ public final class World {
     private final SimNetwork network;
     private final boolean mayLoseDisks;
 
+    private final boolean hasLocalSessionsWithZab;
     private FaultPlan plan;
     /** True in the first phase, in which faults occur. */
     private boolean hasFaults = true;
@@ -93,7 +95,9 @@ public final class World {
         this.plan = settings.faults() ? FaultPlan.draw(faultsRandom, voters) : FaultPlan.none();
         this.mayLoseDisks = plan.badDisks() > 0;
         SplittableRandom sessionsRandom = new SplittableRandom(seed ^ LOCAL_SESSIONS);
-        boolean localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0 && !migrates;
+        // Fewer migrations have them, because the checks must then take every session for a local one.
+        boolean localSessions = settings.faults() && sessionsRandom.nextInt(3) == 0 && (!migrates || seed % 2 == 0);
+        this.hasLocalSessionsWithZab = localSessions && migrates;
         if (localSessions) {
             count("local sessions");
         }
@@ -140,6 +144,11 @@ public final class World {
 
     boolean isVoter(NodeId node) {
         return node.value() <= voters();
+    }
+
+    /** Returns true if this may be the id of a local session. With ZAB, an id does not show the kind of its session. */
+    public boolean mayBeLocal(long session) {
+        return hasLocalSessionsWithZab || LocalSessions.isLocalId(session);
     }
 
     /** Returns the first members. */

@@ -179,7 +179,9 @@ public final class SwitchOperator {
         others.remove(witness);
         long delay = 100 * MILLISECOND;
         busyUntil = timeline.now() + 2 * delay;
-        isolate(others.remove(random.nextInt(others.size())), delay);
+        if (!others.isEmpty()) {
+            isolate(others.remove(random.nextInt(others.size())), delay);
+        }
         timeline.after(delay, () -> {
             if (hasFaults) {
                 change.run();

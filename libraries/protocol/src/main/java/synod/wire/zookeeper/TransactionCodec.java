@@ -27,6 +27,9 @@ public final class TransactionCodec {
     private static final int DIGEST_BYTES = 12;
     private static final int HEADER_BYTES = 32;
 
+    /** Half of the default of {@code jute.maxbuffer}, which limits the packets that a follower of Apache ZooKeeper reads. */
+    private static final int MAX_EPHEMERALS_BYTES = 512 * 1024;
+
     private TransactionCodec() {}
 
     /**
@@ -200,11 +203,7 @@ public final class TransactionCodec {
                 out.writeInt(parts.size());
                 parts.forEach(part -> writePart(out, typeOf(part), part));
             }
-            case CLOSE_SESSION -> {
-                List<Bytes> paths = ((Txn.CloseSession) txn).paths();
-                out.writeInt(paths.size());
-                paths.forEach(out::writeSized);
-            }
+            case CLOSE_SESSION -> writeEphemerals(out, ((Txn.CloseSession) txn).paths());
             case CONFIGURE -> {
                 out.writeSized(synod.tree.Paths.CONFIG);
                 out.writeSized(((Txn.Configure) txn).data());
@@ -221,6 +220,17 @@ public final class TransactionCodec {
                 }
             }
         }
+    }
+
+    /** Leaves out a list that is too long for a packet. Each server also deletes the ephemerals that are not listed. */
+    private static void writeEphemerals(ByteWriter out, List<Bytes> paths) {
+        long bytes = 0;
+        for (Bytes path : paths) {
+            bytes += Integer.BYTES + path.length();
+        }
+        List<Bytes> listed = bytes > MAX_EPHEMERALS_BYTES ? List.of() : paths;
+        out.writeInt(listed.size());
+        listed.forEach(out::writeSized);
     }
 
     private static void writePart(ByteWriter out, int type, Txn part) {
@@ -243,6 +253,10 @@ public final class TransactionCodec {
         };
     }
 
+    /**
+     * Returns the type of a create in a multi. It is never create2: Apache ZooKeeper before 3.7.2 and 3.8.2 silently drops such a
+     * part and all later ones (ZOOKEEPER-4026), and a leader cannot learn the release of a follower.
+     */
     private static int createType(Txn.Create create) {
         if (Lifetime.isContainer(create.lifetime())) {
             return OpCode.CREATE_CONTAINER;
@@ -250,7 +264,7 @@ public final class TransactionCodec {
         if (Lifetime.hasTtl(create.lifetime())) {
             return OpCode.CREATE_TTL;
         }
-        return create.withStat() ? OpCode.CREATE2 : OpCode.CREATE;
+        return OpCode.CREATE;
     }
 
     private static void writeCreate(ByteWriter out, Txn.Create create) {

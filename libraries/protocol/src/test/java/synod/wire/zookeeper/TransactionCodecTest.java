@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -74,6 +75,24 @@ class TransactionCodecTest {
         Txn.CloseSession close = new Txn.CloseSession(ZXID, TIME, SESSION, List.of(PATH));
         assertThat(TransactionCodec.encode(of(OpCode.CLOSE_SESSION, close)))
                 .isEqualTo(bytes(header(-11), new CloseSessionTxn(List.of("/abc"))));
+    }
+
+    @Test
+    void createInAMultiHasTheFormThatAllReleasesApply() throws Exception {
+        Txn multi = new Txn.Multi(ZXID, TIME, List.of(create(CreateMode.PERSISTENT, 0, true)));
+        byte[] part = bytes(new CreateTxn("/abc", new byte[] {1, 2}, open(), false, 3))
+                .toArray();
+
+        assertThat(TransactionCodec.encode(of(OpCode.MULTI, multi)))
+                .isEqualTo(bytes(header(14), new MultiTxn(List.of(new org.apache.zookeeper.txn.Txn(1, part)))));
+    }
+
+    @Test
+    void endOfASessionFitsIntoAPacketWithAnyNumberOfEphemerals() throws Exception {
+        Txn close = new Txn.CloseSession(ZXID, TIME, SESSION, Collections.nCopies(200_000, PATH));
+
+        assertThat(TransactionCodec.encode(of(OpCode.CLOSE_SESSION, close)))
+                .isEqualTo(bytes(header(-11), new CloseSessionTxn(List.of())));
     }
 
     static Stream<OrderedTransaction> transactions() {

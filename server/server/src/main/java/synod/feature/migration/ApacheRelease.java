@@ -6,9 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A release of Apache ZooKeeper, and its fitness for one ensemble with Synod. All numbers are 0 for an unknown release. */
 record ApacheRelease(int major, int minor, int patch) {
-    /** The ways from a release that cannot share an ensemble with Synod. */
-    static final String OTHER_WAYS = "Move to a new ensemble with synod mirror add --zookeeper"
-            + " (docs/move/with-a-mirror.md), or stop the ensemble and use synod snapshot import";
+    /** The reason against other releases, with the ways that work. It continues a sentence. */
+    static final String NO_COMMON_ENSEMBLE =
+            "only 3.5 to 3.9 can share an ensemble with Synod. Move to a new ensemble with"
+                    + " synod mirror add --zookeeper (docs/move/with-a-mirror.md), or stop the ensemble and use synod snapshot import";
 
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\.(\\d{1,4})");
 
@@ -27,7 +28,7 @@ record ApacheRelease(int major, int minor, int patch) {
     @Nullable
     String problem() {
         if (major != 3 || minor < 5 || minor > 9) {
-            return "and only 3.5 to 3.9 can share an ensemble with Synod. " + OTHER_WAYS;
+            return "and " + NO_COMMON_ENSEMBLE;
         }
         // Their transactions and TTLs were not final.
         return minor == 5 && patch < 5 ? "which is an alpha or beta release. Upgrade to 3.5.10 first" : null;

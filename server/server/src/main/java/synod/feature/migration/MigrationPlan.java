@@ -39,9 +39,11 @@ final class MigrationPlan {
     private void checkServer(LiveServer server) {
         String runs = server.address() + " runs " + server.product();
         ApacheRelease release = ApacheRelease.of(server.version());
-        if (!ROLES.contains(server.role())) {
-            problems.add(server.address() + " is " + server.role()
-                    + ", and no working member of an ensemble. Move a single server with synod snapshot import");
+        if (server.role().equals("standalone")) {
+            problems.add(server.address() + " is standalone, and needs no migration. Stop it, add the line"
+                    + " synod.import=auto to its zoo.cfg, and start synod server zoo.cfg");
+        } else if (!ROLES.contains(server.role())) {
+            problems.add(server.address() + " is " + server.role() + ". Wait until it is in sync with a leader");
         } else if (release.problem() != null) {
             problems.add(runs + ", " + release.problem());
         } else if (!server.isSynod() && release.warning() != null) {
@@ -64,7 +66,7 @@ final class MigrationPlan {
                 .sorted()
                 .toList();
         // With Multi-Paxos, the ids of sessions begin in the same way on all servers.
-        if (servers.size() > 1
+        if ((servers.size() > 1 || !listed.contains(servers.get(0).id()))
                 && servers.stream()
                         .allMatch(server -> server.isSynod()
                                 && server.id() == servers.get(0).id())) {

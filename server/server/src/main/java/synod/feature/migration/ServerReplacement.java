@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -53,7 +54,13 @@ public final class ServerReplacement {
      * @return the warnings
      */
     public static List<String> check(ZooConfig parser, Path file, NodeId server) throws TransferException {
-        return read(parser, file, Integer.toString(server.value())).warnings();
+        ServerConfiguration configuration = read(parser, file, Integer.toString(server.value()));
+        List<String> warnings = new ArrayList<>(configuration.warnings());
+        if (configuration.sessions().local()) {
+            warnings.add("local sessions end with their server and at each election, as in ZooKeeper, and also at the"
+                    + " switch. Sessions that have created an ephemeral znode stay");
+        }
+        return warnings;
     }
 
     private static ServerConfiguration read(ZooConfig parser, Path file, @Nullable String assumedId)
@@ -83,35 +90,47 @@ public final class ServerReplacement {
      * @throws DataFolderException if the data cannot be used; Apache ZooKeeper can then still start on them
      */
     static DataFolder open(ServerConfiguration configuration, Ensemble ensemble) {
-        DataFolder folder = DataFolder.openBesideApache(
-                configuration.dataDirectory(), configuration.journalDirectory(), ensemble.self());
         VoterFolder apache = new VoterFolder(configuration.dataDirectory(), configuration.journalDirectory());
         try {
-            if (apache.belongsToApache()) {
-                takeOver(apache, folder, configuration, ensemble);
-            } else if (!apache.isBlocked()) {
-                if (apache.hasSnapshots()) {
-                    throw new TransferException("they belong to a standalone server. Use synod snapshot import");
-                }
-                // Apache ZooKeeper would start with no data here, and vote.
-                apache.block();
-            }
-            folder.markExchange(false);
-            return folder;
+            return apache.belongsToApache()
+                    ? takeOver(apache, configuration, ensemble)
+                    : open(configuration, ensemble, folder -> keepApacheOut(apache));
         } catch (TransferException | IOException | DiskFailureException e) {
-            folder.close();
             throw new DataFolderException(
                     "cannot take over the data of Apache ZooKeeper, which are unchanged: " + e.getMessage());
         }
     }
 
-    private static void takeOver(
-            VoterFolder apache, DataFolder folder, ServerConfiguration configuration, Ensemble ensemble)
+    private interface Preparation {
+        void run(DataFolder folder) throws TransferException, IOException;
+    }
+
+    private static DataFolder open(ServerConfiguration configuration, Ensemble ensemble, Preparation preparation)
             throws TransferException, IOException {
-        if (folder.hasOwnData()) {
-            throw new TransferException(folder.root()
-                    + " has data too. Move away the older one of the folders synod and version-2, also in dataLogDir");
+        DataFolder folder = DataFolder.openBesideApache(
+                configuration.dataDirectory(), configuration.journalDirectory(), ensemble.self());
+        try {
+            preparation.run(folder);
+            folder.markExchange(false);
+            return folder;
+        } catch (TransferException | IOException | DiskFailureException e) {
+            folder.close();
+            throw e;
         }
+    }
+
+    private static void keepApacheOut(VoterFolder apache) throws TransferException, IOException {
+        if (!apache.isBlocked()) {
+            if (apache.hasSnapshots()) {
+                throw new TransferException("they belong to a standalone server. Use synod snapshot import");
+            }
+            // Apache ZooKeeper would start with no data here, and vote.
+            apache.block();
+        }
+    }
+
+    private static DataFolder takeOver(VoterFolder apache, ServerConfiguration configuration, Ensemble ensemble)
+            throws TransferException, IOException {
         // Apache ZooKeeper does not lock its folder, but it always listens on this port.
         try (ServerSocket election = new ServerSocket()) {
             try {
@@ -121,20 +140,32 @@ public final class ServerReplacement {
                 throw new TransferException(
                         "the election port is not free (" + e.getMessage() + "). Stop that server first");
             }
+            // Read first, so that a refusal leaves no folder of Synod behind.
             ZabData data = apache.read();
-            folder.markExchange(true);
-            folder.setAside();
-            try (FileDisk journal = FileDisk.open(folder.journal());
-                    FileDisk snapshots = FileDisk.open(folder.snapshots())) {
-                data.write(
-                        journal,
-                        snapshots,
-                        NodeConfiguration.journal(configuration).withIdentity(new SecureRandom().nextLong()));
-            }
-            apache.block();
-            log.info(
-                    "took over the data of Apache ZooKeeper: {}. It cannot start on this folder any more",
-                    summary(data));
+            return open(configuration, ensemble, folder -> {
+                write(data, folder, configuration);
+                apache.block();
+                log.info(
+                        "took over the data of Apache ZooKeeper: {}. It cannot start on this folder any more",
+                        summary(data));
+            });
+        }
+    }
+
+    private static void write(ZabData data, DataFolder folder, ServerConfiguration configuration)
+            throws TransferException, IOException {
+        if (folder.hasOwnData()) {
+            throw new TransferException(folder.root()
+                    + " has data too. Move away the older one of the folders synod and version-2, also in dataLogDir");
+        }
+        folder.markExchange(true);
+        folder.setAside();
+        try (FileDisk journal = FileDisk.open(folder.journal());
+                FileDisk snapshots = FileDisk.open(folder.snapshots())) {
+            data.write(
+                    journal,
+                    snapshots,
+                    NodeConfiguration.journal(configuration).withIdentity(new SecureRandom().nextLong()));
         }
     }
 

@@ -48,11 +48,22 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
         return !ZooKeeperFolder.snapshots(dataDirectory).isEmpty();
     }
 
-    /** Reads the newest good snapshot, the whole log after it, and both epochs. */
+    /**
+     * Reads the newest good snapshot, the whole log after it, and both epochs.
+     *
+     * @throws TransferException also for the files of ZooKeeper 3.4, whose other servers Synod could not join
+     */
     public ZabData read() throws TransferException {
         long accepted = epoch(ACCEPTED);
         long current = epoch(CURRENT);
+        // Later releases write a snapshot at their first start.
+        if (!hasSnapshots()) {
+            throw ofOldRelease("there is no snapshot, as in a young folder of ZooKeeper 3.4");
+        }
         return ZooKeeperFolder.read(dataDirectory, logDirectory, (snapshot, logs, name, damaged) -> {
+            if (snapshot.isOfOldRelease()) {
+                throw ofOldRelease("ZooKeeper 3.4 or older has written " + name);
+            }
             List<Transaction> log = new ArrayList<>();
             ZooKeeperFolder.readLogs(logs, snapshot.zxid(), data -> {
                 long last = log.isEmpty()
@@ -76,6 +87,12 @@ public record VoterFolder(Path dataDirectory, Path logDirectory) {
             }
             return new ZabData(snapshot.state(), log, Math.max(accepted, current), current);
         });
+    }
+
+    private static TransferException ofOldRelease(String evidence) {
+        return new TransferException(evidence + ", and " + ApacheRelease.NO_COMMON_ENSEMBLE
+                + ". If this server runs 3.5 or newer, move the folder version-2 away while all other servers run:"
+                + " this one then copies their data");
     }
 
     /** Keeps Apache ZooKeeper from starting on this folder. Its other files stay. */

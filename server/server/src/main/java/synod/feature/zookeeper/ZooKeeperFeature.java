@@ -29,8 +29,6 @@ public final class ZooKeeperFeature implements Feature {
                         "synod.reads",
                         mode -> mode.equalsIgnoreCase("lease") || mode.equalsIgnoreCase("quorum"),
                         entry -> "synod.reads must be local with synod.protocol=zab: its leaders have no leases"),
-                ofFlag(Capability.LOCAL_SESSIONS, "localSessionsEnabled", "remove it on all servers"),
-                ofFlag(Capability.READ_ONLY_CLIENTS, "readonlymode.enabled", "remove it on this server"),
                 new Need.OfRoutes(
                         Capability.HISTORY,
                         List.of("/api/v1/history/"),
@@ -39,14 +37,6 @@ public final class ZooKeeperFeature implements Feature {
                                         "unsupported",
                                         "this ensemble uses ZAB, which has no history: see the audit log")
                                 .answer()));
-    }
-
-    private static Need ofFlag(Capability capability, String key, String advice) {
-        return new Need.OfKey(
-                capability,
-                key,
-                value -> value.strip().equalsIgnoreCase("true"),
-                entry -> key + " does not work with synod.protocol=zab: " + advice);
     }
 
     @Override

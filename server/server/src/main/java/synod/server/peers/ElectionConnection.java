@@ -87,6 +87,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
             in.skipBytes(hello.length());
             peer = links.onHello(channel, hello);
         } catch (MalformedBytesException e) {
+            links.warn("refused a connection to the election port: " + e.getMessage());
             channel.close();
         }
         if (peer == null) {

@@ -266,7 +266,7 @@ public final class ElectionLinks {
         return true;
     }
 
-    private void warn(String line) {
+    void warn(String line) {
         if (warnings.allows("election", System.nanoTime()) >= 0) {
             log.warn("{}", line);
         }

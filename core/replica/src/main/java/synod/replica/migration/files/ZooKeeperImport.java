@@ -87,16 +87,18 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
             // Releases before 3.5 do not have it.
             tree.add(config());
         }
-        return new Log(new ZooKeeperState(tree.finish(snapshotZxid), sessions, snapshotZxid, 0));
+        return new Log(new ZooKeeperState(tree.finish(snapshotZxid), sessions, snapshotZxid, 0), hasConfig);
     }
 
     /** Receiver of the transactions of a log, in its order. */
     public static final class Log {
         private final ZooKeeperState state;
         private final OrderedTransactions transactions;
+        private final boolean hadConfig;
         private long applied;
 
-        private Log(ZooKeeperState state) {
+        private Log(ZooKeeperState state, boolean hadConfig) {
+            this.hadConfig = hadConfig;
             this.state = state;
             this.transactions = new OrderedTransactions(new ZooKeeperCommands(state));
         }
@@ -130,6 +132,11 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
         /** Returns the state as it is, for a server that continues the history. */
         public ZooKeeperState state() {
             return state;
+        }
+
+        /** Returns true if a release before 3.5 has written the snapshot. */
+        public boolean isOfOldRelease() {
+            return !hadConfig;
         }
 
         /** Returns the number of applied transactions. */

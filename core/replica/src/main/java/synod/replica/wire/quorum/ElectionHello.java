@@ -6,6 +6,7 @@ import synod.kernel.ByteReader;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.NodeId;
 
 /**
  * First message of a server that connects to the election port of another one.
@@ -47,6 +48,12 @@ public record ElectionHello(long server, String address) {
      */
     public static @Nullable ElectionHello read(Bytes received) throws MalformedBytesException {
         ByteReader in = new ByteReader(received);
+        // ZooKeeper 3.4 sends only its number.
+        long first = in.remaining() < Long.BYTES ? VERSION : new ByteReader(received).readLong();
+        if (first >= 0 && first <= NodeId.MAX_VALUE) {
+            throw new MalformedBytesException("server " + first + " seems to run ZooKeeper 3.4, which cannot share an"
+                    + " ensemble with Synod: see docs/move/migrate.md for other ways");
+        }
         if (in.remaining() < HEADER_BYTES) {
             return null;
         }

@@ -34,6 +34,7 @@ import synod.wire.zookeeper.Xid;
  */
 final class RequestRouter {
     private static final Reply LIMITED = Reply.Failed.of(ErrorCode.SYSTEM_ERROR);
+    private static final Reply NO_EPHEMERALS = Reply.Failed.of(ErrorCode.EPHEMERAL_ON_LOCAL_SESSION);
 
     /** Receives requests to change the members. */
     interface ReconfigReceiver {
@@ -273,6 +274,12 @@ final class RequestRouter {
             upgrade.accept(connection, frame);
             return false;
         }
+        if (connection.isLocal && hasZab() && RequestReader.makesEphemeral(write)) {
+            // A leader of Apache ZooKeeper would answer that the session has expired.
+            audit(connection, write.request(), NO_EPHEMERALS);
+            defer(connection, header.xid(), new ClientRequest.Refused(NO_EPHEMERALS));
+            return true;
+        }
         if (limit.refuses(write.request()) || growth.refuses(write.request())) {
             audit(connection, write.request(), LIMITED);
             defer(connection, header.xid(), new ClientRequest.Refused(LIMITED));
@@ -305,11 +312,16 @@ final class RequestRouter {
                 server.settings.rules().enforceQuota(),
                 header.xid(),
                 header.type(),
-                connection.isLocal ? Caller.NO_SESSION : connection.session,
+                connection.isLocal && !hasZab() ? Caller.NO_SESSION : connection.session,
                 connection.attachment,
                 connection.encodedIdentities(),
                 body);
         submit(connection);
+    }
+
+    /** With ZAB, a server recognizes the result of a write by its session, also by a local one. */
+    private boolean hasZab() {
+        return state.sessions().isZooKeeper();
     }
 
     private void audit(ClientState connection, Request request, Reply reply) {

@@ -16,6 +16,7 @@ import synod.service.zookeeper.session.LocalSessions;
 import synod.service.zookeeper.session.PasswordHash;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.session.ZooKeeperPassword;
 import synod.wire.zookeeper.ConnectRequest;
 import synod.wire.zookeeper.ReplyEncoder;
 
@@ -88,7 +89,7 @@ final class SessionHandshake {
                 Math.min(settings.maxSessionTimeoutMillis(), request.timeoutMillis()));
         long session = request.sessionId();
         boolean isLocal = session == 0
-                ? isReadOnly || settings.sessions().local() || state.shipping().isReadOnly()
+                ? isReadOnly || givesLocalSessions() || state.shipping().isReadOnly()
                 : locals.contains(session);
         if (session == 0 && !router.dataLimit().admitsSession(isLocal)) {
             refuseForMemory(connection);
@@ -101,6 +102,15 @@ final class SessionHandshake {
         } else {
             join(connection, request, timeoutMillis);
         }
+    }
+
+    /** At feature level 1, an upgraded session cannot have the password that it needs after a switch back to ZAB. */
+    private boolean givesLocalSessions() {
+        return settings.sessions().local() && (hasZab() || hasHashes() || !state.isMigrating());
+    }
+
+    private boolean hasZab() {
+        return state.sessions().isZooKeeper();
     }
 
     /** Closes the connection without an answer, so that its client tries again. */
@@ -124,7 +134,7 @@ final class SessionHandshake {
     private void create(ConnectRequest request, int timeoutMillis) {
         if (hasHashes()) {
             RequestWriter.createSession(log.begin(), timeoutMillis, secrets.range(), hashOf(request));
-        } else if (state.sessions().isZooKeeper()
+        } else if (hasZab()
                 || state.isMigrating()
                 || state.shipping().acceptsApachePasswords(log.turn().timeMillis())) {
             // The rules of Apache ZooKeeper apply, and would take a random id for one of its sessions.
@@ -172,11 +182,17 @@ final class SessionHandshake {
         router.submit(connection);
     }
 
-    private void joinLocal(ClientState connection, ConnectRequest request, int timeoutMillis, boolean isReadOnly) {
+    private void joinLocal(ClientState connection, ConnectRequest received, int timeoutMillis, boolean isReadOnly) {
+        ConnectRequest request = received;
         long session = request.sessionId();
         if (session == 0) {
             session = locals.create(
                     timeoutMillis, isReadOnly, server.now, hasHashes() ? hashOf(request) : PasswordHash.NONE);
+            if (hasHashes() && state.isMigrating()) {
+                // After an upgrade, the session can return to ZAB.
+                request = request.withPassword(ZooKeeperPassword.of(session));
+                locals.changePassword(session, hashOf(request));
+            }
         } else if (hasPassword(request)) {
             clients.closeOlder(session);
             locals.attach(session, timeoutMillis, server.now);

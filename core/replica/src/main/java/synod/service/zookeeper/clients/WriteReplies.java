@@ -148,7 +148,12 @@ final class WriteReplies implements WriteResults {
     public void onSessionCreated(long session, int timeoutMillis, long attachment) {
         server.countTransaction();
         expiry.onActive(session, timeoutMillis, server.now);
-        handshake.onJoined(waiter(), session, timeoutMillis, attachment);
+        if (server.locals.isLeaving(session)) {
+            // ZAB has one transaction for both.
+            handshake.onUpgraded(waiter(), session, timeoutMillis, attachment);
+        } else {
+            handshake.onJoined(waiter(), session, timeoutMillis, attachment);
+        }
     }
 
     @Override

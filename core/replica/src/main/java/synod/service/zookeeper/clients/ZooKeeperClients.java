@@ -142,6 +142,12 @@ public final class ZooKeeperClients implements ClientSide {
         return clients.size() > 0;
     }
 
+    /** Ends all local sessions, because the results of their requests will not arrive. Their connections must be closed. */
+    public void endLocalSessions() {
+        server.locals.endAll();
+        server.locals.abandonUpgrades();
+    }
+
     /** Accepts clients that have seen the start of an epoch of ZAB. Leaders of Apache ZooKeeper show it as their last zxid. */
     public void acceptEpochStart(long zxid) {
         server.epochStart = zxid;

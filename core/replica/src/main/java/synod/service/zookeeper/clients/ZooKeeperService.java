@@ -62,6 +62,12 @@ public final class ZooKeeperService {
     public ZooKeeperClients clientSide(ZooKeeperCommands state, CommandLog log, ClientPort port, ServerStart start) {
         LocalSessions locals =
                 new LocalSessions(start.self().value(), start.wallMillis(), start.coin(), settings.tickNanos());
+        return clientSide(state, locals, log, port, start);
+    }
+
+    /** Creates the client side of a state, with an empty table for its local sessions. */
+    public ZooKeeperClients clientSide(
+            ZooKeeperCommands state, LocalSessions locals, CommandLog log, ClientPort port, ServerStart start) {
         return new ZooKeeperClients(settings, state, locals, new SessionSecrets(start.key()), log, port, start.now());
     }
 }

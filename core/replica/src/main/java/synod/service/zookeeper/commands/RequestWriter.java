@@ -24,7 +24,7 @@ import synod.service.zookeeper.session.PasswordHash;
  * sized          = length:4  bytes:length
  * </pre>
  *
- * <p>The session of an operation is 0 if the session is local.
+ * <p>The session of an operation is 0 if the session is local, except with ZAB.
  */
 public final class RequestWriter {
     private RequestWriter() {}

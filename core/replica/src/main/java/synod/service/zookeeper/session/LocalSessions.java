@@ -2,6 +2,8 @@ package synod.service.zookeeper.session;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import synod.kernel.LongMap;
 
 /**
@@ -36,8 +38,7 @@ public final class LocalSessions {
     private final LongMap<Session> sessions = new LongMap<>();
     private final LongMap<Integer> leaving = new LongMap<>();
     private final List<Long> temporary = new ArrayList<>();
-    private final long prefix;
-    private long lastNumber;
+    private final LongSupplier ids;
 
     /**
      * Creates an empty table with stopped timers. The first id depends on the start time in seconds and on the coin.
@@ -50,14 +51,38 @@ public final class LocalSessions {
      * @param intervalNanos deadlines are rounded up to multiples of this
      */
     public LocalSessions(int server, long wallMillis, long coin, long intervalNanos) {
-        this.timers = new SessionTimers(intervalNanos, intervalNanos);
-        this.prefix = HIGH_BYTE << HIGH_SHIFT | (server & 0xffL) << SERVER_SHIFT;
-        // The id has one byte for the server. The rest of a higher number moves the start of the count far away.
-        long seconds = wallMillis / 1000 ^ (long) (server >>> 8) << 24;
-        this.lastNumber = (seconds << SECONDS_SHIFT | (coin & 0xffff)) & BELOW_SERVER;
+        this(new Counter(server, wallMillis, coin), intervalNanos);
     }
 
-    /** Returns true if a local session can have this id. */
+    /**
+     * Creates an empty table whose ids have another form.
+     *
+     * @param ids returns an id that no other session has or will get
+     */
+    public LocalSessions(LongSupplier ids, long intervalNanos) {
+        this.timers = new SessionTimers(intervalNanos, intervalNanos);
+        this.ids = ids;
+    }
+
+    private static final class Counter implements LongSupplier {
+        private final long prefix;
+        private long lastNumber;
+
+        Counter(int server, long wallMillis, long coin) {
+            this.prefix = HIGH_BYTE << HIGH_SHIFT | (server & 0xffL) << SERVER_SHIFT;
+            // The id has one byte for the server. The rest of a higher number moves the start of the count far away.
+            long seconds = wallMillis / 1000 ^ (long) (server >>> 8) << 24;
+            this.lastNumber = (seconds << SECONDS_SHIFT | (coin & 0xffff)) & BELOW_SERVER;
+        }
+
+        @Override
+        public long getAsLong() {
+            lastNumber = (lastNumber + 1) & BELOW_SERVER;
+            return prefix | lastNumber;
+        }
+    }
+
+    /** Returns true if a local session can have this id with Multi-Paxos. */
     public static boolean isLocalId(long id) {
         return id >>> HIGH_SHIFT == HIGH_BYTE;
     }
@@ -73,8 +98,7 @@ public final class LocalSessions {
      * @param isTemporary true if {@link #endTemporary} ends the session
      */
     public long create(int timeoutMillis, boolean isTemporary, long now, PasswordHash hash) {
-        lastNumber = (lastNumber + 1) & BELOW_SERVER;
-        long id = prefix | lastNumber;
+        long id = ids.getAsLong();
         sessions.put(id, new Session(timeoutMillis, hash));
         timers.add(id, timeoutMillis, now);
         if (isTemporary) {
@@ -92,6 +116,11 @@ public final class LocalSessions {
     public PasswordHash hash(long id) {
         Session session = sessions.find(id);
         return session == null ? PasswordHash.NONE : session.hash;
+    }
+
+    /** Changes the password of a session that exists here. */
+    public void changePassword(long id, PasswordHash hash) {
+        sessions.put(id, new Session(Objects.requireNonNull(sessions.find(id)).timeoutMillis, hash));
     }
 
     /** Changes the timeout of a session, if it exists here, and restarts the timeout. */
@@ -143,6 +172,11 @@ public final class LocalSessions {
     public void endAll() {
         timers.eachByDeadline((id, leftNanos) -> temporary.add(id));
         endTemporary();
+    }
+
+    /** Forgets all upgrades, because their results will not arrive. */
+    public void abandonUpgrades() {
+        leaving.clear();
     }
 
     /** Returns the number of local sessions. */

@@ -6,7 +6,7 @@ import synod.kernel.Bytes;
  * Passwords of ZooKeeper's sessions. All its servers compute them from the id alone, with the generator of {@code
  * java.util.Random}: so a session can move between servers, but its password is not secret.
  */
-final class ZooKeeperPassword {
+public final class ZooKeeperPassword {
     private static final long SALT = 0xB341_5C00L;
     private static final long MULTIPLIER = 0x5_DEEC_E66DL;
     private static final long INCREMENT = 0xB;
@@ -15,7 +15,7 @@ final class ZooKeeperPassword {
     private ZooKeeperPassword() {}
 
     /** Returns the password of a session. */
-    static Bytes of(long id) {
+    public static Bytes of(long id) {
         byte[] password = new byte[Sessions.PASSWORD_SIZE];
         long seed = (id ^ SALT ^ MULTIPLIER) & MASK;
         for (int at = 0; at < password.length; at += Integer.BYTES) {

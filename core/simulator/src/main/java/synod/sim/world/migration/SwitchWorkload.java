@@ -22,7 +22,7 @@ import synod.zab.ZabSettings;
 /**
  * A migration under faults. The ensemble begins with ZAB, and a {@link SwitchOperator} switches it to Multi-Paxos and back. In half
  * of the runs, the operator finishes the migration before the faults end, so that mirrors can begin. The other services work only
- * with Multi-Paxos, and their data must keep the ensemble there. A single server cannot switch, and begins with Multi-Paxos.
+ * with Multi-Paxos, and their data must keep the ensemble there.
  */
 public final class SwitchWorkload implements Workload {
     private static final long MILLISECOND = 1_000_000L;
@@ -50,11 +50,13 @@ public final class SwitchWorkload implements Workload {
     @Override
     public void onCreated(World world) {
         created = world;
-        if (world.membership().voters().size() > 1) {
-            // The world has its own faults of disks.
-            operator = new SwitchOperator(
-                    world.timeline(), world.network(), world.log(), this::settingsOf, false, random.split());
-        }
+        // The world has its own faults of disks.
+        operator = new SwitchOperator(
+                world.timeline(), world.network(), world.log(), this::settingsOf, false, random.split());
+    }
+
+    private SwitchOperator operator() {
+        return Objects.requireNonNull(operator);
     }
 
     private ZabReplicaSettings settingsOf(SimServer node) {
@@ -64,9 +66,6 @@ public final class SwitchWorkload implements Workload {
     /** Both protocols have the same ZooKeeper service, with the limits that the other workloads have set. */
     @Override
     public ServerProtocols protocols(ReplicaSettings common, ServerProtocols usual) {
-        if (operator == null) {
-            return usual;
-        }
         ZabReplicaSettings own = new ZabReplicaSettings(
                 common.self(),
                 common.membership(),
@@ -82,10 +81,8 @@ public final class SwitchWorkload implements Workload {
 
     @Override
     public void onFormed(World world) {
-        if (operator != null) {
-            finishAt = random.nextBoolean() ? world.now() + random.nextLong(8 * SECOND) : Long.MAX_VALUE;
-            operate(world, operator);
-        }
+        finishAt = random.nextBoolean() ? world.now() + random.nextLong(8 * SECOND) : Long.MAX_VALUE;
+        operate(world, operator());
     }
 
     private void operate(World world, SwitchOperator switcher) {
@@ -103,29 +100,24 @@ public final class SwitchWorkload implements Workload {
 
     @Override
     public void onLeft(SimServer node, ProtocolEnd end) {
-        Objects.requireNonNull(operator).onLeft(node, end);
+        operator().onLeft(node, end);
     }
 
     @Override
     public void onFaultsEnded(World world) {
-        if (operator != null) {
-            operator.endFaults();
-            finishAt = world.now();
-            for (SimServer node : world.nodes()) {
-                node.crashAfter(Long.MAX_VALUE);
-                node.disk().capacity(Long.MAX_VALUE);
-                node.applyDiskFaults();
-            }
+        operator().endFaults();
+        finishAt = world.now();
+        for (SimServer node : world.nodes()) {
+            node.crashAfter(Long.MAX_VALUE);
+            node.disk().capacity(Long.MAX_VALUE);
+            node.applyDiskFaults();
         }
     }
 
     @Override
     public void onHealed(World world) {
-        if (operator != null) {
-            world.await(
-                    "all servers use Multi-Paxos, and the migration is finished", FINISH_NANOS, operator::isFinished);
-            world.count("migration finished");
-        }
+        world.await("all servers use Multi-Paxos, and the migration is finished", FINISH_NANOS, operator()::isFinished);
+        world.count("migration finished");
     }
 
     /** A removed server hears of no switch. Its folder is of no use afterwards, so it returns as a new server does. */

@@ -5,7 +5,6 @@ import synod.check.Linearizability;
 import synod.check.Operation;
 import synod.check.SessionGuarantees;
 import synod.check.Verdict;
-import synod.service.zookeeper.session.LocalSessions;
 import synod.sim.host.ViolationException;
 import synod.sim.world.ClientScript;
 import synod.sim.world.SimClient;
@@ -21,10 +20,10 @@ public final class KeyWorkload implements Workload {
 
     @Override
     public void onCreated(World world) {
-        world.clients().forEach(this::offer);
+        world.clients().forEach(client -> offer(world, client));
     }
 
-    private void offer(SimClient client) {
+    private void offer(World world, SimClient client) {
         ClientScript script = client.script();
         KeyRequests keys = new KeyRequests(client, history);
         if (!client.isReader()) {
@@ -45,7 +44,7 @@ public final class KeyWorkload implements Workload {
             @Override
             public void onSessionEnded(long session) {
                 // Other servers do not know a local session, so its pending requests may still be applied.
-                if (session != 0 && !LocalSessions.isLocalId(session)) {
+                if (session != 0 && !world.mayBeLocal(session)) {
                     history.sessionEnded(session);
                 }
             }

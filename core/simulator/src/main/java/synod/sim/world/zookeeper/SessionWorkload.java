@@ -1,6 +1,5 @@
 package synod.sim.world.zookeeper;
 
-import synod.service.zookeeper.session.LocalSessions;
 import synod.sim.world.ClientScript;
 import synod.sim.world.ReplyHandler;
 import synod.sim.world.SimClient;
@@ -26,18 +25,20 @@ public final class SessionWorkload implements Workload {
     public void onCreated(World world) {
         for (SimClient client : world.clients()) {
             if (!client.isReader()) {
-                new Writer(client).offer();
+                new Writer(world, client).offer();
             }
         }
     }
 
     private static final class Writer implements ClientScript.Listener {
+        private final World world;
         private final SimClient client;
         private final ClientScript script;
         private final ContainerRequests container;
         private boolean hasEphemeral;
 
-        Writer(SimClient client) {
+        Writer(World world, SimClient client) {
+            this.world = world;
             this.client = client;
             this.script = client.script();
             this.container = new ContainerRequests(client, script.number());
@@ -78,7 +79,7 @@ public final class SessionWorkload implements Workload {
         public void onSessionEnded(long session) {
             hasEphemeral = false;
             // Other servers do not know a local session, so its pending requests may still be applied.
-            if (LocalSessions.isLocalId(session)) {
+            if (world.mayBeLocal(session)) {
                 container.abandon();
             }
         }

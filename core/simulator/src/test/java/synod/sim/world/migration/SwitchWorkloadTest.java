@@ -19,22 +19,22 @@ final class SwitchWorkloadTest {
 
     @Test
     void clientsSeeOneHistoryAcrossSwitchesInBothDirections() {
-        Set<String> missing =
-                new TreeSet<>(List.of("switch to ZAB", "late server", "replacement", "migration finished"));
+        assertEffects(3, "switch to ZAB", "late server", "replacement", "migration finished", "local sessions");
+    }
+
+    @Test
+    void aSingleServerSwitchesInBothDirections() {
+        assertEffects(1, "switch to ZAB", "migration finished");
+    }
+
+    private static void assertEffects(int nodes, String... effects) {
+        Set<String> missing = new TreeSet<>(List.of(effects));
         for (long seed = 1; seed <= MAX_SEEDS && !missing.isEmpty(); seed++) {
-            WorldResult result = CombinedWorld.run(seed, 3, KINDS, null);
+            WorldResult result = CombinedWorld.run(seed, nodes, KINDS, null);
             assertThat(result.failure()).as("seed %d", seed).isNull();
             missing.removeAll(result.effects().keySet());
         }
         assertThat(missing).isEmpty();
-    }
-
-    @Test
-    void aSingleServerBeginsWithMultiPaxos() {
-        WorldResult result = CombinedWorld.run(1, 1, KINDS, null);
-
-        assertThat(result.failure()).isNull();
-        assertThat(result.effects()).containsKey("history of keys checked").doesNotContainKey("switch begun");
     }
 
     /** In this world a learner gives up its leader, and receives more of the synchronization before its slow disk lets it close. */
