@@ -188,10 +188,14 @@ final class ChangeStreamTest extends ShippingTestCase {
         client.call(update("/app/open", "closed now"));
         client.call(Call.delete("/app/secret", -1));
         client.call(creation("/app/secret", "public"));
+        String closing = live.event();
+        assertThat(closing)
+                .contains("\"op\":\"d\"", "/app/open", "\"what\":\"acl\"", "\"after\":null", "\"before\":null");
         assertThat(data(live.event())).isEqualTo("public");
 
-        assertThat(data(changes(server, LINES + begin, "Authorization", viewer).event()))
-                .isEqualTo("public");
+        Reader late = changes(server, LINES + begin, "Authorization", viewer);
+        assertThat(late.event()).isEqualTo(closing);
+        assertThat(data(late.event())).isEqualTo("public");
         Reader copy = changes(server, LINES + "start", "Authorization", viewer);
         assertThat(List.of(field(copy.event(), "path"), field(copy.event(), "path"), field(copy.event(), "op")))
                 .containsExactly("/app", "/app/secret", "snapshot-end");
@@ -283,6 +287,33 @@ final class ChangeStreamTest extends ShippingTestCase {
         assertThat(field(all.event(), "path")).isEqualTo("/app");
         Reader named = changes(server, "format=jsonl&from=start&path=/app/secret/name", "Authorization", viewer);
         assertThat(field(named.event(), "path")).isEqualTo("/app/secret/name");
+    }
+
+    @Test
+    void lateReaderLosesZnodesThatAreClosedByNow() throws Exception {
+        Server server = single("a", "");
+        Client client = client(server);
+        String viewer = token("a", AdminRole.VIEWER).replace(':', ' ');
+        for (String path : List.of("/app", "/app/a", "/app/b", "/app/b/below")) {
+            client.call(creation(path, ""));
+        }
+        String begin =
+                field(changes(server, LINES + "now", "Authorization", viewer).line(), "id");
+        client.call(Call.delete("/app/a", -1));
+        client.call(Call.create("/app/a", null, SECRET, CreateOptions.PERSISTENT));
+        client.call(Call.setAcl("/app/b", SECRET, -1));
+        client.call(Call.setAcl("/app/b/below", SECRET, -1));
+        client.call(update("/app", "end"));
+
+        Reader late = changes(server, LINES + begin, "Authorization", viewer);
+        for (String expected : List.of("d /app/a", "d /app/b", "u /app")) {
+            String event = late.event();
+            assertThat(field(event, "op") + " " + field(event, "path")).isEqualTo(expected);
+        }
+        client.call(Call.setAcl("/app", SECRET, -1));
+        assertThat(late.event()).contains("\"op\":\"d\"", "\"path\":\"/app\"");
+        client.call(Call.setAcl("/app", AccessRule.OPEN, -1));
+        assertThat(late.event()).contains("\"op\":\"u\"", "\"path\":\"/app\"", "\"what\":\"acl\"");
     }
 
     @Test

@@ -15,8 +15,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
+import synod.client.CreateOptions;
 import synod.client.tls.StoreType;
 import synod.server.http.AdminRole;
 import synod.server.http.TokenFile;
@@ -218,5 +220,57 @@ final class MirrorLinkTest extends ShippingTestCase {
                 + "\nssl.quorum.keyStore.password=" + SelfMade.SECRET + "\nssl.quorum.trustStore.location="
                 + certificate.writeTrust(folder.resolve("trust.p12"), StoreType.PKCS12)
                 + "\nssl.quorum.trustStore.password=" + SelfMade.SECRET + "\n";
+    }
+
+    @Test
+    @Tag("full")
+    void delayedMirrorReceivesTheEndOfASessionWithManyLongEphemerals() throws Exception {
+        Server source = single("a", "");
+        Server mirror = single("b", "");
+        login(token("a", AdminRole.MIRROR));
+        Client owner = client(source);
+        owner.call(creation("/app", ""));
+        String prefix = "/app/" + "n".repeat(1_000);
+        for (int first = 0; first < 20_000; first += 500) {
+            owner.call(Call.multi(IntStream.range(first, first + 500)
+                    .<Call<?>>mapToObj(i ->
+                            Call.create(prefix + i, null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)))
+                    .toList()));
+        }
+        String add = "mirror_add?name=main&from=127.0.0.1:" + ports(source).adminPort();
+        assertThat(command(mirror, add + "&delay_millis=3600000")).isEqualTo("null");
+        awaitStatus(mirror, "\"apply\" : \"caught-up\"");
+
+        owner.close();
+        awaitStatus(source, "\"ephemerals\" : 0");
+        client(source).call(update("/app", "later"));
+        String end = field(get(source, "/commands/mirrors"), "position");
+        assertThat(awaitStatus(mirror, "\"received\" : \"" + end))
+                .contains("\"apply\" : \"delayed\"", "\"ephemerals\" : 20000");
+
+        assertThat(command(mirror, add)).isEqualTo("null");
+        assertThat(readAfterSync(mirror, "/app")).isEqualTo("later");
+        assertThat(get(mirror, "/commands/mirrors")).contains("\"ephemerals\" : 0");
+        assertThat(client(mirror).call(Call.exists("/app", false)))
+                .isEqualTo(client(source).call(Call.exists("/app", false)));
+    }
+
+    @Test
+    @Tag("full")
+    void repeatedAddDoesNotReplaceAPromotedSite() throws Exception {
+        Server source = single("a", "");
+        Server mirror = single("b", "");
+        login(token("a", AdminRole.MIRROR));
+        String add = "mirror_add?name=main&replace=true&from=127.0.0.1:"
+                + ports(source).adminPort();
+        assertThat(command(mirror, add)).isEqualTo("null");
+        awaitStatus(mirror, "\"apply\" : \"caught-up\"");
+        assertThat(command(mirror, "mirror_promote?name=main&step=switch")).isEqualTo("null");
+        awaitStatus(mirror, "\"phase\" : \"finished\"");
+
+        assertThat(command(mirror, add)).contains("synod mirror remove main");
+        client(mirror).call(creation("/new", ""));
+        assertThat(command(mirror, "mirror_remove?name=main")).isEqualTo("null");
+        assertThat(command(mirror, add)).isEqualTo("null");
     }
 }

@@ -37,6 +37,14 @@ public final class AdminLogin {
 
     private @Nullable HttpClient http;
 
+    /** Returns a client for a verb that has the options of a session, and so cannot have these too. */
+    public static AdminClient clientBeside(ConnectionOptions session, @Nullable String address) {
+        AdminLogin login = new AdminLogin();
+        login.ensemble = session.ensemble();
+        login.tls = session.tls();
+        return address == null ? login.anyClient() : login.client(address);
+    }
+
     /** Returns the option {@code --server}. */
     public ServerOption ensemble() {
         return ensemble;

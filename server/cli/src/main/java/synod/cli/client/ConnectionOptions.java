@@ -58,6 +58,16 @@ public final class ConnectionOptions {
         return tls.transport();
     }
 
+    /** Returns the option {@code --server}. */
+    public ServerOption ensemble() {
+        return ensemble;
+    }
+
+    /** Returns the options for TLS. */
+    public TlsOptions tls() {
+        return tls;
+    }
+
     /** Returns the servers of the option or of the environment. */
     public Servers servers() {
         return ensemble.servers();

@@ -188,10 +188,29 @@ final class MirrorClient {
         }
     }
 
+    /** Refuses to drop a relay log that may have the only copy of its entries. */
+    void checkRemoval(String name) throws InterruptedException {
+        JsonPart mirror = find(status(), name);
+        long waiting = mirror.number("entriesToApply");
+        if (waiting > 0 && (mirror.is("io", "connecting") || mirror.is("io", "refused")) && mirror.flag("receives")) {
+            throw failure("the mirror " + name + " has no link to its source, and has not applied "
+                    + HumanText.count(waiting, "received entry", "received entries")
+                    + ". To keep everything, run synod mirror promote. Otherwise run synod mirror stop first");
+        }
+    }
+
     /** Writes the changes that only this ensemble has to a new file, before a new copy replaces them. */
     void saveBranch(JsonPart mirror) throws InterruptedException {
         if (!mirror.has("branchedAt")) {
-            if (mirror.is("io", "connecting") || mirror.is("io", "full") || !mirror.flag("receives")) {
+            if (mirror.is("io", "refused") && mirror.has("applied")) {
+                throw failure(
+                        "the source refuses this mirror, which may have the only copy of its data: see synod mirror status."
+                                + " Nothing has changed. To erase that data, take a backup, and add --discard-branch");
+            }
+            if (mirror.is("io", "connecting")
+                    || mirror.is("io", "full")
+                    || mirror.is("io", "standby")
+                    || !mirror.flag("receives")) {
                 throw failure(
                         "the mirror has no link to its source, so a branch cannot be saved: see synod mirror status, or add --discard-branch");
             }

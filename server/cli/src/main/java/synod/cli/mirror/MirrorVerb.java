@@ -401,6 +401,7 @@ public final class MirrorVerb {
             @Mixin AdminOptions server)
             throws InterruptedException {
         return run(server, client -> {
+            client.checkRemoval(name);
             client.run("mirror_remove", Map.of("name", name));
             out().println("Removed " + name + ". To free the change log of its source, run synod mirror forget there.");
             if (!client.status().at("fences").list().isEmpty()) {

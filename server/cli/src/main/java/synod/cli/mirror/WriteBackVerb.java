@@ -15,9 +15,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminLogin;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.UsageException;
 import synod.cli.output.HumanText;
+import synod.client.AccessRule;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.Event;
@@ -27,6 +29,7 @@ import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
 import synod.feature.mirror.WriteBack;
+import synod.service.mirror.state.Position;
 
 /** Implements {@code synod mirror write-back}, which keeps the old ensemble of ZooKeeper up to date after a switch. */
 @Command(
@@ -38,7 +41,8 @@ import synod.feature.mirror.WriteBack;
             "Run it after synod mirror switch, for as long as you may go back. It copies",
             "persistent znodes with their data, access lists and counters of sequential",
             "names, and deletes all others at ZooKeeper. The login must be that of the",
-            "super user of both ensembles. It ends if a client writes to ZooKeeper.",
+            "super user of both ensembles. If another client has written to ZooKeeper since",
+            "the switch, it names those znodes, leaves them alone, and ends.",
             "",
             "Exit codes: 0 both are equal (with --once), 1 refused or failed, 2 invalid",
             "command line, 3 no connection.",
@@ -53,6 +57,7 @@ final class WriteBackVerb implements Callable<Integer> {
     private static final long RETRY_MILLIS = 1_000;
     private static final int MAX_CHANGED_PATHS = 100_000;
     private static final int LAST_PASSES = 3;
+    private static final int MAX_NAMED = 20;
 
     // Picocli sets it before the call.
     @Spec
@@ -64,6 +69,17 @@ final class WriteBackVerb implements Callable<Integer> {
 
     @Option(names = "--once", description = "Ends when both ensembles are equal. Stop the clients first.")
     private boolean isOnce;
+
+    @Option(
+            names = "--overwrite",
+            description = "Lets the first comparison destroy the writes that only ZooKeeper has.")
+    private boolean overwrites;
+
+    @Option(
+            names = "--admin",
+            paramLabel = "HOST:PORT",
+            description = "HTTP port of a Synod server, which knows the zxid of the switch. Default: that of --server.")
+    private @Nullable String admin;
 
     @Mixin
     private ConnectionOptions connection = new ConnectionOptions();
@@ -112,7 +128,7 @@ final class WriteBackVerb implements Callable<Integer> {
         try (Client synod = connection.connect(connection.servers().requireNoChroot("a write-back"), changed);
                 Client old = connection.connect(Servers.parse(to).requireNoChroot("a write-back"), changed)) {
             WriteBack writeBack = new WriteBack(synod, old);
-            writeBack.begin();
+            writeBack.begin(this::switchZxid);
             if (isOnce) {
                 finish(writeBack);
             } else {
@@ -145,19 +161,57 @@ final class WriteBackVerb implements Callable<Integer> {
         spec.commandLine().getErr().println("synod: " + text + "; comparing again");
     }
 
-    private int compareAll(WriteBack writeBack) throws InterruptedException, WriteBack.ChangedMeanwhileException {
+    /** After a promotion with loss, the mirror can lack writes before its position too. So only a switch has such a zxid. */
+    private long switchZxid() throws InterruptedException {
+        try {
+            return AdminLogin.clientBeside(connection, admin).run("mirrors").at("mirrors").list().stream()
+                    .filter(mirror -> mirror.flag("zookeeper") && mirror.is("phase", "finished"))
+                    .mapToLong(mirror -> Position.parse(mirror.shown("applied")).zxid())
+                    .findFirst()
+                    .orElse(0);
+        } catch (AdminException e) {
+            spec.commandLine().getErr().println("synod: cannot ask for the zxid of the switch: " + e.getMessage());
+            return 0;
+        }
+    }
+
+    private void reportClosed(WriteBack.Result result) {
+        PrintWriter err = spec.commandLine().getErr();
+        result.closed().entrySet().stream().limit(MAX_NAMED).forEach(znode -> {
+            List<String> schemes =
+                    znode.getValue().stream().map(AccessRule::scheme).distinct().toList();
+            err.println(HumanText.inline(
+                    "synod: ZooKeeper refuses the ACL of " + znode.getKey() + ", with the schemes " + schemes));
+        });
+        if (!result.closed().isEmpty()) {
+            err.println("synod: only the super user can use "
+                    + HumanText.count(result.closed().size(), "such znode", "such znodes")
+                    + " at ZooKeeper. Change the ACL at Synod, or give ZooKeeper the authProvider for its scheme");
+        }
+    }
+
+    private WriteBack.Result compareAll(WriteBack writeBack)
+            throws InterruptedException, WriteBack.ChangedMeanwhileException {
         PrintWriter out = spec.commandLine().getOut();
         out.println("Comparing all znodes ...");
-        int differences = writeBack.equalize(List.of("/"), true);
-        out.println("Wrote " + HumanText.count(differences, "change", "changes") + " to ZooKeeper.");
-        return differences;
+        WriteBack.Result result =
+                writeBack.equalizeAll(overwrites ? path -> out.println("Overwriting " + HumanText.inline(path)) : null);
+        overwrites = false;
+        out.println("Wrote " + HumanText.count(result.changes(), "change", "changes") + " to ZooKeeper.");
+        return result;
     }
 
     /** Repeats the comparison until one finds nothing. */
     private void finish(WriteBack writeBack) throws InterruptedException {
         for (int pass = 0; pass < LAST_PASSES; pass++) {
             try {
-                if (compareAll(writeBack) == 0) {
+                WriteBack.Result result = compareAll(writeBack);
+                if (result.changes() == 0 && !result.closed().isEmpty()) {
+                    reportClosed(result);
+                    throw new AdminException(
+                            AdminException.FAILED, "both ensembles have the same data, but other ACLs");
+                }
+                if (result.changes() == 0) {
                     spec.commandLine().getOut().println("Both ensembles have the same persistent znodes.");
                     return;
                 }
@@ -175,12 +229,12 @@ final class WriteBackVerb implements Callable<Integer> {
             try {
                 if (changed.takeIncomplete() || System.nanoTime() - comparedAt > COMPARE_EVERY.toNanos()) {
                     synod.call(Call.watch("/", true));
-                    compareAll(writeBack);
+                    reportClosed(compareAll(writeBack));
                     comparedAt = System.nanoTime();
                 }
                 Set<String> paths = changed.take();
                 if (!paths.isEmpty()) {
-                    writeBack.equalize(paths, false);
+                    reportClosed(writeBack.equalize(paths));
                 }
                 TimeUnit.MILLISECONDS.sleep(COLLECT_MILLIS);
             } catch (NotConnectedException | WriteBack.ChangedMeanwhileException e) {

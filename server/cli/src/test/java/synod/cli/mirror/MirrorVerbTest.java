@@ -162,4 +162,24 @@ class MirrorVerbTest {
         assertThat(run("remove main")).isZero();
         assertThat(out.toString()).contains("still fenced");
     }
+
+    @Test
+    void startOverDoesNotEraseTheMirrorOfAnEmptiedSource() {
+        mirror.put("io", "refused");
+
+        assertThat(run("repair main --start-over")).isEqualTo(1);
+        assertThat(out.toString()).contains("only copy", "--discard-branch");
+        assertThat(commands).doesNotContain("mirror_repair");
+    }
+
+    @Test
+    void removeDoesNotDropTheEntriesOfALostSource() {
+        mirror.putAll(Map.of("io", "connecting", "entriesToApply", 4));
+
+        assertThat(run("remove main")).isEqualTo(1);
+        assertThat(out.toString()).contains("4 received entries", "synod mirror promote");
+        assertThat(commands).doesNotContain("mirror_remove");
+        mirror.putAll(Map.of("io", "stopped", "receives", false));
+        assertThat(run("remove main")).isZero();
+    }
 }

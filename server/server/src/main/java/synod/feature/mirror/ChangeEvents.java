@@ -52,6 +52,20 @@ final class ChangeEvents {
         return event;
     }
 
+    /** Returns true if the access list can have changed. A mirror of ZooKeeper does not know which part of a znode has. */
+    static boolean mayChangeAcl(ZnodeRow row) {
+        return row.kind() == ZnodeRow.Kind.ACL || (row.kind() == ZnodeRow.Kind.PUT && row.aversion() != 0);
+    }
+
+    /** Returns the event for a reader that may no longer read a znode: a deletion, without the fields of the znode. */
+    static Map<String, @Nullable Object> closed(ChangeEntry entry, Bytes path, int index, int part, int parts) {
+        Map<String, @Nullable Object> event =
+                change(entry, ZnodeRow.of(ZnodeRow.Kind.DELETE, path), index, part, parts, false);
+        event.put("what", "acl");
+        event.put("before", null);
+        return event;
+    }
+
     /** Returns a znode of the first copy. It has no id, because a reader cannot continue within the copy. */
     static Map<String, @Nullable Object> read(Position position, ZnodeRow row, boolean hasValues) {
         Map<String, @Nullable Object> event = begin("r", null);

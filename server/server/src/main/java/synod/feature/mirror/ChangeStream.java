@@ -29,9 +29,11 @@ import synod.service.mirror.state.TreeChunk;
 import synod.service.mirror.tasks.MirrorLink;
 import synod.service.mirror.tasks.MirrorMessage;
 import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
 import synod.tree.Identity;
+import synod.tree.Paths;
 
 /**
  * One reader of {@code GET /changes}. It follows a dump task of this server, as a mirror does, and acknowledges a batch when its
@@ -56,7 +58,7 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
     /**
      * The events of one transaction, or some rows of the first copy if there is no entry.
      *
-     * @param rows those that the reader could read at that time. Their indexes never change, so they are the ids
+     * @param rows those that the reader could read at that time, or that have ended its permission. Their indexes never change, so they are the ids
      * @param hidden the indexes of those that it may not read now
      */
     private record Group(Position position, @Nullable ChangeEntry entry, List<ZnodeRow> rows, BitSet hidden) {}
@@ -321,7 +323,8 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
                 at,
                 entry,
                 rows.stream()
-                        .filter(row -> ChangeEvents.isEvent(row, query.path()) && mayRead(row.acl()))
+                        .filter(row -> ChangeEvents.isEvent(row, query.path()))
+                        .filter(row -> mayRead(row.acl()) || (entry != null && ChangeEvents.mayChangeAcl(row)))
                         .toList(),
                 new BitSet());
     }
@@ -338,18 +341,25 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
             return;
         }
         inputs.take(replica -> {
-            // The ancestors count too: a client that may not read a znode cannot list its children.
             for (Group group : groups) {
                 for (int i = 0; i < group.rows.size(); i++) {
-                    group.hidden.set(
-                            i,
-                            !replica.tree()
-                                    .allAclsMatch(
-                                            query.path(), group.rows.get(i).path(), this::mayRead));
+                    group.hidden.set(i, !isVisible(group.rows.get(i), replica.tree()));
                 }
             }
             channel.eventLoop().execute(() -> writePermitted(groups, then));
         });
+    }
+
+    /**
+     * The ancestors count too: a client that may not read a znode cannot list its children. An event that takes a znode away shows
+     * only its name, so the parent decides. Otherwise the reader would keep a znode whose path is closed by now.
+     */
+    private boolean isVisible(ZnodeRow row, Tree tree) {
+        if (row.kind() != ZnodeRow.Kind.DELETE && mayRead(row.acl())) {
+            return tree.allAclsMatch(query.path(), row.path(), this::mayRead);
+        }
+        return row.path().equals(query.path())
+                || tree.allAclsMatch(query.path(), Paths.parent(row.path()), this::mayRead);
     }
 
     private void writePermitted(List<Group> groups, Runnable then) {
@@ -380,10 +390,14 @@ final class ChangeStream extends ChannelInboundHandlerAdapter {
         int parts = group.rows.size() - group.hidden.cardinality();
         int part = 0;
         for (int i = group.hidden.nextClearBit(0); i < group.rows.size(); i = group.hidden.nextClearBit(i + 1)) {
+            ZnodeRow row = group.rows.get(i);
             if (group.entry == null) {
-                writer.add(ChangeEvents.read(group.position, group.rows.get(i), query.hasValues()));
+                writer.add(ChangeEvents.read(group.position, row, query.hasValues()));
             } else if (i > lastSent) {
-                writer.add(ChangeEvents.change(group.entry, group.rows.get(i), i, part, parts, query.hasValues()));
+                writer.add(
+                        mayRead(row.acl())
+                                ? ChangeEvents.change(group.entry, row, i, part, parts, query.hasValues())
+                                : ChangeEvents.closed(group.entry, row.path(), i, part, parts));
             }
             part++;
         }

@@ -7,24 +7,33 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.client.text.TypedText;
 import synod.feature.mirror.apache.ApacheSources;
+import synod.feature.mirror.apache.CopiedZnodes;
+import synod.kernel.Bytes;
 import synod.server.loop.MirrorInputs;
 import synod.server.net.Sockets;
+import synod.server.peers.AllAddresses;
 import synod.server.process.Background;
 import synod.server.process.SpareMemory;
 import synod.server.security.Tls;
 import synod.service.mirror.state.MirrorConfig;
+import synod.service.mirror.state.MirrorState;
 import synod.service.mirror.tasks.MirrorLink;
 import synod.service.mirror.tasks.MirrorMessage;
+import synod.service.zookeeper.tree.TreeRows;
+import synod.service.zookeeper.tree.ZnodeRow;
 
 /** Opens links to sources. It has a thread for their sockets, and one for name lookups and login files. */
 final class SourceDialer implements AutoCloseable {
@@ -56,17 +65,15 @@ final class SourceDialer implements AutoCloseable {
                 if (config.isApache()) {
                     sockets.loop().execute(() -> {
                         if (!link.isClosed()) {
-                            link.connect(apache.dial(config, address, login, receiver));
+                            link.connect(apache.dial(config, address, login, copiedZnodes(inputs), receiver));
                         }
                     });
                 } else {
                     SourceAddress source = SourceAddress.parse(address);
                     Consumer<Channel> opened =
                             channel -> link.connect(new LinkChannel(channel, inputs, task, MirrorMessage.MAX_BYTES));
-                    connect(
-                            source,
-                            new SourceHandshake(source, Objects.requireNonNull(login), opened, receiver),
-                            receiver);
+                    String token = Objects.requireNonNull(login);
+                    connect(source, () -> new SourceHandshake(source, token, opened, receiver), receiver);
                 }
             } catch (IOException | IllegalArgumentException e) {
                 receiver.send(MirrorMessage.refusal(MirrorMessage.Reason.DENIED, String.valueOf(e.getMessage())));
@@ -102,19 +109,14 @@ final class SourceDialer implements AutoCloseable {
         return text;
     }
 
-    // The listener handles the result of the future.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    private void connect(SourceAddress source, SourceHandshake handshake, MirrorLink receiver) throws IOException {
+    /** @param handshakes returns a handler for each address of the name */
+    private void connect(SourceAddress source, Supplier<SourceHandshake> handshakes, MirrorLink receiver)
+            throws IOException {
         if (source.isSecure() && tls == null) {
             throw new IOException(
                     "a source with https:// needs the stores ssl.quorum.* on this server, and sslQuorum, admin.forceHttps or admin.portUnification");
         }
-        InetSocketAddress resolved = Sockets.resolve(source.port());
-        if (resolved.isUnresolved()) {
-            receiver.close("this name does not exist");
-            return;
-        }
-        new Bootstrap()
+        Bootstrap bootstrap = new Bootstrap()
                 .group(sockets.loop())
                 .channel(sockets.stream())
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -128,15 +130,32 @@ final class SourceDialer implements AutoCloseable {
                                             source.port().host(),
                                             source.port().port()));
                         }
-                        handshake.addTo(channel);
-                    }
-                })
-                .connect(resolved)
-                .addListener(result -> {
-                    if (!result.isSuccess()) {
-                        receiver.close(Tls.reason(result.cause()));
+                        handshakes.get().addTo(channel);
                     }
                 });
+        AllAddresses.connect(bootstrap, AllAddresses.of(source.port()), failure -> {
+            if (failure != null) {
+                receiver.close(Tls.reason(failure));
+            }
+        });
+    }
+
+    /** Reads the tree on the event loop. Before the first complete copy, its znodes are not from the source. */
+    private static CopiedZnodes copiedZnodes(MirrorInputs inputs) {
+        return (after, limit) -> {
+            CompletableFuture<List<ZnodeRow>> result = new CompletableFuture<>();
+            inputs.take(replica -> {
+                MirrorState mirror = replica.mirrors().state().whole();
+                TreeRows tree = replica.tree().rows();
+                List<ZnodeRow> rows = new ArrayList<>();
+                Bytes path = mirror == null || mirror.applied().isNone() ? null : tree.next(after, true);
+                for (; path != null && rows.size() < limit; path = tree.next(path, true)) {
+                    rows.add(Objects.requireNonNull(tree.find(path)).with(ZnodeRow.Kind.PUT, path, null));
+                }
+                result.complete(rows);
+            });
+            return result;
+        };
     }
 
     /** Closes all links. Not for an event loop. */

@@ -9,9 +9,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import synod.client.AccessRule;
@@ -26,8 +31,8 @@ import synod.wire.zookeeper.ReplyDecoder;
  * Makes the persistent znodes of an old ensemble of ZooKeeper equal to those of the Synod ensemble that has replaced it. It uses
  * only the client protocol. It compares instead of repeating changes, so it can stop at any point and needs no position.
  *
- * <p>Each of its multis also sets the znode {@link #MARKER}. A znode that is newer than the marker was written by somebody else,
- * so clients have returned to the old ensemble, and their writes must stay.
+ * <p>It never deletes or overwrites the only copy of a write. Each of its multis also sets the znode {@link #MARKER}, which shows the
+ * zxids of other clients since the switch.
  */
 public final class WriteBack {
     public static final String MARKER = "/synod-write-back";
@@ -35,6 +40,16 @@ public final class WriteBack {
     /** A switch skips twice as many epochs. */
     private static final long MIN_EPOCH_DISTANCE = 1 << 15;
 
+    /** A restore or a promotion skips at least twice as many epochs. */
+    private static final long MAX_ELECTIONS = 1 << 14;
+
+    /** Takes the place of a list that ZooKeeper refuses. Only the super user has access then. */
+    private static final List<AccessRule> CLOSED = List.of(new AccessRule(0, "world", "anyone"));
+
+    /** A version that no access list has. */
+    private static final int NO_VERSION = -2;
+
+    private static final int MAX_NAMED = 20;
     private static final int WINDOW = 64;
     private static final int MULTI_PARTS = 500;
     private static final int MULTI_BYTES = 256 << 10;
@@ -58,6 +73,20 @@ public final class WriteBack {
         }
     }
 
+    /** Finds the zxid of ZooKeeper at the switch. */
+    public interface SwitchZxid {
+        /** Returns the zxid; 0 if it is unknown. */
+        long find() throws InterruptedException;
+    }
+
+    /**
+     * The effect of one comparison.
+     *
+     * @param changes the number of repaired differences
+     * @param closed the znodes whose access lists ZooKeeper refuses, with those lists. Only its super user can read them there
+     */
+    public record Result(int changes, SortedMap<String, List<AccessRule>> closed) {}
+
     private record Znode(Call.Data value, List<AccessRule> acl) {
         Stat stat() {
             return value.stat();
@@ -73,22 +102,40 @@ public final class WriteBack {
         Znode await() throws InterruptedException {
             Call.Data data = orNull(value);
             Call.AccessList list = orNull(acl);
-            return data == null || list == null ? null : new Znode(data, list.acl());
+            if (data == null || list == null) {
+                return null;
+            }
+            // An empty list allows everything in ZooKeeper.
+            return new Znode(data, list.acl().isEmpty() ? AccessRule.OPEN : list.acl());
         }
     }
 
-    private record Write(Call<?> call, int bytes) {}
+    /**
+     * One part of a multi.
+     *
+     * @param created the znode, if the call creates one
+     */
+    private record Write(Call<?> call, int bytes, @Nullable Znode created) {}
+
+    private record AclChange(List<AccessRule> wanted, Znode present) {}
 
     /** The differences, by path. In this order a parent comes before its children. */
     private static final class Plan {
         final TreeMap<String, Write> deletes = new TreeMap<>();
         final TreeMap<String, Write> values = new TreeMap<>();
-        final TreeMap<String, List<AccessRule>> acls = new TreeMap<>();
+        final TreeMap<String, AclChange> acls = new TreeMap<>();
         final TreeMap<String, Long> counters = new TreeMap<>();
+
+        /** The znodes at which the plan would destroy a write of another client. */
+        final TreeSet<String> foreign = new TreeSet<>();
+
+        final Set<List<AccessRule>> refusedAcls = new HashSet<>();
+        final TreeMap<String, List<AccessRule>> closed = new TreeMap<>();
     }
 
     private final Client synod;
     private final Client old;
+    private WriteBackMarker marker = new WriteBackMarker(WriteBackMarker.ABSENT, 0, List.of(0L));
 
     public WriteBack(Client synod, Client old) {
         this.synod = synod;
@@ -106,14 +153,19 @@ public final class WriteBack {
         }
     }
 
-    /** Checks that Synod has replaced this very ensemble, and creates the marker if it is missing. */
-    public void begin() throws InterruptedException {
-        long distance = (synod.call(Call.sync("/")) >>> 32) - (old.call(Call.sync("/")) >>> 32);
-        if (distance < MIN_EPOCH_DISTANCE) {
+    /**
+     * Checks that Synod has replaced this very ensemble. It writes nothing.
+     *
+     * @param switchZxid only the first write-back needs it
+     */
+    public void begin(SwitchZxid switchZxid) throws InterruptedException {
+        long oldZxid = old.call(Call.sync("/"));
+        if ((synod.call(Call.sync("/")) >>> 32) - (oldZxid >>> 32) < MIN_EPOCH_DISTANCE) {
             throw new StoppedException(synod.servers() + " has not taken over from " + old.servers()
                     + ". Run synod mirror switch first, or check the order of --server and --to");
         }
-        if (orNull(old.send(Call.exists(MARKER, false))) != null) {
+        readMarker();
+        if (marker.version() != WriteBackMarker.ABSENT) {
             return;
         }
         List<String> tops = children(old, "/");
@@ -124,41 +176,150 @@ public final class WriteBack {
             isRelated |= one != null && other != null && one.czxid() == other.czxid() && one.ctime() == other.ctime();
         }
         if (!isRelated) {
-            throw new StoppedException(
-                    "no znode below the root of " + old.servers() + " was copied to Synod. Check --to. To"
-                            + " overwrite that ensemble anyway, create the znode " + MARKER + " there");
+            throw new StoppedException("no znode below the root of " + old.servers() + " was copied to Synod. It has "
+                    + named(tops) + ". Check --to. To overwrite that ensemble anyway, create the znode " + MARKER
+                    + " there");
         }
-        old.call(Call.createWithoutStat(MARKER, null, AccessRule.OPEN));
+        long zxid = switchZxid.find();
+        marker = new WriteBackMarker(WriteBackMarker.ABSENT, 0, List.of(zxid <= oldZxid ? zxid : 0));
     }
 
-    /**
-     * Makes some znodes equal. Returns the number of differences.
-     *
-     * @param isRecursive true to include all their descendants
-     * @throws StoppedException if somebody else has written to the old ensemble
-     */
-    public int equalize(Collection<String> paths, boolean isRecursive)
-            throws InterruptedException, ChangedMeanwhileException {
-        synod.call(Call.sync("/"));
-        old.call(Call.sync("/"));
-        Stat marker = orNull(old.send(Call.exists(MARKER, false)));
-        if (marker == null) {
+    private void readMarker() throws InterruptedException {
+        Call.Data found = orNull(old.send(Call.data(MARKER, false)));
+        if (found != null) {
+            marker = WriteBackMarker.of(found.data(), found.stat());
+        } else if (marker.version() != WriteBackMarker.ABSENT) {
             throw new StoppedException(
                     "somebody has deleted " + MARKER + " at " + old.servers() + ", so the write-back ends");
         }
-        Plan plan = compare(paths, isRecursive, marker.mzxid());
-        int version = write(plan.deletes.descendingMap().values(), marker.version());
-        version = write(plan.values.values(), version);
-        for (Map.Entry<String, List<AccessRule>> acl : plan.acls.entrySet()) {
-            old.call(Call.setAcl(acl.getKey(), acl.getValue(), -1));
-        }
-        for (Map.Entry<String, Long> counter : plan.counters.entrySet()) {
-            version = raiseCounter(counter.getKey(), counter.getValue(), version);
-        }
-        return plan.deletes.size() + plan.values.size() + plan.acls.size();
     }
 
-    private Plan compare(Collection<String> paths, boolean isRecursive, long markerZxid) throws InterruptedException {
+    /**
+     * Makes all znodes equal.
+     *
+     * @param overwritten receives each znode of another client before its loss; null to keep those, and to stop
+     * @throws StoppedException if ZooKeeper can have the only copy of a write
+     */
+    public Result equalizeAll(@Nullable Consumer<String> overwritten)
+            throws InterruptedException, ChangedMeanwhileException {
+        long oldZxid = old.call(Call.sync("/"));
+        readMarker();
+        if (overwritten != null) {
+            marker = new WriteBackMarker(marker.version(), 0, marker.bounds());
+        }
+        checkSynod();
+        Plan plan = compare(List.of("/"), true);
+        checkSynod();
+        if (overwritten == null) {
+            requireNoForeign(plan);
+        } else {
+            plan.foreign.forEach(overwritten);
+        }
+        marker = new WriteBackMarker(marker.version(), marker.synodZxid(), List.of(oldZxid));
+        if (marker.version() == WriteBackMarker.ABSENT) {
+            old.call(Call.createWithoutStat(MARKER, marker.data(), AccessRule.OPEN));
+            readMarker();
+        } else {
+            commit(List.of(), plan);
+        }
+        return carryOut(plan);
+    }
+
+    /**
+     * Makes some znodes equal, after {@link #equalizeAll}.
+     *
+     * @throws StoppedException if ZooKeeper can have the only copy of a write
+     */
+    public Result equalize(Collection<String> paths) throws InterruptedException, ChangedMeanwhileException {
+        old.call(Call.sync("/"));
+        readMarker();
+        checkSynod();
+        Plan plan = compare(paths, false);
+        checkSynod();
+        requireNoForeign(plan);
+        return carryOut(plan);
+    }
+
+    /** Waits until Synod's server is current. If the ensemble has lost writes, ZooKeeper has their only copy. */
+    private void checkSynod() throws InterruptedException {
+        long zxid = synod.call(Call.sync("/"));
+        long known = marker.synodZxid();
+        if (known != 0 && (zxid < known || (zxid >>> 32) - (known >>> 32) >= MAX_ELECTIONS)) {
+            throw new StoppedException(
+                    synod.servers() + " was restored, promoted or replaced since the last write-back, so "
+                            + old.servers() + " can have newer data. To overwrite that, add --overwrite");
+        }
+        marker = new WriteBackMarker(marker.version(), zxid, marker.bounds());
+    }
+
+    private void requireNoForeign(Plan plan) {
+        if (plan.foreign.isEmpty()) {
+            return;
+        }
+        String cause = marker.bounds().get(0) == 0
+                ? "the state of ZooKeeper at the switch is unknown, so another client can have written "
+                : "another client has written ";
+        throw new StoppedException(cause + named(plan.foreign) + " at " + old.servers()
+                + ". The write-back ends, and leaves these znodes alone. Copy them to Synod and start again, or add"
+                + " --overwrite to lose them");
+    }
+
+    private static String named(Collection<String> paths) {
+        return paths.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+                + (paths.size() > MAX_NAMED ? " and " + (paths.size() - MAX_NAMED) + " more" : "");
+    }
+
+    private Result carryOut(Plan plan) throws InterruptedException, ChangedMeanwhileException {
+        write(plan.deletes.descendingMap().values(), plan);
+        write(plan.values.values(), plan);
+        int changes = plan.deletes.size() + plan.values.size();
+        for (Map.Entry<String, AclChange> acl : plan.acls.entrySet()) {
+            changes += changeAcl(acl.getKey(), acl.getValue(), plan) ? 1 : 0;
+        }
+        for (Map.Entry<String, Long> counter : plan.counters.entrySet()) {
+            raiseCounter(counter.getKey(), counter.getValue(), plan);
+        }
+        return new Result(changes, plan.closed);
+    }
+
+    /** Returns false if the znode is closed already, and stays so. */
+    private boolean changeAcl(String path, AclChange change, Plan plan)
+            throws InterruptedException, ChangedMeanwhileException {
+        int version = change.present().stat().aversion();
+        if (!plan.refusedAcls.contains(change.wanted()) && setAcl(path, change.wanted(), version)) {
+            return true;
+        }
+        plan.refusedAcls.add(change.wanted());
+        plan.closed.put(path, change.wanted());
+        // The old list can allow more than the new one.
+        return !change.present().acl().equals(CLOSED) && setAcl(path, CLOSED, version);
+    }
+
+    /** Returns false if ZooKeeper refuses the list. */
+    private boolean setAcl(String path, List<AccessRule> acl, int version)
+            throws InterruptedException, ChangedMeanwhileException {
+        try {
+            old.call(Call.setAcl(path, acl, version));
+            return true;
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.INVALID_ACL) {
+                fail(path, e.code());
+            }
+            return false;
+        }
+    }
+
+    private static void fail(String path, ServerError error) throws ChangedMeanwhileException {
+        String text = "ZooKeeper has refused a write to " + path + ": " + error.apiName();
+        switch (error) {
+            case NO_NODE, NODE_EXISTS, NOT_EMPTY, BAD_VERSION -> throw new ChangedMeanwhileException(text);
+            case NO_AUTH -> throw new StoppedException(text + ". The login must be that of its super user");
+            case QUOTA_EXCEEDED -> throw new StoppedException(text + ". Raise the quota at ZooKeeper");
+            default -> throw new StoppedException(text);
+        }
+    }
+
+    private Plan compare(Collection<String> paths, boolean isRecursive) throws InterruptedException {
         Plan plan = new Plan();
         ArrayDeque<String> waiting = new ArrayDeque<>(paths);
         waiting.removeIf(WriteBack::isReserved);
@@ -173,12 +334,11 @@ public final class WriteBack {
                 Znode found = entry.getValue().get(0).await();
                 Znode wanted = found != null && found.stat().ephemeralOwner() == 0 ? found : null;
                 Znode present = entry.getValue().get(1).await();
-                if (present != null && present.stat().mzxid() > markerZxid) {
-                    throw new StoppedException("another client has written " + path + " at " + old.servers()
-                            + ", so the write-back ends. To overwrite its changes, delete " + MARKER
-                            + " there and start again");
-                }
                 compare(path, wanted, present, plan);
+                if (!isRecursive && present != null && present.acl().equals(CLOSED)) {
+                    // Otherwise each event of a closed znode would repeat the refusal.
+                    plan.acls.remove(path);
+                }
                 Set<String> below = new HashSet<>();
                 if (isRecursive && wanted != null && wanted.stat().numChildren() > 0) {
                     below.addAll(children(synod, path));
@@ -194,10 +354,14 @@ public final class WriteBack {
         return plan;
     }
 
-    private static void compare(String path, @Nullable Znode wanted, @Nullable Znode present, Plan plan) {
+    private void compare(String path, @Nullable Znode wanted, @Nullable Znode present, Plan plan)
+            throws InterruptedException {
+        if (present != null && isForeign(wanted, present)) {
+            plan.foreign.add(path);
+        }
         Znode kept = present;
         if (present != null && (wanted == null || present.stat().ephemeralOwner() != 0)) {
-            plan.deletes.put(path, new Write(Call.delete(path, -1), path.length()));
+            plan.deletes.put(path, new Write(Call.delete(path, present.stat().version()), path.length(), null));
             kept = null;
         }
         if (wanted == null) {
@@ -206,15 +370,47 @@ public final class WriteBack {
         byte[] data = wanted.value().data();
         int bytes = path.length() + wanted.stat().dataLength();
         if (kept == null) {
-            plan.values.put(path, new Write(Call.createWithoutStat(path, data, wanted.acl()), bytes));
+            requireWhole(path, wanted.acl());
+            plan.values.put(path, new Write(Call.createWithoutStat(path, data, wanted.acl()), bytes, wanted));
         } else if (!Arrays.equals(data, kept.value().data())) {
-            plan.values.put(path, new Write(Call.set(path, data, -1), bytes));
+            plan.values.put(path, new Write(Call.set(path, data, kept.stat().version()), bytes, null));
         }
         if (kept != null && !wanted.acl().equals(kept.acl())) {
-            plan.acls.put(path, wanted.acl());
+            requireWhole(path, wanted.acl());
+            plan.acls.put(path, new AclChange(wanted.acl(), kept));
         }
         if (counter(wanted.stat()) > (kept == null ? 0 : counter(kept.stat()))) {
             plan.counters.put(path, counter(wanted.stat()));
+        }
+    }
+
+    /** Returns true if ZooKeeper has a write of another client that Synod lacks. */
+    private boolean isForeign(@Nullable Znode wanted, Znode present) {
+        boolean isWritten = marker.isForeign(present.stat().mzxid());
+        if (wanted == null || present.stat().ephemeralOwner() != 0) {
+            return isWritten;
+        }
+        // A new access list has no zxid. Before the first write-back, its version shows the side that has changed it.
+        boolean hasNewAcl = marker.version() == WriteBackMarker.ABSENT
+                && present.stat().czxid() == wanted.stat().czxid()
+                && present.stat().aversion() >= wanted.stat().aversion();
+        return (isWritten
+                        && !Arrays.equals(wanted.value().data(), present.value().data()))
+                || ((isWritten || hasNewAcl) && !wanted.acl().equals(present.acl()));
+    }
+
+    /** Without ADMIN, a server shows {@code x} instead of each hash. A write that cannot succeed shows if the list really has that text. */
+    private void requireWhole(String path, List<AccessRule> acl) throws InterruptedException {
+        if (acl.stream()
+                .noneMatch(rule -> rule.scheme().equals("digest") && rule.id().endsWith(":x"))) {
+            return;
+        }
+        try {
+            synod.call(Call.setAcl(path, acl, NO_VERSION));
+        } catch (ServerErrorException e) {
+            if (e.code() != ServerError.BAD_VERSION && e.code() != ServerError.NO_NODE) {
+                throw e;
+            }
         }
     }
 
@@ -224,64 +420,78 @@ public final class WriteBack {
     }
 
     /** Creates and deletes a child until the counter is reached. Otherwise ZooKeeper would give out sequential names again. */
-    private int raiseCounter(String parent, long wanted, int markerVersion)
+    private void raiseCounter(String parent, long wanted, Plan plan)
             throws InterruptedException, ChangedMeanwhileException {
         String child = child(parent, "synod-write-back-counter");
         List<Write> pair = List.of(
-                new Write(Call.createWithoutStat(child, null, AccessRule.OPEN), child.length()),
-                new Write(Call.delete(child, -1), child.length()));
-        int version = markerVersion;
+                new Write(Call.createWithoutStat(child, null, AccessRule.OPEN), child.length(), null),
+                new Write(Call.delete(child, -1), child.length(), null));
         for (long left = wanted - counter(old.call(Call.exists(parent, false))); left > 0; ) {
             // The pairs fit into one multi, so the child is never visible.
             int pairs = (int) Math.min(left, Math.min(MULTI_PARTS, MULTI_BYTES / child.length()) / 2);
-            version = commit(
+            commit(
                     Collections.nCopies(pairs, pair).stream()
                             .flatMap(List::stream)
                             .toList(),
-                    version);
+                    plan);
             left -= pairs;
         }
-        return version;
     }
 
-    /** Sends writes in multis of limited size. Returns the new version of the marker. */
-    private int write(Collection<Write> writes, int markerVersion)
-            throws InterruptedException, ChangedMeanwhileException {
-        int version = markerVersion;
+    /** Sends writes in multis of limited size. */
+    private void write(Collection<Write> writes, Plan plan) throws InterruptedException, ChangedMeanwhileException {
         List<Write> parts = new ArrayList<>();
         int bytes = 0;
         for (Write write : writes) {
             if (!parts.isEmpty() && (parts.size() == MULTI_PARTS || bytes + write.bytes() > MULTI_BYTES)) {
-                version = commit(parts, version);
+                commit(parts, plan);
                 parts.clear();
                 bytes = 0;
             }
             parts.add(write);
             bytes += write.bytes();
         }
-        return parts.isEmpty() ? version : commit(parts, version);
+        if (!parts.isEmpty()) {
+            commit(parts, plan);
+        }
     }
 
-    private int commit(List<Write> parts, int markerVersion) throws InterruptedException, ChangedMeanwhileException {
-        List<Call<?>> calls = new ArrayList<>(List.of(Call.set(MARKER, null, markerVersion)));
-        parts.forEach(part -> calls.add(part.call()));
-        List<ReplyDecoder.PartResult> results = old.call(Call.multi(calls));
-        for (int i = 0; i < results.size(); i++) {
-            ServerError error = ServerError.of(results.get(i).error());
-            if (error != ServerError.OK) {
-                String text = "ZooKeeper has refused a write to " + calls.get(i).path() + ": " + error;
-                if (i == 0) {
-                    throw new StoppedException(text + ". Does another write-back run?");
-                }
-                if (error == ServerError.NO_NODE
-                        || error == ServerError.NODE_EXISTS
-                        || error == ServerError.NOT_EMPTY) {
-                    throw new ChangedMeanwhileException(text);
-                }
-                throw new StoppedException(text + ". The login must be that of its super user");
+    /** Sends one multi with the marker. It repeats the multi for each new access list that ZooKeeper refuses. */
+    private void commit(List<Write> parts, Plan plan) throws InterruptedException, ChangedMeanwhileException {
+        if (marker.isFull()) {
+            throw new ChangedMeanwhileException("ZooKeeper has had many other transactions, such as new sessions");
+        }
+        while (true) {
+            List<Call<?>> calls = new ArrayList<>(List.of(Call.set(MARKER, marker.data(), marker.version())));
+            parts.forEach(part -> calls.add(callOf(part, plan)));
+            List<ReplyDecoder.PartResult> results = old.call(Call.multi(calls));
+            int failed = 0;
+            while (failed < results.size() && results.get(failed).error() == 0) {
+                failed++;
+            }
+            if (failed == results.size()) {
+                marker = marker.written(Objects.requireNonNull(results.get(0).stat()));
+                return;
+            }
+            ServerError error = ServerError.of(results.get(failed).error());
+            if (failed == 0) {
+                throw new StoppedException("ZooKeeper has refused a write to " + MARKER + ": " + error.apiName()
+                        + ". Does another write-back run?");
+            }
+            Znode created = parts.get(failed - 1).created();
+            if (error != ServerError.INVALID_ACL || created == null || !plan.refusedAcls.add(created.acl())) {
+                fail(calls.get(failed).path(), error);
             }
         }
-        return markerVersion + 1;
+    }
+
+    private static Call<?> callOf(Write write, Plan plan) {
+        Znode created = write.created();
+        if (created == null || !plan.refusedAcls.contains(created.acl())) {
+            return write.call();
+        }
+        plan.closed.put(write.call().path(), created.acl());
+        return Call.createWithoutStat(write.call().path(), created.value().data(), CLOSED);
     }
 
     private static List<String> children(Client client, String parent) throws InterruptedException {

@@ -17,7 +17,7 @@ import synod.kernel.HostPort;
 /** Connects to a server at any address of its name. After a move, a name can still have the old address too. */
 // Ignore the future: its listener handles the result.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class AllAddresses {
+public final class AllAddresses {
     /** The time for an address if there are more to try. The last one has the timeout of the caller. */
     private static final int NEXT_ADDRESS_MILLIS = 500;
 
@@ -27,7 +27,7 @@ final class AllAddresses {
      * Looks up a name, which can block. Returns no address if the name is unknown. The preferred IP version comes first.
      * Otherwise the order is random, because another server may accept connections at an old address.
      */
-    static List<InetSocketAddress> of(HostPort named) {
+    public static List<InetSocketAddress> of(HostPort named) {
         List<InetAddress> addresses;
         try {
             addresses = new ArrayList<>(List.of(InetAddress.getAllByName(named.host())));
@@ -47,7 +47,8 @@ final class AllAddresses {
      *
      * @param then receives null after a success, or else the last failure; on the event loop
      */
-    static void connect(Bootstrap bootstrap, List<InetSocketAddress> addresses, Consumer<@Nullable Throwable> then) {
+    public static void connect(
+            Bootstrap bootstrap, List<InetSocketAddress> addresses, Consumer<@Nullable Throwable> then) {
         if (addresses.isEmpty()) {
             bootstrap.config().group().execute(() -> then.accept(new UnknownHostException("this name does not exist")));
             return;

@@ -23,6 +23,10 @@ final class ChangeRecorder implements TransactionListener {
     private final ShippingHost host;
     private final Changes changes = new Changes();
     private ByteWriter rows = new ByteWriter(256);
+
+    /** The length of the earlier parts of the present transaction. */
+    private long partBytes;
+
     ShippingObserver observer = new ShippingObserver() {};
 
     ChangeRecorder(ShippingState state, ShippingHost host) {
@@ -42,6 +46,15 @@ final class ChangeRecorder implements TransactionListener {
     }
 
     @Override
+    public void endPart(long timeMillis, long session) {
+        long bytes = partBytes + rows.length();
+        observer.onLongTransaction(bytes);
+        end(timeMillis, session, false);
+        partBytes = bytes;
+        begin();
+    }
+
+    @Override
     public void end(long timeMillis, long session, boolean changesSession) {
         if (state.logGeneration == 0) {
             return;
@@ -49,6 +62,10 @@ final class ChangeRecorder implements TransactionListener {
         host.tree().rows().recordTo(null);
         if (rows.length() > ChangeEntry.MAX_ROW_BYTES) {
             listOnly(List.of(Paths.ROOT));
+        }
+        if (partBytes > 0) {
+            observer.onLongTransaction(partBytes + rows.length());
+            partBytes = 0;
         }
         state.number++;
         state.entryMillis = timeMillis == 0 ? state.entryMillis : timeMillis;

@@ -111,6 +111,11 @@ public final class MirrorState {
         return copy == null ? applied : copy.position;
     }
 
+    /** Returns the delay that is in force. A copy and a promotion do not wait. */
+    public long delayMillis() {
+        return phase == MirrorPhase.FOLLOWING && copy == null ? config.delayMillis() : 0;
+    }
+
     /** Returns true if entries and chunks have an effect. */
     public boolean isApplying() {
         return control.applies() && failure.isEmpty() && !phase.isWritable();

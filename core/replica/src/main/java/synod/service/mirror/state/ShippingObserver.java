@@ -22,4 +22,7 @@ public interface ShippingObserver {
      * @param refusal the reason why it had no effect, or null
      */
     default void onResult(@Nullable String refusal) {}
+
+    /** The next entry belongs to a transaction with several entries. Their rows have this length so far, its own included. */
+    default void onLongTransaction(long bytes) {}
 }

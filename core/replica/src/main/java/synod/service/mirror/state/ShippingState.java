@@ -128,6 +128,27 @@ public final class ShippingState {
                         .toList();
     }
 
+    /**
+     * Returns the reason why a mirror must not replace the znodes at its paths, or null. After a promotion, this ensemble has the only
+     * copy of their writes until it is fenced. The request can be a late or repeated one from before the promotion.
+     */
+    public @Nullable String obstacleToReplace(MirrorConfig config) {
+        for (MirrorState old : mirrors.values()) {
+            for (Bytes root : config.roots()) {
+                if (old.phase.isWritable()
+                        && !isClosed(root)
+                        && old.config.roots().stream()
+                                .anyMatch(path -> Paths.contains(path, root) || Paths.contains(root, path))) {
+                    return "the mirror " + old.config.name()
+                            + " was promoted, so only this ensemble may have the newest writes to "
+                            + Paths.text(root) + ". To overwrite them anyway, run synod mirror remove "
+                            + old.config.name() + " first";
+                }
+            }
+        }
+        return null;
+    }
+
     /** Returns true if a path belongs to a part that follows its source. */
     public boolean isInPart(Bytes path) {
         for (int i = 0; i < partRoots.size(); i++) {

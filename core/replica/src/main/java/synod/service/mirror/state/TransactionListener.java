@@ -14,6 +14,9 @@ public interface TransactionListener {
     /** A transaction may follow. No call of {@link #end} follows if the command is refused. */
     void begin();
 
+    /** A part of the transaction has taken a zxid of its own. The next part follows at once. */
+    default void endPart(long timeMillis, long session) {}
+
     /**
      * The transaction has taken its zxid.
      *

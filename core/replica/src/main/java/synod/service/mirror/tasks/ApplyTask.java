@@ -48,13 +48,6 @@ final class ApplyTask {
         return io.relay.isOpen() && !mirror.position().isBefore(io.relay.last());
     }
 
-    /** Returns the delay that is in force. A copy and a promotion do not wait. */
-    long delayMillis() {
-        return mirror.phase() == MirrorPhase.FOLLOWING && mirror.copy() == null
-                ? mirror.config().delayMillis()
-                : 0;
-    }
-
     void step() {
         if (pendingBytes == 0) {
             isDelayed &= submitted.equals(mirror.position());
@@ -81,6 +74,7 @@ final class ApplyTask {
         if (pendingBytes == 0
                 && isDrained()
                 && submitted.isBefore(io.copyAt())
+                && !io.waitsForOperator()
                 && !mirror.control().hasLimit()
                 && io.isWanted()) {
             submit(new ShippingCommand.Jump(mirror.generation(), io.copyAt()), 1);
@@ -134,12 +128,12 @@ final class ApplyTask {
      */
     private boolean isDue(long entryMillis) {
         long age = io.source.last() == null ? io.millisSinceLastBatch() : io.source.nowMillis() - entryMillis;
-        return delayMillis() == 0 || age >= delayMillis();
+        return mirror.delayMillis() == 0 || age >= mirror.delayMillis();
     }
 
     private Position lastDue(ChangeBatch batch) {
         Position last = batch.from();
-        for (ChangeEntry entry : delayMillis() == 0 ? List.<ChangeEntry>of() : batch.entries()) {
+        for (ChangeEntry entry : mirror.delayMillis() == 0 ? List.<ChangeEntry>of() : batch.entries()) {
             if (!isDue(entry.timeMillis())) {
                 isDelayed = true;
                 delayedMillis = entry.timeMillis();

@@ -29,6 +29,7 @@ final class BatchLog {
     private long writtenZxid = -1;
     private long recentBytes;
     private long unwrittenBytes;
+    private long extraBytes;
     private long writtenAt;
     private int writes;
     private int restarts;
@@ -100,6 +101,11 @@ final class BatchLog {
         mustDelete = true;
     }
 
+    /** Raises the limit of the unwritten batches for one transaction, because the disk gets no turn between its entries. */
+    void makeRoom(long bytes) {
+        extraBytes = Math.max(extraBytes, bytes);
+    }
+
     void append(ChangeBatch batch) {
         if (batch.from().zxid() != last.zxid()) {
             throw new InvariantViolationException("a batch from " + batch.from() + " follows " + last);
@@ -109,7 +115,7 @@ final class BatchLog {
         recentBytes += batch.bytes();
         unwrittenBytes += batch.bytes();
         // One batch can be longer than the limit.
-        while (!isRelay() && unwrittenBytes > Math.max(batch.bytes(), context.settings.unwrittenBytes())) {
+        while (!isRelay() && unwrittenBytes > Math.max(batch.bytes(), context.settings.unwrittenBytes() + extraBytes)) {
             onWritten(recent.higherKey(writtenZxid));
         }
     }
@@ -177,6 +183,7 @@ final class BatchLog {
         if (result.error() == null) {
             mustDelete = false;
             onWritten(end);
+            extraBytes = Math.min(extraBytes, unwrittenBytes);
         }
         if (!isOpen && last.isNone()) {
             last = result.last();

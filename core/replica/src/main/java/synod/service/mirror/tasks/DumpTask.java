@@ -211,7 +211,7 @@ final class DumpTask implements MirrorLink {
         refuse(
                 Reason.UNRELATED,
                 "the source is another ensemble: it does not know " + wanted
-                        + ". Check the address, or run synod mirror repair --start-over");
+                        + ". Check the address. To erase the data of the mirror, run synod mirror repair --start-over --discard-branch");
     }
 
     private void refuseAsSetBack(Position wanted) {

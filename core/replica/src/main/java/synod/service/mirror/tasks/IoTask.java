@@ -51,6 +51,7 @@ final class IoTask {
     private int failures;
     private long dialAt;
     private long lastBatchAt;
+    private long gapAt;
     private long lastToken;
     private boolean wantsPing;
 
@@ -80,6 +81,16 @@ final class IoTask {
                         || failures >= mirror.config().sources().size()
                 ? copyAt
                 : Position.NONE;
+    }
+
+    /** Returns true if only a new copy can continue a delayed mirror. That would replace the earlier state, for which the delay exists. */
+    boolean waitsForOperator() {
+        return mirror.delayMillis() > 0 && !copyAt().isNone();
+    }
+
+    /** Returns the time since the source has first reported that it lacks the next entry. */
+    long millisSinceGap() {
+        return (context.now - gapAt) / TaskContext.MILLISECOND;
     }
 
     /** Returns true if this server should have a link. */
@@ -256,16 +267,24 @@ final class IoTask {
                     }
                 }
                 case FENCED -> fence = (MirrorMessage.Fenced) message;
-                case REFUSED -> {
-                    MirrorMessage.Refused refused = (MirrorMessage.Refused) message;
-                    refusal = refused.reason() == Reason.UNAVAILABLE ? refusal : refused;
-                    copyAt = refused.reason() == Reason.TOO_OLD ? refused.position() : copyAt;
-                    fail(refused.text());
-                    if (refused.reason() == Reason.SET_BACK) {
-                        context.later(IoTask.this::stopOnAllServers);
-                    }
-                }
+                case REFUSED -> onRefused((MirrorMessage.Refused) message);
                 case FOLLOW, ACK, PING, ASK, FENCE -> fail("a source must not send " + message.kind());
+            }
+        }
+
+        private void onRefused(MirrorMessage.Refused refused) {
+            refusal = refused.reason() == Reason.UNAVAILABLE ? refusal : refused;
+            String text = refused.text();
+            if (refused.reason() == Reason.TOO_OLD) {
+                gapAt = copyAt.isNone() ? context.now : gapAt;
+                copyAt = refused.position();
+                text += mirror.delayMillis() == 0
+                        ? ""
+                        : ". A new copy would end the delay. If the source is right, run synod mirror repair --skip-delay";
+            }
+            fail(text);
+            if (refused.reason() == Reason.SET_BACK) {
+                context.later(IoTask.this::stopOnAllServers);
             }
         }
 

@@ -388,6 +388,11 @@ public final class MirrorTasks implements ServerTask {
         }
 
         @Override
+        public void onLongTransaction(long bytes) {
+            Objects.requireNonNull(changes).batches.makeRoom(bytes);
+        }
+
+        @Override
         public void onLogRestarted() {
             changes = context.state.logGeneration() == 0 ? null : new ChangeLog(context);
         }

@@ -205,7 +205,7 @@ final class RunningMirror {
         if (io.relay.isFull()) {
             return IoState.FULL;
         }
-        if (io.refusal != null && io.refusal.reason() != MirrorMessage.Reason.TOO_OLD) {
+        if (io.waitsForOperator() || (io.refusal != null && io.refusal.reason() != MirrorMessage.Reason.TOO_OLD)) {
             return IoState.REFUSED;
         }
         if (!io.isStreaming()) {
@@ -224,14 +224,14 @@ final class RunningMirror {
         if (lag.entriesToApply() == 0) {
             return ApplyState.CAUGHT_UP;
         }
-        return apply.delayMillis() > 0 ? ApplyState.DELAYED : ApplyState.APPLYING;
+        return mirror.delayMillis() > 0 ? ApplyState.DELAYED : ApplyState.APPLYING;
     }
 
     private MirrorStatus.Lag lag(Position newest) {
         if (mirror.phase().isWritable()) {
             return new MirrorStatus.Lag(0, false, 0, 0, 0);
         }
-        boolean isFresh = io.source.isFresh();
+        boolean isFresh = io.source.isFresh() && !io.waitsForOperator();
         // Each of these times is not after that of the oldest missing entry, so the lag is never too low.
         long since = Math.max(mirror.appliedMillis(), io.source.equalAtMillis());
         ChangeBatch next = mirror.copy() == null ? unapplied.after(mirror.applied()) : null;
@@ -241,13 +241,16 @@ final class RunningMirror {
         long age = since == 0
                 ? (context.now - startedAt) / TaskContext.MILLISECOND
                 : Math.max(1, io.source.nowMillis() - since);
-        long delay = apply.delayMillis();
+        long delay = mirror.delayMillis();
         long millis =
                 mirror.copy() == null && !mirror.applied().isBefore(newest) && isFresh ? 0 : Math.max(0, age - delay);
         if (!isFresh) {
             long silence = io.source.silenceMillis();
             millis = Math.max(
                     Math.max(1, millis), silence < 0 ? (context.now - startedAt) / TaskContext.MILLISECOND : silence);
+        }
+        if (io.waitsForOperator()) {
+            millis = Math.max(millis, io.millisSinceGap());
         }
         long toApply = received().number() - mirror.position().number();
         return new MirrorStatus.Lag(

@@ -90,6 +90,12 @@ public final class ZooKeeperState {
         }
     }
 
+    /** Passes the rows of the running transaction to the listener, as an entry of their own. The transaction needs a further zxid. */
+    void endPart(long partZxid, long timeMillis, long session) {
+        zxid = partZxid;
+        listener.endPart(timeMillis, session);
+    }
+
     /** Registers the observer of all transactions from now on. */
     void listen(TransactionListener observer) {
         listener = observer;

@@ -442,4 +442,19 @@ final class MirrorPromotionTest {
         assertThat(pair.state().applied().zxid()).isEqualTo(last);
         assertThat(view(pair.mirror).znodes()).containsKey("/a/b").doesNotContainKey("/later");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateAddDoesNotReplaceThePromotedSite(boolean isWhole) {
+        SitePair pair = new SitePair(1, 1).follow(isWhole ? WHOLE : SitePair.part("/a"));
+        ShippingCommand late = new ShippingCommand.Configure(pair.state().config(), true);
+        pair.create("/a");
+        pair.promote();
+        pair.clientOf(pair.mirror).write(persistent("/a/new"));
+
+        assertThat(pair.mirror.operate((tasks, then) -> tasks.submit(late, then)))
+                .contains("was promoted");
+        pair.sites.run(3 * SECOND);
+        assertThat(view(pair.mirror).znodes()).containsKey("/a/new");
+    }
 }

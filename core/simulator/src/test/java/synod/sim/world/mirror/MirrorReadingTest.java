@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
+import synod.service.mirror.state.ShippingCommand;
 import synod.service.mirror.tasks.MirrorMessage;
 import synod.service.mirror.tasks.MirrorPort.Folder;
 import synod.service.mirror.tasks.MirrorSettings;
@@ -246,5 +247,28 @@ final class MirrorReadingTest {
 
         assertThat(pair.status().io().relayBytes())
                 .isLessThan(MirrorSettings.TINY.maxBytes() + 2L * MirrorSettings.TINY.windowBytes());
+    }
+
+    @Test
+    void delayedMirrorDoesNotCopyByItself() {
+        SitePair pair = new SitePair(1, 1);
+        pair.create("/a");
+        pair.follow(pair.source.config(WHOLE, "/", 10_000, false));
+        pair.cut();
+        pair.source.submit(new ShippingCommand.Forget(
+                pair.source.leader().state().subscribers().firstKey()));
+        pair.write(SimRequests.delete("/a"));
+        pair.heal();
+        pair.sites.run(30 * SECOND);
+
+        MirrorStatus status = pair.status();
+        assertThat(SitePair.view(pair.mirror).znodes()).containsKey("/a");
+        assertThat(status.io().state()).isEqualTo(MirrorStatus.IoState.REFUSED);
+        assertThat(status.io().lastError()).contains("--skip-delay");
+        assertThat(status.lag().isUncertain()).isTrue();
+        assertThat(status.lag().millis()).isGreaterThan(20_000);
+
+        pair.mirror.submit(new ShippingCommand.Repair("a", Paths.ROOT, false));
+        pair.awaitEqual();
     }
 }

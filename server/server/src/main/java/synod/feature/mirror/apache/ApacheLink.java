@@ -76,6 +76,7 @@ final class ApacheLink implements MirrorLink {
     private final ApacheSession session;
     private final NextEntry next = new NextEntry();
     private final ApacheTree tree;
+    private final LossCheck losses;
     private MirrorMessage.@Nullable Fenced refusedSwitch;
     private Position position = Position.NONE;
     private long sentBytes;
@@ -86,10 +87,12 @@ final class ApacheLink implements MirrorLink {
             MirrorConfig config,
             String address,
             @Nullable String login,
+            CopiedZnodes copied,
             MirrorLink mirror,
             SpareMemory spare) {
         this.session = new ApacheSession(this::wake, spare);
         this.tree = new ApacheTree(session, next);
+        this.losses = new LossCheck(session, copied);
         this.sources = sources;
         this.config = config;
         this.address = address;
@@ -188,6 +191,13 @@ final class ApacheLink implements MirrorLink {
             return refusal;
         }
         session.watch();
+        while (!sources.startsOver(position) && !losses.isComplete()) {
+            String loss = losses.next();
+            if (loss != null) {
+                return refusalOf(loss);
+            }
+            sendHeartbeat(0);
+        }
         buildIndex();
         if (!sources.take(position)) {
             return MirrorMessage.refusal(Reason.UNAVAILABLE, "another link has begun this copy");
@@ -214,17 +224,28 @@ final class ApacheLink implements MirrorLink {
         }
         long zxid = session.sync();
         if (!position.isNone() && position.zxid() - Math.min(position.number(), MAX_LEAD) > zxid) {
-            return MirrorMessage.refusal(
-                    Reason.UNRELATED,
-                    "ZooKeeper is at zxid 0x" + Long.toHexString(zxid) + ", and the mirror has reached " + position
-                            + ": it is another ensemble, or has lost data. Check the address, or run synod mirror"
-                            + " repair --start-over");
+            return refusalOf("it is at zxid 0x" + Long.toHexString(zxid) + ", and the mirror has reached " + position);
         }
         if (sources.isOffered(position)) {
             return null;
         }
+        // The link that copies checks all znodes. The first ones show most losses before the mirror leaves its
+        // position.
+        String loss = sources.startsOver(position) ? null : losses.next();
+        if (loss != null) {
+            return refusalOf(loss);
+        }
         Position start = sources.offer(config, position, zxid);
         return new MirrorMessage.Refused(Reason.TOO_OLD, start, start, "a new session with ZooKeeper needs a new copy");
+    }
+
+    private static MirrorMessage.Refused refusalOf(String loss) {
+        return MirrorMessage.refusal(
+                Reason.SET_BACK,
+                "ZooKeeper has lost data, or is another ensemble: " + loss
+                        + ". The mirror keeps its znodes, and the I/O"
+                        + " task stops. Repair ZooKeeper and run synod mirror start, or run synod mirror promote. To erase"
+                        + " the data of the mirror, run synod mirror repair --start-over --discard-branch");
     }
 
     private void buildIndex() throws InterruptedException {
@@ -308,7 +329,7 @@ final class ApacheLink implements MirrorLink {
         }
         long start = System.nanoTime();
         long firstZxid = tree.sourceZxid();
-        while (!isExact()) {
+        while (!isExact() || (request.step() != SourceFence.Step.PAUSE && !alignZxids())) {
             if (System.nanoTime() - start > PATIENCE_NANOS) {
                 refusedSwitch = new MirrorMessage.Fenced(
                         request.attempt(),
@@ -343,6 +364,17 @@ final class ApacheLink implements MirrorLink {
             catchUp();
         }
         return false;
+    }
+
+    /**
+     * Lets ZooKeeper reach the zxid of the mirror, if that is ahead. A write-back can then tell each later write by its zxid. Returns
+     * false if another client has written meanwhile.
+     */
+    private boolean alignZxids() throws InterruptedException {
+        long zxid = position.zxid();
+        session.skipZxids((int) Math.min(MAX_LEAD, zxid - tree.sourceZxid()));
+        catchUp();
+        return tree.sourceZxid() == zxid && position.zxid() == zxid;
     }
 
     /** Collects the differences for the next entry. */

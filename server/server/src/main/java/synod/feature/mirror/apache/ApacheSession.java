@@ -1,6 +1,7 @@
 package synod.feature.mirror.apache;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -91,6 +92,13 @@ final class ApacheSession implements AutoCloseable {
     /** Returns the zxid of the ensemble. The events of all changes up to it have arrived. */
     long sync() throws InterruptedException {
         return await(send(Call.sync("/")));
+    }
+
+    /** Uses up zxids with transactions that change nothing. */
+    void skipZxids(int count) throws InterruptedException {
+        for (var reply : sendAll(Collections.nCopies(count, Call.multi(List.of(Call.check("/", -1)))))) {
+            await(reply);
+        }
     }
 
     /** Returns true if an event waits. */

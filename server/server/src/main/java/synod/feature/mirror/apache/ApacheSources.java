@@ -48,10 +48,12 @@ public final class ApacheSources implements AutoCloseable {
      * Begins to connect to one server. Neither this method nor those of the link block.
      *
      * @param login such as {@code digest:super:secret}; null for none
+     * @param copied the present znodes of the mirror
      * @param receiver gets the answers on a thread of the link
      */
-    public MirrorLink dial(MirrorConfig config, String address, @Nullable String login, MirrorLink receiver) {
-        ApacheLink link = new ApacheLink(this, config, address, login, receiver, spare);
+    public MirrorLink dial(
+            MirrorConfig config, String address, @Nullable String login, CopiedZnodes copied, MirrorLink receiver) {
+        ApacheLink link = new ApacheLink(this, config, address, login, copied, receiver, spare);
         links.add(link);
         if (isClosed) {
             link.close("the server is stopping");
@@ -83,6 +85,12 @@ public final class ApacheSources implements AutoCloseable {
     /** Returns true if no link has sent anything after this position. */
     synchronized boolean isOffered(Position position) {
         return offer != null && offer.position().equals(position);
+    }
+
+    /** Returns true if the mirror may lose its znodes at this position: it is new, or an operator has let it start over. */
+    synchronized boolean startsOver(Position position) {
+        return position.isNone()
+                || (offer != null && isOffered(position) && offer.before().isNone());
     }
 
     /** Withdraws an offer. Returns false if another link has taken it. */

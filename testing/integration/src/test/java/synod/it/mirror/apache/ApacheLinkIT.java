@@ -9,7 +9,9 @@ import static synod.it.mirror.apache.OldEnsembles.user;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +140,9 @@ class ApacheLinkIT {
                     .isEqualTo(mirror.position().zxid())
                     .isGreaterThanOrEqualTo(lastZxid);
             assertEqual(mirror.read(), OldEnsembles.read(client));
+            assertThat(client.setData("/many", null, -1).getMzxid())
+                    .as("the first zxid after the switch")
+                    .isEqualTo(mirror.position().zxid() + 1);
         }
     }
 
@@ -178,8 +183,54 @@ class ApacheLinkIT {
             server.kill();
             server.wipe();
             old.startAndWait();
-            assertRefused(mirror.connect(LOGIN), Reason.UNRELATED, "another ensemble");
+            assertRefused(mirror.connect(LOGIN), Reason.SET_BACK, "has lost data");
             assertEqual(mirror.read(), before);
+        }
+    }
+
+    /** Each loss is hidden behind a higher zxid, and the first is beyond the znodes that the first link checks. */
+    @Test
+    void serverWithOlderOrOtherDataIsRefused() throws Exception {
+        try (Cluster old = OldEnsembles.start("3.9", 1);
+                ModelMirror mirror = new ModelMirror(old.connectString())) {
+            ServerProcess server = old.servers().get(0);
+            List<String> paths =
+                    IntStream.range(0, 1_100).mapToObj(i -> "/n" + i).toList();
+            String last =
+                    Paths.text(paths.stream().map(Paths::of).max(Paths::compare).orElseThrow());
+            try (ZooKeeper client = Clients.connect(server.address())) {
+                client.multi(paths.stream()
+                        .map(path -> Op.create(path, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+                        .toList());
+            }
+            server.kill();
+            server.saveData();
+            old.startAndWait();
+            try (ZooKeeper client = Clients.connect(server.address())) {
+                client.setData(last, bytes("only copy"), -1);
+            }
+            mirror.connect(LOGIN);
+            mirror.pass();
+
+            server.kill();
+            server.restoreData();
+            old.startAndWait();
+            write(server, 30);
+            assertRefused(mirror.connect(LOGIN), Reason.SET_BACK, "its " + last + " is no later version");
+
+            server.kill();
+            server.wipe();
+            old.startAndWait();
+            write(server, 100);
+            assertRefused(mirror.connect(LOGIN), Reason.SET_BACK, "none of the znodes");
+        }
+    }
+
+    private static void write(ServerProcess server, int count) throws Exception {
+        try (ZooKeeper client = Clients.connect(server.address())) {
+            for (int i = 0; i < count; i++) {
+                client.create("/other", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -82,7 +83,7 @@ final class ModelMirror implements AutoCloseable {
         if (link != null) {
             link.close("the test dials again");
         }
-        link = sources.dial(config, config.sources().get(0), login, new MirrorLink() {
+        link = sources.dial(config, config.sources().get(0), login, this::copied, new MirrorLink() {
             @Override
             public void send(MirrorMessage message) {
                 if (message instanceof MirrorMessage.Batch && !stepsAtBatches.isEmpty()) {
@@ -105,6 +106,12 @@ final class ModelMirror implements AutoCloseable {
             return connect(login);
         }
         return answer;
+    }
+
+    /** The link calls this while the test waits for its answer. */
+    private CompletableFuture<List<ZnodeRow>> copied(Bytes after, int limit) {
+        return CompletableFuture.completedFuture(
+                znodes.tailMap(after, false).values().stream().limit(limit).toList());
     }
 
     private MirrorMessage.Follow introduction() {

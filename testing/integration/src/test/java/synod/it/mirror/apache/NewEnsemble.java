@@ -37,6 +37,10 @@ final class NewEnsemble implements AutoCloseable {
         }
     }
 
+    int adminPort(ServerProcess server) {
+        return adminPorts.get(server.id() - 1);
+    }
+
     /** Runs {@code bin/synod}, and expects success. */
     String run(String... words) throws IOException, InterruptedException {
         return succeeded(commands.run("", words));
@@ -50,7 +54,7 @@ final class NewEnsemble implements AutoCloseable {
     /** Runs a command against the HTTP port of a server, as the super user. */
     Commands.Outcome ask(ServerProcess server, String command) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
-        words.addAll(List.of("--admin", "127.0.0.1:" + adminPorts.get(server.id() - 1)));
+        words.addAll(List.of("--admin", "127.0.0.1:" + adminPort(server)));
         words.addAll(List.of("--auth-file", server.folder() + "/data/mirror-logins/old"));
         return commands.run("", words.toArray(String[]::new));
     }

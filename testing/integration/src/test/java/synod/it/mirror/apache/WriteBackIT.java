@@ -13,7 +13,11 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.it.Commands;
 import synod.testkit.Cluster;
 import synod.testkit.Product;
+import synod.testkit.ServerProcess;
 
 /** Item 70 of the mirrors: after a switch, {@code mirror write-back} keeps Apache ZooKeeper equal to Synod. */
 @Tag("full")
@@ -110,8 +115,109 @@ class WriteBackIT {
             synod.order("mirror add old --zookeeper --from " + old.connectString());
             synod.order("mirror switch old");
             String foreign = sequential(atOld, "/foreign-");
-            assertRefused(synod, old, "was copied to Synod");
+            assertRefused(synod, old, "was copied to Synod. It has " + foreign);
             assertThat(atOld.exists(foreign, false)).isNotNull();
+        }
+    }
+
+    private static void create(ZooKeeper client, String... paths) throws KeeperException, InterruptedException {
+        for (String path : paths) {
+            client.create(path, bytes("first"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // A client may be interrupted while it closes.
+    void writesOfLateClientsAreNamedAndStay() throws Exception {
+        try (NewEnsemble synod = new NewEnsemble(Product.SYNOD, 1, folder);
+                Cluster old = OldEnsembles.start("3.9", 1);
+                ZooKeeper atOld = OldEnsembles.connectAsSuperUser(old.connectString())) {
+            synod.cluster.awaitServing();
+            create(atOld, "/acl", "/both", "/changed", "/deleted");
+            synod.order("mirror add old --zookeeper --from " + old.connectString());
+            // The comparison finds this without a new zxid, so the mirror gets ahead of ZooKeeper.
+            atOld.setACL("/changed", OldEnsembles.acl(OldEnsembles.user("eve")), -1);
+            synod.order("mirror switch old");
+            create(atOld, "/straggler");
+            atOld.setData("/both", bytes("late"), -1);
+            atOld.setACL("/acl", Ids.READ_ACL_UNSAFE, -1);
+            try (ZooKeeper atSynod = OldEnsembles.connectAsSuperUser(synod.cluster.connectString())) {
+                atSynod.setData("/both", bytes("new"), -1);
+                atSynod.setData("/changed", bytes("new"), -1);
+                atSynod.delete("/deleted", -1);
+                Map<String, String> before = OldEnsembles.read(atOld);
+                assertRefused(synod, old, "another client has written /acl, /both, /straggler at");
+                assertEqual(OldEnsembles.read(atOld), before);
+
+                create(atSynod, "/straggler");
+                assertThat(synod.run(NewEnsemble.writeBack(old, "--once", "--overwrite")))
+                        .contains("Overwriting /acl", "Overwriting /both")
+                        .doesNotContain("/straggler");
+                assertEqual(persistent(atOld), persistent(atSynod));
+                writeBetweenTwoMultis(synod, old, atSynod, atOld);
+            }
+            assertRefused(synod, old, "another client has written /between at");
+            atOld.delete("/synod-write-back", -1);
+            synod.order("mirror remove old");
+            assertRefused(synod, old, "at the switch is unknown, so another client can have written /between at");
+            assertThat(atOld.exists("/between", false)).isNotNull();
+        }
+    }
+
+    /** The write-back does not look at the new znode before its own next write. */
+    private static void writeBetweenTwoMultis(NewEnsemble synod, Cluster old, ZooKeeper atSynod, ZooKeeper atOld)
+            throws Exception {
+        create(atSynod, "/started");
+        Process writeBack = synod.commands.start(NewEnsemble.writeBack(old));
+        try {
+            await().atMost(Cluster.MAX_WAIT).until(() -> atOld.exists("/started", false) != null);
+            create(atOld, "/between");
+            atSynod.setData("/started", bytes("next"), -1);
+            await().atMost(Cluster.MAX_WAIT)
+                    .until(() -> atOld.exists("/started", false).getVersion() == 1);
+        } finally {
+            writeBack.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // A client may be interrupted while it closes.
+    void refusedAclKeepsNoDataBackAndOlderSynodErasesNone() throws Exception {
+        try (NewEnsemble synod = new NewEnsemble(Product.SYNOD, 1, folder);
+                Cluster old = OldEnsembles.start("3.4", 1);
+                ZooKeeper atOld = OldEnsembles.connectAsSuperUser(old.connectString())) {
+            ServerProcess server = synod.cluster.awaitLeader();
+            create(atOld, "/app");
+            synod.order("mirror add old --zookeeper --from " + old.connectString());
+            synod.order("mirror switch old");
+            server.kill();
+            server.saveData();
+            server.configure("authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider");
+            synod.cluster.startAndWait();
+            try (ZooKeeper atSynod = OldEnsembles.connectAsSuperUser(server.address())) {
+                List<ACL> refused = OldEnsembles.acl(new ACL(Perms.ALL, new Id("sasl", "bob")));
+                atSynod.create("/new", bytes("data"), refused, CreateMode.PERSISTENT);
+                create(atSynod, "/new/child", "/z");
+                atSynod.setACL("/app", refused, -1);
+                Commands.Outcome outcome = synod.commands.run("", NewEnsemble.writeBack(old, "--once"));
+                assertThat(outcome.code()).isEqualTo(1);
+                assertThat(outcome.err())
+                        .contains("ACL of /app, with the schemes [sasl]", "ACL of /new,", "authProvider")
+                        .doesNotContain("login");
+                assertThat(persistent(atOld)).containsKeys("/new/child", "/z");
+                assertThat(atOld.getData("/new", false, null)).isEqualTo(bytes("data"));
+                for (String path : List.of("/app", "/new")) {
+                    assertThat(atOld.getACL(path, new Stat())).containsExactly(new ACL(0, Ids.ANYONE_ID_UNSAFE));
+                    atSynod.setACL(path, Ids.READ_ACL_UNSAFE, -1);
+                }
+                synod.run(NewEnsemble.writeBack(old, "--once"));
+                assertEqual(persistent(atOld), persistent(atSynod));
+            }
+            server.kill();
+            server.restoreData();
+            synod.cluster.startAndWait();
+            assertRefused(synod, old, "was restored, promoted or replaced");
+            assertThat(persistent(atOld)).containsKeys("/new/child", "/z");
         }
     }
 }

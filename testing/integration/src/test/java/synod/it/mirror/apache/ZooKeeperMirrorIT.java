@@ -345,4 +345,34 @@ class ZooKeeperMirrorIT {
         back.startAndWait();
         assertEqual(OldEnsembles.read(open(OldEnsembles.connectAsSuperUser(back.connectString()))), expected);
     }
+
+    @Test
+    void mirrorKeepsItsZnodesIfZooKeeperComesBackEmpty() throws Exception {
+        NewEnsemble synod = open(new NewEnsemble(Product.SYNOD, 1, folder));
+        Cluster old = open(OldEnsembles.start("3.9", 1));
+        ServerProcess mirror = synod.cluster.awaitLeader();
+        ServerProcess source = old.servers().get(0);
+        synod.order("mirror add old --zookeeper --from " + old.connectString());
+        ZooKeeper writer = open(Clients.connect(source.address()));
+        writer.create("/app", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        for (int i = 0; i < 200; i++) {
+            writer.create("/app/" + i, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        }
+        ZooKeeper reader = open(Clients.connect(mirror.address()));
+        await().atMost(Cluster.MAX_WAIT).until(() -> reader.exists("/app/199", false) != null);
+        close(writer);
+
+        source.kill();
+        source.wipe();
+        old.startAndWait();
+        await().atMost(Cluster.MAX_WAIT)
+                .until(() -> synod.order("mirror status --json").contains("\"receives\":false"));
+        assertThat(synod.order("mirror status")).contains("refused", "ZooKeeper has lost data");
+        assertThat(synod.ask(mirror, "mirror repair old --start-over").err()).contains("--discard-branch");
+        assertThat(reader.getChildren("/app", false)).hasSize(200);
+
+        synod.order("mirror repair old --start-over --discard-branch");
+        assertThat(open(Clients.connect(mirror.address())).exists("/app", false))
+                .isNull();
+    }
 }
