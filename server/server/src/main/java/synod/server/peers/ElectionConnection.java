@@ -26,7 +26,10 @@ final class ElectionConnection extends ByteToMessageDecoder {
     /** The other server; null before it has sent its number. */
     private @Nullable NodeId peer;
 
+    private final long createdAtNanos = System.nanoTime();
+    private long readyAtNanos;
     private boolean wasReady;
+    private boolean hasReceivedMessages;
 
     ElectionConnection(ElectionLinks links, Channel channel, @Nullable NodeId dialled) {
         this.links = links;
@@ -35,12 +38,35 @@ final class ElectionConnection extends ByteToMessageDecoder {
         this.isDialled = dialled != null;
     }
 
+    Channel channel() {
+        return channel;
+    }
+
+    void close() {
+        channel.close();
+    }
+
+    /** Returns true if this connection was ready before the other one began. */
+    boolean wasReadyBefore(ElectionConnection other) {
+        return readyAtNanos - other.createdAtNanos < 0;
+    }
+
+    /** Returns the time since this connection became ready. */
+    long openNanos() {
+        return System.nanoTime() - readyAtNanos;
+    }
+
+    boolean hasReceivedMessages() {
+        return hasReceivedMessages;
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) throws Exception {
         wasReady = true;
+        readyAtNanos = System.nanoTime();
         NodeId dialled = peer;
         if (isDialled && dialled != null) {
-            links.onDialled(channel, dialled);
+            links.onDialled(this, dialled);
         } else {
             context.executor().schedule(this::closeStranger, HELLO_MILLIS, TimeUnit.MILLISECONDS);
         }
@@ -71,6 +97,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
             in.skipBytes(Integer.BYTES);
             byte[] frame = new byte[length];
             in.readBytes(frame);
+            hasReceivedMessages = true;
             links.onFrame(channel, from, Bytes.wrap(frame));
         }
     }
@@ -85,7 +112,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
                 return false;
             }
             in.skipBytes(hello.length());
-            peer = links.onHello(channel, hello);
+            peer = links.onHello(this, hello);
         } catch (MalformedBytesException e) {
             links.warn("refused a connection to the election port: " + e.getMessage());
             channel.close();
@@ -102,7 +129,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
         if (other != null && !wasReady) {
             links.onDialFailed(other);
         } else if (other != null) {
-            links.onClosed(channel, other);
+            links.onClosed(this, other);
         }
         super.channelInactive(context);
     }

@@ -10,7 +10,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,8 @@ import synod.server.process.RateLimitedLog;
  * Connections to the election ports of a ZooKeeper ensemble. Two servers have one connection, which the one with the higher
  * number opens. The other one only connects to ask for that, and its connection is closed at once.
  *
- * <p>Only the newest vote for a server matters. It is sent again over each new connection, so a lost vote does no harm.
+ * <p>Only the newest vote for a server matters. It is sent again over each new connection, so a lost vote does no harm. A server
+ * that does not serve clients keeps trying to connect, because an election repeats its votes up to a minute apart.
  */
 // Ignore these futures: a failed write or close also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -65,9 +65,9 @@ public final class ElectionLinks {
     /** The addresses of the last servers that have connected and are no members. They may want to join. */
     private final Map<NodeId, HostPort> guests = new LinkedHashMap<>();
 
-    private final Map<NodeId, Channel> open = new TreeMap<>();
+    private final Map<NodeId, ElectionConnection> open = new TreeMap<>();
     private final Map<NodeId, Bytes> lastVotes = new TreeMap<>();
-    private final List<NodeId> connecting = new ArrayList<>();
+    private final Map<NodeId, DialAttempts> attempts = new TreeMap<>();
     private @Nullable Channel listener;
     private boolean isStopped;
 
@@ -126,7 +126,7 @@ public final class ElectionLinks {
     }
 
     public void closeAll() {
-        List.copyOf(open.values()).forEach(Channel::close);
+        List.copyOf(open.values()).forEach(ElectionConnection::close);
         open.clear();
     }
 
@@ -140,11 +140,12 @@ public final class ElectionLinks {
      * counts as in sync.
      */
     public boolean askInSync(NodeId server) {
-        Channel channel = open.get(server);
-        if (channel == null) {
+        ElectionConnection connection = open.get(server);
+        if (connection == null) {
             connect(server);
             return false;
         }
+        Channel channel = connection.channel();
         Peer peer = channel.attr(PEER).get();
         if (peer != Peer.APACHE) {
             sendSyncState(channel, true);
@@ -164,11 +165,11 @@ public final class ElectionLinks {
         if (message instanceof ElectionMessage.Vote || !lastVotes.containsKey(to)) {
             lastVotes.put(to, frame);
         }
-        Channel channel = open.get(to);
-        if (channel == null) {
+        ElectionConnection connection = open.get(to);
+        if (connection == null) {
             connect(to);
-        } else if (channel.isWritable()) {
-            write(channel, frame);
+        } else if (connection.channel().isWritable()) {
+            write(connection.channel(), frame);
         }
     }
 
@@ -177,12 +178,19 @@ public final class ElectionLinks {
     }
 
     private void connect(NodeId to) {
-        HostPort address = addressOf(to);
-        if (isStopped || address == null || connecting.contains(to)) {
-            return;
-        }
-        connecting.add(to);
+        attemptsFor(to).request();
+    }
 
+    private DialAttempts attemptsFor(NodeId peer) {
+        return attempts.computeIfAbsent(peer, to -> new DialAttempts(sockets.loop(), () -> dial(to)));
+    }
+
+    /** Begins to connect, and returns true, if that is necessary and possible. */
+    private boolean dial(NodeId to) {
+        HostPort address = addressOf(to);
+        if (isStopped || address == null || open.containsKey(to)) {
+            return false;
+        }
         // Looking up a name can block.
         names.execute(() -> {
             Bootstrap bootstrap = new Bootstrap()
@@ -197,22 +205,32 @@ public final class ElectionLinks {
                 }
             });
         });
+        return true;
     }
 
     /** A connection that this server has opened was closed before it was ready. */
     void onDialFailed(NodeId peer) {
-        connecting.remove(peer);
+        attemptsFor(peer).onFailed();
+        connectIfNeeded(peer);
     }
 
-    /** A connection that this server has opened is ready: the hello is written, and the login is complete. */
-    void onDialled(Channel channel, NodeId peer) {
-        connecting.remove(peer);
+    private void connectIfNeeded(NodeId peer) {
+        if (!isStopped && !events.isServing() && events.lineOf(peer) != null) {
+            connect(peer);
+        }
+    }
+
+    /** A connection that this server has opened is ready: the hello is written, and the handshake and the login are complete. */
+    void onDialled(ElectionConnection connection, NodeId peer) {
         if (peer.compareTo(self) > 0) {
             // The peer opens the connection that stays.
-            write(channel, Bytes.EMPTY).addListener(ChannelFutureListener.CLOSE);
+            write(connection.channel(), Bytes.EMPTY).addListener(ChannelFutureListener.CLOSE);
+            attemptsFor(peer).onAsked();
+            connectIfNeeded(peer);
             return;
         }
-        keep(channel, peer);
+        attemptsFor(peer).onConnected();
+        keep(connection, peer);
     }
 
     void onFailure(Channel channel, Throwable cause) {
@@ -221,25 +239,26 @@ public final class ElectionLinks {
 
     /** A server has connected. Returns its number if the connection stays. */
     @Nullable
-    NodeId onHello(Channel channel, ElectionHello hello) {
+    NodeId onHello(ElectionConnection connection, ElectionHello hello) {
         long number = hello.server();
         NodeId peer = number < 0 || number > NodeId.MAX_VALUE ? null : NodeId.of((int) number);
         if (peer == null || peer.equals(self) || !remember(peer, hello.address())) {
             warn("refused a connection to the election port from a server with the number " + number
                     + ": correct its myid and its server line");
-            channel.close();
+            connection.close();
             return null;
         }
         if (peer.compareTo(self) < 0) {
-            Channel older = open.remove(peer);
-            if (older != null) {
-                older.close();
+            connection.close();
+            ElectionConnection present = open.get(peer);
+            // A connection that became ready during the question is its answer. An older one is broken.
+            if (present == null || present.wasReadyBefore(connection)) {
+                close(peer);
+                attemptsFor(peer).requestWithoutPause();
             }
-            channel.close();
-            connect(peer);
             return null;
         }
-        keep(channel, peer);
+        keep(connection, peer);
         return peer;
     }
 
@@ -258,12 +277,17 @@ public final class ElectionLinks {
             NodeId oldest = guests.keySet().iterator().next();
             guests.remove(oldest);
             lastVotes.remove(oldest);
-            Channel channel = open.remove(oldest);
-            if (channel != null) {
-                channel.close();
-            }
+            attempts.remove(oldest);
+            close(oldest);
         }
         return true;
+    }
+
+    private void close(NodeId peer) {
+        ElectionConnection connection = open.remove(peer);
+        if (connection != null) {
+            connection.close();
+        }
     }
 
     void warn(String line) {
@@ -272,23 +296,25 @@ public final class ElectionLinks {
         }
     }
 
-    private void keep(Channel channel, NodeId peer) {
+    private void keep(ElectionConnection connection, NodeId peer) {
         if (isStopped) {
-            channel.close();
+            connection.close();
             return;
         }
-        Channel older = open.put(peer, channel);
-        if (older != null) {
-            older.close();
-        }
+        close(peer);
+        open.put(peer, connection);
         Bytes vote = lastVotes.get(peer);
         if (vote != null) {
-            write(channel, vote);
+            write(connection.channel(), vote);
         }
     }
 
-    void onClosed(Channel channel, NodeId peer) {
-        open.remove(peer, channel);
+    void onClosed(ElectionConnection connection, NodeId peer) {
+        if (open.remove(peer, connection) && !isStopped) {
+            attemptsFor(peer)
+                    .onClosed(peer.compareTo(self) < 0, connection.openNanos(), connection.hasReceivedMessages());
+            connectIfNeeded(peer);
+        }
     }
 
     void onFrame(Channel channel, NodeId from, Bytes frame) {

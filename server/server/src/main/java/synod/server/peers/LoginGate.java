@@ -207,7 +207,7 @@ abstract class LoginGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (Tls.isTlsFailure(cause)) {
+        if (Tls.isTlsFailure(cause) || timer == null) {
             // The next handler reports this. The login is not the cause.
             end();
         }

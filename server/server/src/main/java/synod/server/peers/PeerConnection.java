@@ -50,6 +50,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     private final byte[] hello = new byte[PeerHello.LENGTH];
     private int helloFilled;
     private boolean isOpen;
+    private boolean wasOpen;
 
     /**
      * True if the certificate or principal of the peer names the host of no server line. The node sees the connection, because
@@ -94,6 +95,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
 
     boolean isOpen() {
         return isOpen;
+    }
+
+    /** Returns true if both greetings were accepted, also after the end of the connection. */
+    boolean wasOpen() {
+        return wasOpen;
     }
 
     /** Returns true if the peer has sent a message after its greeting, which means that it accepts this server. */
@@ -222,6 +228,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
         peer = said.from();
         start = said.start();
         isOpen = true;
+        wasOpen = true;
         reportedAtNanos = System.nanoTime();
         links.buffers().add(this);
         links.onOpen(this, said);

@@ -26,7 +26,7 @@ import synod.server.security.TlsOrPlain;
 
 /**
  * Adds TLS and SASL to the connections of one port between servers. The handler that the caller adds afterwards becomes active
- * only when the login is complete. For the event loop only.
+ * only when the handshake and the login are complete. For the event loop only.
  */
 public final class PeerGuard {
     /** The ports between servers. */
@@ -69,6 +69,7 @@ public final class PeerGuard {
         if (tls != null) {
             Supplier<SslHandler> handler = () -> tls.tls().accept(channel.alloc(), channel.remoteAddress());
             channel.pipeline().addLast(tls.acceptsPlain() ? new TlsOrPlain(handler) : handler.get());
+            channel.pipeline().addLast(new HandshakeGate(false, tls.tls().settings().handshakeMillis()));
         }
         if (logins != null) {
             if (waiting.size() >= MAX_WAITING) {
@@ -91,6 +92,7 @@ public final class PeerGuard {
         PeerLogins logins = security.logins();
         if (tls != null && tls.isDialled()) {
             channel.pipeline().addLast(tls.tls().dial(channel.alloc(), address.host(), address.port()));
+            channel.pipeline().addLast(new HandshakeGate(true, tls.tls().settings().handshakeMillis()));
         }
         if (greeting.length() > 0) {
             channel.pipeline().addLast(new Greeting(greeting));

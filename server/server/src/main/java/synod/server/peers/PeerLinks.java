@@ -72,6 +72,10 @@ public final class PeerLinks implements ServerLinks {
         LevelRange supported = FeatureLevel.SUPPORTED;
 
         final RedialDelay delay = new RedialDelay();
+
+        /** True during an attempt to connect, and during the pause before it. */
+        boolean isDialling;
+
         long openSince;
         long incarnation;
 
@@ -206,10 +210,13 @@ public final class PeerLinks implements ServerLinks {
 
     /** Dials a peer, or gives it time to dial. */
     private void begin(NodeId peer, Link link) {
-        if (isDialledByUs(peer)) {
-            dial(peer, link);
-        } else {
-            sockets.loop().schedule(() -> dial(peer, link), LOWER_DIALS_MILLIS, TimeUnit.MILLISECONDS);
+        dialAfter(isDialledByUs(peer) ? 0 : LOWER_DIALS_MILLIS, peer, link);
+    }
+
+    private void dialAfter(long millis, NodeId peer, Link link) {
+        if (!isStopped && !link.isDialling) {
+            link.isDialling = true;
+            sockets.loop().schedule(() -> dial(peer, link), millis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -303,6 +310,7 @@ public final class PeerLinks implements ServerLinks {
     private void dial(NodeId peer, Link link) {
         HostPort named = link.address;
         if (isStopped || link.connection != null || named == null) {
+            link.isDialling = false;
             return;
         }
         // A name lookup can take seconds and must not block the event loop.
@@ -314,11 +322,12 @@ public final class PeerLinks implements ServerLinks {
 
     private void dial(NodeId peer, Link link, HostPort named, List<InetSocketAddress> addresses) {
         if (isStopped || link.connection != null) {
+            link.isDialling = false;
             return;
         }
         if (addresses.isEmpty()) {
             warn("name of " + peer, "cannot resolve the host name of server {}: {}. Trying again", peer.value(), named);
-            dialLater(peer, link);
+            onDialFailed(peer, link);
             return;
         }
         Bootstrap bootstrap = new Bootstrap()
@@ -336,16 +345,18 @@ public final class PeerLinks implements ServerLinks {
         AllAddresses.connect(bootstrap, addresses, failure -> {
             if (failure != null) {
                 log.debug("cannot connect to server {} at {} yet", peer.value(), addresses, failure);
-                dialLater(peer, link);
+                onDialFailed(peer, link);
             }
         });
     }
 
+    private void onDialFailed(NodeId peer, Link link) {
+        link.isDialling = false;
+        dialLater(peer, link);
+    }
+
     private void dialLater(NodeId peer, Link link) {
-        if (!isStopped) {
-            long millis = link.delay.nextMillis(ThreadLocalRandom.current());
-            sockets.loop().schedule(() -> dial(peer, link), millis, TimeUnit.MILLISECONDS);
-        }
+        dialAfter(link.delay.nextMillis(ThreadLocalRandom.current()), peer, link);
     }
 
     /** Returns true if a certificate or principal is of another host, such as a client's. A joining server has no line yet. */
@@ -461,10 +472,12 @@ public final class PeerLinks implements ServerLinks {
             connection.channel().close();
         }
         NodeId peer = said.from();
-        if (!connection.isDialled()) {
+        Link link = links.computeIfAbsent(peer, guest -> new Link(null));
+        if (connection.isDialled()) {
+            link.isDialling = false;
+        } else {
             unidentified--;
         }
-        Link link = links.computeIfAbsent(peer, guest -> new Link(null));
         PeerConnection older = link.connection;
         if (older != null) {
             older.drop();
@@ -496,6 +509,9 @@ public final class PeerLinks implements ServerLinks {
         Link link = links.get(peer);
         if (link == null) {
             return;
+        }
+        if (connection.isDialled() && !connection.wasOpen()) {
+            link.isDialling = false;
         }
         if (link.connection == connection) {
             link.connection = null;
