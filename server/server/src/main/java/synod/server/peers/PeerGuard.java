@@ -69,7 +69,8 @@ public final class PeerGuard {
         if (tls != null) {
             Supplier<SslHandler> handler = () -> tls.tls().accept(channel.alloc(), channel.remoteAddress());
             channel.pipeline().addLast(tls.acceptsPlain() ? new TlsOrPlain(handler) : handler.get());
-            channel.pipeline().addLast(new HandshakeGate(false, tls.tls().settings().handshakeMillis()));
+            channel.pipeline()
+                    .addLast(new HandshakeGate(false, tls.tls().settings().handshakeMillis()));
         }
         if (logins != null) {
             if (waiting.size() >= MAX_WAITING) {
@@ -92,7 +93,8 @@ public final class PeerGuard {
         PeerLogins logins = security.logins();
         if (tls != null && tls.isDialled()) {
             channel.pipeline().addLast(tls.tls().dial(channel.alloc(), address.host(), address.port()));
-            channel.pipeline().addLast(new HandshakeGate(true, tls.tls().settings().handshakeMillis()));
+            channel.pipeline()
+                    .addLast(new HandshakeGate(true, tls.tls().settings().handshakeMillis()));
         }
         if (greeting.length() > 0) {
             channel.pipeline().addLast(new Greeting(greeting));

@@ -1,6 +1,7 @@
 package synod.server.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -393,6 +395,31 @@ final class PeerLinksTest {
         Side one = side(ONE, first, 0, TWO, second);
         assertThat(two.next()).isEqualTo("up n1");
         assertThat(one.next()).isEqualTo("up n2");
+    }
+
+    @Test
+    void endOfAnAcceptedConnectionBeginsNoSecondAttempt() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            int port = Ports.free();
+            Side two = side(TWO, port, 0, ONE, silent.getLocalPort());
+            try (Socket attempt = silent.accept()) {
+                assertThat(attempt.getInputStream().readNBytes(PeerHello.LENGTH))
+                        .hasSize(PeerHello.LENGTH);
+                for (int i = 0; i < 5; i++) {
+                    try (Socket peer = hello(port, said(0, ONE, TWO))) {
+                        assertThat(two.next()).as("%s", peer).isEqualTo("up n1");
+                    }
+                    assertThat(two.next()).isEqualTo("down n1");
+                }
+                silent.setSoTimeout(1);
+                attempt.setSoTimeout(1_000);
+                Throwable noSecond = catchThrowable(() -> silent.accept().close());
+                // On a slow machine the first attempt can have ended by its timeout.
+                assertThat(noSecond instanceof SocketTimeoutException
+                                || attempt.getInputStream().read() == -1)
+                        .isTrue();
+            }
+        }
     }
 
     @Test
