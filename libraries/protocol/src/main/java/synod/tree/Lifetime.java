@@ -11,13 +11,17 @@ package synod.tree;
  * 0xff0000tttttttttt  goes after t milliseconds, 40 bits
  * any other           the id of the owning session
  * </pre>
+ *
+ * <p>The sessions of ZooKeeper's server 255 also begin with 0xff. Their next two bytes come from the time of its start, so they
+ * differ from a time to live. ZooKeeper needs {@code extendedTypesEnabled} to tell them apart, but a setting of one server must
+ * not decide the meaning of replicated data.
  */
 public final class Lifetime {
     public static final long STAYS = 0;
     public static final long CONTAINER = Long.MIN_VALUE;
 
     private static final long TTL_MARK = 0xff00L << 48;
-    private static final long TTL_MASK = 0xffL << 56;
+    private static final long TTL_MASK = 0xff_ffffL << 40;
     private static final long TTL_BITS = (1L << 40) - 1;
 
     private Lifetime() {}
@@ -50,7 +54,7 @@ public final class Lifetime {
 
     /** Returns true if the servers may delete the znode: a container, or a znode with a time to live. */
     public static boolean isLapsing(long lifetime) {
-        return lifetime == CONTAINER || (lifetime & TTL_MASK) == TTL_MASK;
+        return lifetime == CONTAINER || (lifetime & TTL_MASK) == TTL_MARK;
     }
 
     /** Returns the owner that clients see: a session or 0. */

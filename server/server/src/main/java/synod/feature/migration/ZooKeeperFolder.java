@@ -35,15 +35,37 @@ final class ZooKeeperFolder {
     }
 
     /**
-     * Reads the newest good snapshot and all later transactions.
+     * Reads the newest good snapshot and all later transactions. A young folder of ZooKeeper 3.4 has only a log.
      *
      * @param dataDirectory its {@code dataDir}, with or without {@code version-2}
      * @param logDirectory its {@code dataLogDir}; null if it has none
      */
     static SavedState read(Path dataDirectory, @Nullable Path logDirectory) throws TransferException {
-        long newest = snapshots(dataDirectory).stream().findFirst().orElse(0L);
+        List<Long> snapshots = snapshots(dataDirectory);
+        if (snapshots.isEmpty()) {
+            Path logs = files(logDirectory == null ? dataDirectory : logDirectory);
+            if (beginsWithFirstTransaction(logs)) {
+                return replayAll(logs);
+            }
+        }
+        long newest = snapshots.isEmpty() ? 0 : snapshots.get(0);
         return read(
                 dataDirectory, logDirectory, (log, logs, name, damaged) -> replay(log, logs, name, damaged, newest));
+    }
+
+    /** A later epoch can also have the first transaction. But then the log does not show that none is missing. */
+    private static boolean beginsWithFirstTransaction(Path logs) throws TransferException {
+        List<Numbered> files = numbered(logs, LOG);
+        long first = files.isEmpty() ? 0 : files.get(files.size() - 1).zxid;
+        return Zxid.counter(first) == 1 && Zxid.epoch(first) <= 1;
+    }
+
+    private static SavedState replayAll(Path logs) throws TransferException {
+        try {
+            return replay(ZooKeeperImport.empty().log(), logs, "an empty tree", List.of(), 0);
+        } catch (MalformedBytesException e) {
+            throw new IllegalStateException("an empty tree is malformed", e);
+        }
     }
 
     static boolean hasLog(Path folder) throws TransferException {
@@ -78,7 +100,9 @@ final class ZooKeeperFolder {
         throw new TransferException("there is no snapshot in " + snapshots
                 + (numbered(logs, LOG).isEmpty()
                         ? ": name the dataDir of a ZooKeeper server"
-                        : ", only a log. Start ZooKeeper once on this folder, so that it writes one"));
+                        : ", only a log, so earlier data may be missing. Use the folder of another server. If no file was"
+                                + " deleted, start ZooKeeper 3.9 once on this folder with"
+                                + " -Dzookeeper.snapshot.trust.empty=true, so that it writes a snapshot"));
     }
 
     /** Returns the zxids in the names of all snapshots, the newest first. */

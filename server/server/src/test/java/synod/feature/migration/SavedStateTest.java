@@ -27,6 +27,8 @@ import synod.replica.migration.files.ZooKeeperImport;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.StoredZnode;
+import synod.service.zookeeper.tree.Tree;
+import synod.service.zookeeper.tree.Znode;
 import synod.tree.Acl;
 import synod.tree.Paths;
 import synod.tree.Txn;
@@ -144,6 +146,56 @@ final class SavedStateTest {
         SavedState read = SavedState.read(folder, null);
         assertThat(read.source()).contains("snapshot.2 and 2 later transactions", "snapshot.3 cannot be used");
         assertThat(read.state().zxid()).isEqualTo(4);
+    }
+
+    /** ZooKeeper 3.4 writes its first snapshot only after many transactions. */
+    @Test
+    void logFromTheFirstTransactionNeedsNoSnapshot() throws Exception {
+        Path alone = folder.resolve("alone");
+        writeLog(alone.resolve("version-2/log.1"), transactions().subList(0, 2), 0);
+        writeLog(alone.resolve("version-2/log.3"), transactions().subList(2, 4), 100);
+        assertThat(differences(SavedState.read(alone, null).state(), state(transactions())))
+                .isEmpty();
+
+        Path member = Files.createDirectories(folder.resolve("member/version-2"));
+        List<Bytes> ofEnsemble = List.of(open(0x1_0000_0001L, SESSION), create(0x2_0000_0001L, "/a", null, 0));
+        writeLog(folder.resolve("logs/version-2/log.100000001"), ofEnsemble, 0);
+        assertThat(differences(SavedState.read(member, folder.resolve("logs")).state(), state(ofEnsemble)))
+                .isEmpty();
+    }
+
+    @Test
+    void laterLogWithoutASnapshotIsRefused() throws Exception {
+        for (long first : new long[] {2, 0x1_0000_0002L, 0x2_0000_0001L}) {
+            Path data = folder.resolve("from" + first);
+            writeLog(data.resolve("version-2/log." + Long.toHexString(first)), List.of(open(first, SESSION)), 0);
+            assertThatThrownBy(() -> SavedState.read(data, null))
+                    .hasMessageContainingAll("earlier data may be missing", "snapshot.trust.empty=true");
+        }
+    }
+
+    /** The ids of its sessions begin with the same byte as the owner of a znode with a time to live. */
+    @Test
+    void ephemeralOfServer255EndsWithItsSession() throws Exception {
+        long session = 0xff01_9b76_da88_0001L;
+        long minute = 0xff00_0000_0000_ea60L;
+        Txn withTtl = new Txn.Create(3, 1_003, Paths.of("/ttl"), null, Acl.OPEN, minute, -1, true);
+        List<Bytes> transactions = List.of(
+                open(1, session),
+                create(2, "/live", null, session),
+                TransactionCodec.encode(new OrderedTransaction(session, 1, 3, 1_003, OpCode.CREATE_TTL, 0, withTtl)),
+                create(4, "/dead", null, session + 1));
+        writeLog(folder.resolve("log/version-2/log.1"), transactions, 0);
+        SavedState.read(folder.resolve("log"), null).writeZooKeeper(folder.resolve("snapshot"), null);
+
+        for (String source : List.of("log", "snapshot")) {
+            Tree tree = SavedState.read(folder.resolve(source), null).state().tree();
+            Znode found = new Znode();
+            assertThat(tree.ephemerals(session, Bytes.EMPTY)).containsExactly(Paths.of("/live"));
+            assertThat(tree.find(Paths.of("/dead"), found)).isFalse();
+            assertThat(tree.find(Paths.of("/ttl"), found)).isTrue();
+            assertThat(found.isLapsed(1_003 + 60_001, 0)).isTrue();
+        }
     }
 
     @Test

@@ -346,7 +346,7 @@ final class ApacheTree {
             throw new UnreadableZnodeException(
                     "/",
                     "the owner of " + Paths.text(path) + " has an id that Synod uses for znodes with a time to live."
-                            + " Give the ZooKeeper server with myid 255 another number, and restart its clients");
+                            + " Restart the ZooKeeper server with myid 255, and its clients");
         }
         if (owner != 0 && ephemerals.merge(owner, 1, Integer::sum) == 1 && !isIndexing) {
             differences.onOwner(owner, true);
