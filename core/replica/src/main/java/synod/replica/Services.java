@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
+import synod.kernel.Bytes;
 import synod.kernel.StateMachine;
 import synod.replica.log.ClientPort;
 import synod.replica.log.ClientSide;
@@ -23,6 +24,7 @@ import synod.service.zookeeper.clients.ZooKeeperService;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Tree;
+import synod.tree.Paths;
 
 /**
  * The services of a server during one start. Every server has all services: the configuration opens or closes the ports for
@@ -111,6 +113,12 @@ public final class Services {
     /** Returns the obstacles of all services, see {@link Service#obstaclesToZab}. */
     public List<String> obstaclesToZab(Set<String> dropped) {
         List<String> obstacles = new ArrayList<>();
+        List<Bytes> guarded = zookeeper().tree().guardedPaths();
+        if (!guarded.isEmpty()) {
+            obstacles.add("ZAB has no locks, so no client could write below " + Paths.text(guarded.get(0))
+                    + (guarded.size() > 1 ? " and the other paths that synod guard lists" : "")
+                    + ": run synod guard remove for each guarded path");
+        }
         others.forEach(other -> obstacles.addAll(other.obstaclesToZab(dropped)));
         return obstacles;
     }

@@ -34,7 +34,15 @@ import synod.service.locks.state.LockCommand;
 import synod.service.locks.state.LockCommandCodec;
 import synod.service.outcomes.state.OutcomeRegistry;
 import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.tree.Changes;
+import synod.service.zookeeper.tree.Tree;
 import synod.snapshot.SnapshotInfo;
+import synod.tree.Acl;
+import synod.tree.CreateMode;
+import synod.tree.Identity;
+import synod.tree.Paths;
+import synod.tree.Request;
 
 /** Tests what all services have in common: their sections in a snapshot, and their obstacles to ZAB. */
 class ServicesTest {
@@ -165,6 +173,27 @@ class ServicesTest {
                 .asString()
                 .contains("1 nodes and sessions", "--drop locks");
         assertThat(server.services.obstaclesToZab(Set.of("locks"))).isEmpty();
+    }
+
+    @Test
+    void guardsMustBeRemovedBeforeZab() {
+        Server server = new Server(FeatureLevel.SECOND);
+        Tree tree = server.services.zookeeper().tree();
+        Caller root = new Caller(SESSION, List.of(Identity.of("super", "")));
+        for (String path : List.of("/synod", "/synod/guards", "/synod/guards/app%2Fjobs")) {
+            assertThat(server.services.obstaclesToZab(Set.of())).isEmpty();
+            Request create =
+                    new Request.Create(Paths.of(path), Paths.of("/lock"), Acl.OPEN, CreateMode.PERSISTENT, false);
+            tree.execute(create, root, tree.lastZxid() + 1, 0, new Changes());
+        }
+        assertThat(server.services.obstaclesToZab(Set.of("locks")))
+                .singleElement()
+                .asString()
+                .contains("below /app/jobs:", "synod guard remove");
+
+        Request delete = new Request.Delete(Paths.of("/synod/guards/app%2Fjobs"), -1);
+        tree.execute(delete, root, tree.lastZxid() + 1, 0, new Changes());
+        assertThat(server.services.obstaclesToZab(Set.of())).isEmpty();
     }
 
     @Test

@@ -83,6 +83,11 @@ public final class Guards {
         }
     }
 
+    /** Returns the guarded paths, in order. */
+    List<Bytes> subjects() {
+        return List.copyOf(fences.keySet());
+    }
+
     /** Returns true if a guard needs this fence. */
     boolean needs(Bytes fence) {
         return fences.containsValue(fence);

@@ -534,6 +534,11 @@ public final class Tree {
         return ephemerals.countOf(session);
     }
 
+    /** Returns the paths that have a guard, ascending. */
+    public List<Bytes> guardedPaths() {
+        return guards.subjects();
+    }
+
     /** Returns the sessions that own ephemerals, ascending. */
     public long[] ephemeralOwners() {
         return ephemerals.owners();
