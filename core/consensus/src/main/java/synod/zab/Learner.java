@@ -137,11 +137,14 @@ final class Learner {
         }
     }
 
-    /** A server that has just been elected may not know it yet. So the learner tries several times. */
+    /**
+     * A server that has just been elected may not know it yet, and Apache's opens its port only afterwards. So the learner tries
+     * several times. If it gives up too early, that leader waits for followers until its initLimit ends.
+     */
     void onClosed(long now) {
         if (phase == Phase.CONNECTING && attempts < settings.connectAttempts()) {
             phase = Phase.WAITING_TO_CONNECT;
-            deadline = now + settings.connectDelayNanos();
+            deadline = now + (settings.connectDelayNanos() << (attempts - 1));
         } else {
             failure = "the connection to the leader has ended";
         }

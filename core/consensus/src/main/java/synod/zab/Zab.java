@@ -160,6 +160,21 @@ public final class Zab implements Core<Event, Message, Record, Transaction>, Eve
         }
     }
 
+    /**
+     * Replaces the unknown history of a server without data by an empty one, and begins a new round of the election. The host
+     * must know that no voter has data.
+     *
+     * @throws IllegalStateException if this server has a history or a leader
+     */
+    public void beginEmpty(long now, Effects<Message, Record, Transaction> out) {
+        if (history.last() != Zxid.UNKNOWN || election.state() != ServerState.LOOKING) {
+            throw new IllegalStateException("this server has a history or a leader");
+        }
+        history.beginEmpty();
+        isStarted = true;
+        election.start(now, history.last(), epochs.current(), out);
+    }
+
     // Events.
 
     @Override

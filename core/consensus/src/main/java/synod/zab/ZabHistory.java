@@ -42,6 +42,12 @@ final class ZabHistory {
         }
     }
 
+    /** Declares that an unknown history is empty. */
+    void beginEmpty() {
+        base = 0;
+        deliveredUpTo = 0;
+    }
+
     private void addChange(Transaction transaction) {
         Membership members = transaction.members();
         if (members != null) {

@@ -10,7 +10,7 @@ package synod.zab;
  * @param resendMinNanos time after which a server first repeats its vote; each further repetition waits twice as long
  * @param resendMaxNanos maximum time between two repetitions
  * @param connectAttempts number of attempts to connect to an elected leader
- * @param connectDelayNanos time between two attempts
+ * @param connectDelayNanos time before the second attempt; each further one waits twice as long
  * @param windowTransactions maximum number of transactions that the leader has proposed and not committed
  * @param retainedTransactions number of transactions below the snapshot that a server keeps for others
  * @param maxCounter highest counter in an epoch; at most {@link Zxid#MAX_COUNTER}

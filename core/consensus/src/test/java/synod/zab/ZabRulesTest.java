@@ -55,6 +55,19 @@ class ZabRulesTest {
         assertBroken(ZabRule.EPOCHS_GROW, () -> epochs.enter(5, OUT));
     }
 
+    /** Apache's leader opens its port only some time after its election. */
+    @Test
+    void learnerWaitsTwiceAsLongAfterEachRefusal() {
+        ServerScript follower = ServerScript.follower();
+        long delay = ServerScript.SETTINGS.connectDelayNanos();
+        for (int connection = 1; connection < ServerScript.SETTINGS.connectAttempts(); connection++) {
+            follower.receive(3, new Message.Closed(connection));
+            assertThat(follower.pass(delay - 1)).isEmpty();
+            assertThat(follower.pass(1)).singleElement().asString().contains("LearnerInfo");
+            delay *= 2;
+        }
+    }
+
     @Test
     void ackDurable() {
         ServerScript follower = servingFollower();

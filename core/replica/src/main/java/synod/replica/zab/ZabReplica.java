@@ -38,6 +38,7 @@ import synod.zab.ServerState;
 import synod.zab.Transaction;
 import synod.zab.Zab;
 import synod.zab.ZabNote;
+import synod.zab.Zxid;
 
 /** One server of a ZooKeeper ensemble without its threads, sockets and files. */
 public final class ZabReplica implements Node {
@@ -45,7 +46,7 @@ public final class ZabReplica implements Node {
     private final ZabPorts ports;
     private final ZabService service;
     private final ZooKeeperFront front;
-    private Zab core;
+    private final Zab core;
     private final CoreEffects effects = new CoreEffects();
     private final QuorumMessageCodec codec;
     private final ZabSwitcher switcher;
@@ -57,7 +58,7 @@ public final class ZabReplica implements Node {
     private final DecodedTransactions decoded = new DecodedTransactions();
 
     /** Not null while this server has no data and does not know whether the ensemble is new. */
-    private @Nullable Founding founding;
+    private @Nullable NewEnsemble founding;
 
     private @Nullable Leadership leadership;
 
@@ -74,9 +75,6 @@ public final class ZabReplica implements Node {
     private long wallMillis;
 
     private record Early(NodeId from, Message message) {}
-
-    /** @param restored the history of the disk, from which the core starts again if the ensemble is new */
-    private record Founding(NewEnsemble votes, RestoredHistory restored) {}
 
     /**
      * The content of the disk.
@@ -107,7 +105,7 @@ public final class ZabReplica implements Node {
         this.front = service.front();
         this.core = new Zab(settings.self(), settings.zab(), stored.history);
         this.storage = storage;
-        this.founding = stored.founding == null ? null : new Founding(stored.founding, stored.history);
+        this.founding = stored.founding;
         this.learners = new LearnerConnections(settings.maxBytes(), settings.memory(), ports, new FromLearners());
         this.limits = new ZabLimits(settings, ports, () -> core, learners, storage, this::drop);
         this.switcher =
@@ -147,7 +145,7 @@ public final class ZabReplica implements Node {
 
     private void onVote(NodeId from, Message.Notification vote) {
         if (founding != null && settings.membership().indexOf(from) >= 0) {
-            founding.votes.onVote(from, vote);
+            founding.onVote(from, vote);
             checkFounding();
         }
         step(new Event.Received(from, vote));
@@ -155,15 +153,17 @@ public final class ZabReplica implements Node {
 
     /** Starts with an empty history if no voter has data. */
     private void checkFounding() {
-        if (founding != null && (core.state() != ServerState.LOOKING || founding.votes.isConfirmed())) {
-            if (core.state() == ServerState.LOOKING) {
-                RestoredHistory restored = founding.restored;
-                core = new Zab(
-                        settings.self(),
-                        settings.zab(),
-                        new RestoredHistory(restored.members(), 0, restored.records(), restored.coin()));
-            }
+        NewEnsemble votes = founding;
+        if (votes == null || switcher.hasLeft()) {
+            return;
+        }
+        if (core.lastLogged() != Zxid.UNKNOWN) {
             founding = null;
+        } else if (core.state() == ServerState.LOOKING && votes.isConfirmed()) {
+            founding = null;
+            core.beginEmpty(now, effects);
+            // The others repeat their votes only after a long time. Without them this server would back a worse leader.
+            votes.forEachVote((from, vote) -> step(new Event.Received(from, vote)));
         }
     }
 

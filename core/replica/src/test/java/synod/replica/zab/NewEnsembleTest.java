@@ -40,6 +40,15 @@ class NewEnsembleTest {
     }
 
     @Test
+    void epochWithoutATransactionIsEmptyUnlessTheHistoryIsLost() {
+        vote(2, ServerState.LOOKING, 0, 1);
+        vote(3, ServerState.LOOKING, -1, 1);
+        assertThat(ensemble.isConfirmed()).isFalse();
+        vote(3, ServerState.LOOKING, -1, 0);
+        assertThat(ensemble.isConfirmed()).isTrue();
+    }
+
+    @Test
     void singleVoterIsNew() {
         assertThat(new NewEnsemble(Membership.ofVoters(1), NodeId.of(1)).isConfirmed())
                 .isTrue();

@@ -189,6 +189,8 @@ public final class ZabWorld {
         NO_FAULTS,
         /** Servers and connections fail. */
         FAULTS,
+        /** Servers crash during the first election and the first synchronization, and no client writes meanwhile. */
+        FIRST_ELECTION,
         /** The ensemble switches its protocol again and again, and faults hit the switches. */
         SWITCHES
     }
@@ -257,6 +259,10 @@ public final class ZabWorld {
             runSwitches(operator);
             return;
         }
+        if (plan == Plan.FIRST_ELECTION) {
+            runFirstElection();
+            return;
+        }
         clients.forEach(client -> timeline.after(random.nextLong(SECOND), client::connect));
         if (plan == Plan.FAULTS) {
             timeline.after(2 * SECOND, this::addFault);
@@ -266,6 +272,24 @@ public final class ZabWorld {
         runFor(20 * SECOND);
         isQuiet = true;
         runFor(2 * SECOND);
+        servers.forEach(this::requireAll);
+    }
+
+    private void runFirstElection() {
+        for (int round = random.nextInt(4); round >= 0; round--) {
+            servers.forEach(server -> server.crashAfter(1 + random.nextInt(40)));
+            runFor(random.nextLong(300 * MILLISECOND));
+            for (SimServer server : servers) {
+                if (random.nextBoolean()) {
+                    server.crashHere();
+                }
+                server.start();
+            }
+        }
+        heal();
+        for (int second = 0; second < 20 && !servers.stream().allMatch(SimServer::isServing); second++) {
+            runFor(SECOND);
+        }
         servers.forEach(this::requireAll);
     }
 

@@ -29,6 +29,15 @@ final class ZabWorldTest {
     }
 
     @Test
+    @Tag("larger")
+    void newEnsembleFormsAfterCrashesInItsFirstElection() {
+        for (long seed = 1; seed <= 10 * SEEDS; seed++) {
+            ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.FIRST_ELECTION, TraceSink.NONE);
+            assertThat(result.failure()).as("seed %d", seed).isNull();
+        }
+    }
+
+    @Test
     void everySessionStaysWithoutFaults() {
         for (long seed = 1; seed <= 3; seed++) {
             ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.NO_FAULTS, TraceSink.NONE);
