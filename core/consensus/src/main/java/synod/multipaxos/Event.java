@@ -127,11 +127,8 @@ public sealed interface Event {
 
     /**
      * Replaces the membership. The leader reports {@link ConsensusNote.MembershipChangeRefused} if this is not possible now.
-     *
-     * @param membership every new voter must be an observer that has caught up
-     * @param isCheck true to propose nothing, and only to learn whether this would be possible now
      */
-    record ChangeMembership(Membership membership, boolean isCheck) implements Event {
+    record ChangeMembership(Membership membership, ChangeMode mode) implements Event {
         @Override
         public void handle(Handler handler, long now, Effects<Message, Record, Value> out) {
             handler.onChangeMembership(now, this, out);

@@ -32,6 +32,11 @@ final class Generations {
         return generation >>> RECOVERY_BITS;
     }
 
+    /** Returns true for the generation with which a voter was added. */
+    static boolean isFirst(long generation) {
+        return generation == first(membershipSlot(generation));
+    }
+
     /** Returns only the generations of the voters. */
     static NodeNumbers ofVoters(NodeNumbers generations, Membership membership) {
         NodeNumbers kept = NodeNumbers.NONE;

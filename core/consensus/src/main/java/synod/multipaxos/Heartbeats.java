@@ -152,6 +152,12 @@ final class Heartbeats {
         return last.ack.chosenUpTo() < needed ? 0 : last.ack.diskId();
     }
 
+    /** Returns the disk id of an observer; 0 if it is not connected. */
+    long diskId(long now, NodeId observer) {
+        ObserverAck last = observers.get(observer);
+        return last == null || !isAnswering(now, observer) ? 0 : last.ack.diskId();
+    }
+
     /** Returns true if another member has answered a heartbeat of the last election timeout. */
     boolean isAnswering(long now, NodeId member) {
         if (!members.isVoter(member)) {

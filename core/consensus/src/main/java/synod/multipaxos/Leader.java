@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Effects;
 import synod.kernel.Member;
 import synod.kernel.NodeId;
+import synod.kernel.Quorums;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
 import synod.multipaxos.ConsensusNote.IgnoreReason;
 import synod.multipaxos.ConsensusNote.Ignored;
@@ -203,26 +204,26 @@ final class Leader {
             return ChangeRefusal.IN_PROGRESS;
         }
         ProposedMembership proposed = ProposedMembership.of(
-                event.membership(),
-                members,
-                heartbeats,
-                diskIds,
-                filter.known(),
-                now,
-                learner.chosenUpTo(),
-                window.next());
-        if (proposed.value() != null && !event.isCheck()) {
-            proposeMembership(now, proposed.value(), out);
+                event, members, heartbeats, diskIds, filter.known(), now, learner.chosenUpTo(), window.next());
+        if (proposed.value() != null && event.mode() != ChangeMode.CHECK) {
+            proposeMembership(now, proposed.value(), event.mode(), out);
         }
         return proposed.refusal();
     }
 
-    private void proposeMembership(long now, Value.Configure value, Effects<Message, Record, Value> out) {
+    private void proposeMembership(
+            long now, Value.Configure value, ChangeMode mode, Effects<Message, Record, Value> out) {
         MembershipRule.ONE_CHANGE_AT_A_TIME.require(heartbeats.isMembershipStored(), window.next());
-        for (Member voter : value.membership().voters()) {
-            MembershipRule.CAUGHT_UP_FIRST.require(
-                    members.isVoter(voter.id()) || heartbeats.progressOf(voter.id()) > membershipSlot, window.next());
+        List<Member> voters = value.membership().voters();
+        long ready = 0;
+        for (int i = 0; i < voters.size(); i++) {
+            NodeId voter = voters.get(i).id();
+            ready |= members.isVoter(voter) || heartbeats.progressOf(voter) > membershipSlot ? 1L << i : 0;
         }
+        Quorums quorums = value.membership().quorums();
+        MembershipRule.CAUGHT_UP_FIRST.require(
+                mode == ChangeMode.PROPOSE ? ready == quorums.allVoters() : quorums.isAcceptQuorum(ready),
+                window.next());
         propose(now, value, out);
         isMembershipProposed = true;
     }

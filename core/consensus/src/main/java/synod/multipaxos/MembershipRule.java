@@ -28,7 +28,9 @@ public enum MembershipRule implements Rule {
             "MC7",
             "A change is complete when a quorum of the new voters has the membership and all slots up to it on disk."),
     /** An ensemble of stopped servers could choose nothing. */
-    CAUGHT_UP_FIRST("MC8", "A new voter is connected and has caught up before it is proposed."),
+    CAUGHT_UP_FIRST(
+            "MC8",
+            "A new voter has caught up before it is proposed, unless the request needs only a quorum of the new voters."),
     /** A replaced disk does not know the promises of its voter. */
     DISKS_ARE_NAMED(
             "MC9", "A disk votes only if a membership names it or it has recovered, and only until it is replaced."),

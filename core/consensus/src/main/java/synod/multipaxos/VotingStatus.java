@@ -63,7 +63,9 @@ final class VotingStatus {
         ReplicaIdentity next = identity.withMembership(membership).withGenerations(known);
         if (listed > own) {
             boolean isNamed = membership.diskIds().of(self) == identity.diskId();
-            if (identity.isVoting() && !isNamed) {
+            // The voter was added while it was not connected. Any disk may recover for it, also that of a former voter.
+            boolean hasNoDisk = membership.diskIds().of(self) == 0 && Generations.isFirst(listed);
+            if (identity.isVoting() && !isNamed && !hasNoDisk) {
                 throw new DiskReplacedException(self);
             }
             return next.withVoting(isNamed);

@@ -74,7 +74,7 @@ class MembershipChangeTest {
         TestReplica leader = leader();
         Ballot former = leader.core.ballot();
         answerAsObserver(leader, 14, 1);
-        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         List<Object> effects = choose(leader, 2);
         assertThat(leader.core.isLeading()).isFalse();
         assertThat(leader.core.membership()).isEqualTo(FOURTH_FOR_THIRD);
@@ -90,7 +90,7 @@ class MembershipChangeTest {
     void mc2NothingIsProposedAboveAMembership() {
         TestReplica leader = leader();
         answerAsObserver(leader, 14, 1);
-        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         assertThat(leader.core.hasRoom()).isFalse();
         leader.notes();
         leader.step(new Event.Propose(command("late").bytes()));
@@ -115,9 +115,9 @@ class MembershipChangeTest {
     void mc3SecondChangeWaitsForTheFirst() {
         TestReplica leader = leader();
         answerAsObserver(leader, 14, 1);
-        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         leader.notes();
-        leader.step(new Event.ChangeMembership(THREE, false));
+        leader.step(new Event.ChangeMembership(THREE, ChangeMode.PROPOSE));
         assertThat(refusal(leader)).isEqualTo(ChangeRefusal.IN_PROGRESS);
     }
 
@@ -125,7 +125,7 @@ class MembershipChangeTest {
     void mc7ChangeIsCompleteWhenAQuorumHasItOnDisk() {
         TestReplica leader = leader();
         answerAsObserver(leader, 14, 1);
-        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         choose(leader, 2);
         Ballot next = leader.core.ballot();
         leader.receive(1, new Message.Promise(next, 3, List.of(), 0, 2, NONE));
@@ -143,10 +143,10 @@ class MembershipChangeTest {
     @Test
     void mc8NewVoterIsConnectedAndCaughtUp() {
         TestReplica leader = leader();
-        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         assertThat(refusal(leader)).isEqualTo(ChangeRefusal.VOTER_BEHIND);
         answerAsObserver(leader, 14, 1);
-        leader.step(new Event.ChangeMembership(Membership.ofVoters(3, 4), false));
+        leader.step(new Event.ChangeMembership(Membership.ofVoters(3, 4), ChangeMode.PROPOSE));
         assertThat(refusal(leader)).as("voter 3 does not answer").isEqualTo(ChangeRefusal.NO_QUORUM);
     }
 
@@ -175,7 +175,7 @@ class MembershipChangeTest {
         TestReplica leader = leader();
         leader.receive(2, new Message.HeartbeatAck(leader.core.ballot(), 0, 1, NONE.with(FOUR, 3)));
         answerAsObserver(leader, 14, 1);
-        List<Object> effects = leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        List<Object> effects = leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         assertThat(effects)
                 .anySatisfy(effect -> assertThat(effect)
                         .isInstanceOfSatisfying(
@@ -238,7 +238,7 @@ class MembershipChangeTest {
         TestReplica leader = leader();
         leader.receive(2, new Message.HeartbeatAck(leader.core.ballot(), 1, 1, NONE));
         answerAsObserver(leader, 14, 1);
-        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
         assertThat(leader.core.isLeaseValid(leader.now)).isTrue();
 
         choose(leader, 2);
@@ -278,7 +278,7 @@ class MembershipChangeTest {
         TestReplica leader = leader();
         answerAsObserver(leader, 14, 0);
 
-        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, false));
+        leader.step(new Event.ChangeMembership(FOURTH_FOR_THIRD, ChangeMode.PROPOSE));
 
         assertThat(refusal(leader)).isEqualTo(ChangeRefusal.VOTER_BEHIND);
     }
@@ -338,7 +338,7 @@ class MembershipChangeTest {
         Ballot ballot = leader.core.ballot();
         leader.receive(2, new Message.HeartbeatAck(ballot, 1, 0, NONE));
         answerAsObserver(leader, 14, 1);
-        leader.step(new Event.ChangeMembership(Membership.ofVoters(2, 3, 4), false));
+        leader.step(new Event.ChangeMembership(Membership.ofVoters(2, 3, 4), ChangeMode.PROPOSE));
 
         assertThat(choose(leader, 2)).contains(new SentAhead(4, new Message.TimeoutNow(ballot, 2)));
     }

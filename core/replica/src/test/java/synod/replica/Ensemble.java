@@ -176,6 +176,10 @@ final class Ensemble {
         int arriving = network.size();
         for (int i = 0; i < arriving; i++) {
             InFlight next = network.removeFirst();
+            if (!nodes.containsKey(next.to)) {
+                // A member that was never started.
+                continue;
+            }
             if (next.at > now) {
                 network.addLast(next);
                 Node to = at(next.to);

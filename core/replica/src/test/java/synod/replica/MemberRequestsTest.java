@@ -14,12 +14,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
+import synod.kernel.LevelRange;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.Message;
 import synod.replica.log.UnusableStateException;
+import synod.replica.log.UpgradeSettings;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.MemberChanges.Outcome;
 import synod.replica.members.MemberSettings;
@@ -131,15 +134,86 @@ final class MemberRequestsTest {
     }
 
     @Test
-    void absentServerBecomesNoVoterUntilItRuns() {
+    void absentServersBecomeVotersAndVoteWhenTheyRun() {
+        ensemble.runUntilServing();
+        TestClient root = root(ensemble.follower());
+        root.create("/kept", "x", 0);
+        TestClient.Answer answer = root.reconfig(line(4) + "," + line(5), null, null, -1);
+        assertThat(answer.error()).isZero();
+        assertThat(TestClient.data(answer)).startsWith(list(1, 2, 3, 4, 5).text());
+        assertThat(root.create("/still-works", "", 0).error()).isZero();
+
+        for (int id = 4; id <= 5; id++) {
+            Ensemble.Node joiner = ensemble.join(id, list(1, 2, 3, id).membership());
+            ensemble.runUntil("it votes", () -> joiner.status().voting());
+        }
+        ensemble.node(1).crash();
+        ensemble.node(2).crash();
+        ensemble.runUntilServing();
+        TestClient reader = TestClient.connect(ensemble, ensemble.node(5), TIMEOUT);
+        assertThat(TestClient.data(reader.get("/kept", false))).isEqualTo("x");
+        assertThat(reader.create("/next", "", 0).error()).isZero();
+    }
+
+    @Test
+    void absentServersAreRefusedIfAQuorumNeedsThem() {
         ensemble.runUntilServing();
         TestClient root = root(leader());
         String before = TestClient.data(root.get(CONFIG, false));
-        assertRefused(root.reconfig(line(4), null, null, -1), ErrorCode.NEW_CONFIG_NO_QUORUM);
+        assertRefused(
+                root.reconfig(list(4, 5, 6).text().strip().replace('\n', ','), null, null, -1),
+                ErrorCode.NEW_CONFIG_NO_QUORUM);
         assertThat(TestClient.data(root.get(CONFIG, false))).isEqualTo(before);
         assertThat(root.create("/still-works", "", 0).error()).isZero();
-        ensemble.join(4, list(1, 2, 3, 4).membership());
+    }
+
+    @Test
+    void absentServerIsRefusedAtTheFirstFeatureLevel() {
+        LevelRange first = new LevelRange(FeatureLevel.FIRST, FeatureLevel.FIRST);
+        for (Ensemble.Node node : ensemble.all()) {
+            node.crash();
+            node.settings = node.settings.withUpgrade(new UpgradeSettings(first, UpgradeSettings.NEVER));
+            node.start();
+        }
+        ensemble.runUntilServing();
+        assertRefused(root(leader()).reconfig(line(4), null, null, -1), ErrorCode.NEW_CONFIG_NO_QUORUM);
+    }
+
+    @Test
+    void slowServerBecomesAVoterIfAQuorumDoesNotNeedIt() {
+        ensemble.runUntilServing();
+        Ensemble.Node joiner = ensemble.join(4, list(1, 2, 3, 4).membership());
+        ensemble.lost =
+                message -> message instanceof PeerMessage.Paxos paxos && paxos.message() instanceof Message.Learned;
+        ensemble.run(100);
         assertThat(root(leader()).reconfig(line(4), null, null, -1).error()).isZero();
+        assertThat(joiner.status().serving()).isFalse();
+
+        ensemble.lost = message -> false;
+        ensemble.runUntil(
+                "it votes", () -> joiner.status().voting() && joiner.status().serving());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stoppedFormerVoterReturnsWithItsDisk(boolean knowsItsRemoval) {
+        ensemble.runUntilServing();
+        Ensemble.Node former = ensemble.node(3);
+        if (!knowsItsRemoval) {
+            former.crash();
+        }
+        change(list(1, 2));
+        ensemble.run(500);
+        if (knowsItsRemoval) {
+            former.crash();
+        }
+        assertThat(root(leader()).reconfig(line(3), null, null, -1).error()).isZero();
+
+        former.start();
+        ensemble.runUntil(
+                "it votes", () -> former.status().voting() && former.status().serving());
+        ensemble.node(1).crash();
+        assertThat(root(leader()).create("/with-its-vote", "", 0).error()).isZero();
     }
 
     @Test

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.ChangeMode;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
 import synod.replica.wire.peer.PeerMessage;
 
@@ -86,13 +87,12 @@ public interface OrderedLog {
     void transfer(long now, @Nullable NodeId to);
 
     /**
-     * Proposes other members. Every new voter must be an observer that has caught up.
+     * Proposes other members, or checks that this is possible.
      *
-     * @param isCheck true to propose nothing, and only to learn whether this would be possible now
      * @return the reason why this server cannot propose them now, or null
      */
     @Nullable
-    ChangeRefusal changeMembership(long now, Membership membership, boolean isCheck);
+    ChangeRefusal changeMembership(long now, Membership membership, ChangeMode mode);
 
     /** Returns true if the log needs a snapshot to free its memory. Without one it soon takes no more commands. */
     boolean needsSnapshot();

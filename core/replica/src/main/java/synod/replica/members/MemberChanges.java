@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
@@ -13,6 +12,7 @@ import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
+import synod.multipaxos.ChangeMode;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
 import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
@@ -204,13 +204,26 @@ public final class MemberChanges {
     }
 
     /**
-     * Begins a client's change. New voters vote as soon as they have caught up, because the client's connection waits.
+     * Begins a client's change. New voters vote as soon as they have caught up, because the client's connection waits. All of
+     * them must catch up.
      *
      * @param then receives the outcome, possibly during this call
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
     public void begin(long now, ServerList wanted, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos()), then)
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false), then)
+                .start(log.deliveredMembership());
+        run(now);
+    }
+
+    /**
+     * Begins a client's change that needs only a quorum of the wanted voters, as in ZooKeeper. Only from feature level 2 on.
+     *
+     * @param then receives the outcome, possibly during this call
+     * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
+     */
+    public void beginWithQuorum(long now, ServerList wanted, Consumer<Outcome> then) {
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), true), then)
                 .start(log.deliveredMembership());
         run(now);
     }
@@ -223,14 +236,14 @@ public final class MemberChanges {
      * @throws IllegalStateException if this server {@linkplain #isBusy is busy}
      */
     public void beginSteadily(long now, ServerList wanted, long patienceNanos, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(settings.steadyNanos(), patienceNanos), then)
+        open(now, wanted, new MemberRequest.Limits(settings.steadyNanos(), patienceNanos, false), then)
                 .start(log.deliveredMembership());
         run(now);
     }
 
     /** Asks the leader whether a change could begin. Nothing changes. Only for a server without another change. */
     public void check(long now, ServerList wanted, Consumer<Outcome> then) {
-        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos()), then);
+        open(now, wanted, new MemberRequest.Limits(0, settings.patienceNanos(), false), then);
         run(now);
     }
 
@@ -267,7 +280,7 @@ public final class MemberChanges {
 
     private void ask(long now, NodeId leader, MemberRequest open) {
         PeerMessage.ChangeMembers question =
-                open.question(++token, log.membershipSlot(), log.deliveredMembership(), this::isHere);
+                open.question(now, ++token, log.membershipSlot(), log.deliveredMembership(), this::isHere);
         if (self.equals(leader)) {
             open.onAnswer(now, new PeerMessage.MembersAnswer(question.token(), judge(now, question)));
         } else {
@@ -337,7 +350,7 @@ public final class MemberChanges {
             return Verdict.OUTDATED;
         }
         Membership members = wanted.members();
-        if (!isQuorum(members, this::isHere)) {
+        if (!MemberRequest.isQuorum(members, this::isHere)) {
             return Verdict.NO_QUORUM;
         }
         ServerList names = ServerList.of(members);
@@ -348,15 +361,7 @@ public final class MemberChanges {
                 return Verdict.VOTER_BEHIND;
             }
         }
-        return verdict(log.changeMembership(now, members, wanted.isCheck()));
-    }
-
-    private static boolean isQuorum(Membership members, Predicate<NodeId> isCounted) {
-        long set = 0;
-        for (int i = 0; i < members.voters().size(); i++) {
-            set |= isCounted.test(members.voters().get(i).id()) ? 1L << i : 0;
-        }
-        return members.quorums().isAcceptQuorum(set) && members.quorums().isPrepareQuorum(set);
+        return verdict(log.changeMembership(now, members, wanted.mode()));
     }
 
     private boolean isHere(NodeId node) {
@@ -406,7 +411,7 @@ public final class MemberChanges {
         long slot = log.membershipSlot();
         if (completeSlot < slot
                 && log.isLeading()
-                && log.changeMembership(now, log.deliveredMembership(), true) == null) {
+                && log.changeMembership(now, log.deliveredMembership(), ChangeMode.CHECK) == null) {
             completeSlot = slot;
         }
         PeerMessage.Progress report = progress(now);
@@ -447,7 +452,7 @@ public final class MemberChanges {
             followFiles(now, own);
         } else if (!isFileNew()) {
             fileNotes.add(new MembersNote.FileIgnored(MembersNote.IgnoreReason.OUTDATED));
-        } else if (!isQuorum(log.deliveredMembership(), voter -> own.find(voter) != null)) {
+        } else if (!MemberRequest.isQuorum(log.deliveredMembership(), voter -> own.find(voter) != null)) {
             fileNotes.add(new MembersNote.FileIgnored(MembersNote.IgnoreReason.TOO_MANY_LEAVE));
         } else if (!others.isEmpty()) {
             fileNotes.onWaiting(others, now);
@@ -456,7 +461,9 @@ public final class MemberChanges {
 
     /** Begins a change to the list that all connected voters have, if they are a quorum and this server leads. */
     private void followFiles(long now, ServerList agreed) {
-        if (!log.isLeading() || now < refusedFileUntil || !isQuorum(log.deliveredMembership(), this::isHere)) {
+        if (!log.isLeading()
+                || now < refusedFileUntil
+                || !MemberRequest.isQuorum(log.deliveredMembership(), this::isHere)) {
             return;
         }
         try {
@@ -490,7 +497,7 @@ public final class MemberChanges {
             log.changeMembership(
                     now,
                     new Membership(current.voters(), kept, current.quorums(), names.unchangedAddresses(version())),
-                    false);
+                    ChangeMode.PROPOSE);
         }
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.ChangeMode;
 import synod.replica.members.MemberChanges.Outcome;
 import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerMessage;
@@ -23,9 +24,14 @@ import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
  *   <li>The wanted members are proposed when these learners have caught up.
  *   <li>A quorum of the new voters stores the change.
  * </ol>
+ *
+ * <p>A request that needs only a quorum does not wait for a new voter that is absent, and only briefly for one that is behind.
  */
 final class MemberRequest {
     private static final long NEVER = Long.MAX_VALUE;
+
+    /** A request that needs only a quorum waits this part of its patience for all running voters. */
+    private static final int GRACE_DIVISOR = 10;
 
     private enum Step {
         /** Asks whether the wanted members are possible, and ends with the answer. */
@@ -38,12 +44,13 @@ final class MemberRequest {
     }
 
     /**
-     * The times of a change.
+     * The conditions of a change.
      *
      * @param steadyNanos new voters must keep up with the log for this time
      * @param patienceNanos the change is given up if it has not been proposed after this time
+     * @param needsOnlyQuorum false if every new voter must catch up
      */
-    record Limits(long steadyNanos, long patienceNanos) {}
+    record Limits(long steadyNanos, long patienceNanos, boolean needsOnlyQuorum) {}
 
     private final ServerList present;
     private final long version;
@@ -137,23 +144,57 @@ final class MemberRequest {
      * @param slot the slot of the current members
      * @param isRunning tests whether a server is connected
      */
-    PeerMessage.ChangeMembers question(long token, long slot, Membership current, Predicate<NodeId> isRunning) {
+    PeerMessage.ChangeMembers question(
+            long now, long token, long slot, Membership current, Predicate<NodeId> isRunning) {
+        List<NodeId> awaited = awaitedVoters(now, current, isRunning);
+        if (step == Step.ADD_LEARNERS && awaited.stream().allMatch(current::contains)) {
+            moveTo(Step.PROPOSE);
+        }
         firstToken = Math.min(firstToken, token);
         return switch (step) {
-            case CHECK, WATCH_LEARNERS -> new PeerMessage.ChangeMembers(token, true, slot, target(current, isRunning));
-            case ADD_LEARNERS -> new PeerMessage.ChangeMembers(token, false, slot, withLearners(current));
+            case CHECK, WATCH_LEARNERS ->
+                new PeerMessage.ChangeMembers(token, ChangeMode.CHECK, slot, target(current, isRunning));
+            case ADD_LEARNERS ->
+                new PeerMessage.ChangeMembers(token, ChangeMode.PROPOSE, slot, withLearners(current, awaited));
             case PROPOSE -> {
                 proposals.add(token);
-                yield new PeerMessage.ChangeMembers(token, false, slot, target(current, isRunning));
+                boolean awaitsNewVoter = awaited.stream().anyMatch(voter -> current.indexOf(voter) < 0);
+                boolean isQuorumEnough = limits.needsOnlyQuorum && (!awaitsNewVoter || isGraceOver(now));
+                ChangeMode mode = isQuorumEnough ? ChangeMode.PROPOSE_WITH_QUORUM : ChangeMode.PROPOSE;
+                yield new PeerMessage.ChangeMembers(token, mode, slot, target(current, isRunning));
             }
             // The leader would accept the same members again as soon as their change is complete.
-            case AWAIT_COMPLETION -> new PeerMessage.ChangeMembers(token, true, slot, current);
+            case AWAIT_COMPLETION -> new PeerMessage.ChangeMembers(token, ChangeMode.CHECK, slot, current);
         };
     }
 
-    private Membership withLearners(Membership current) {
+    /** Returns the wanted voters that must learn before the change is proposed. */
+    private List<NodeId> awaitedVoters(long now, Membership current, Predicate<NodeId> isRunning) {
+        Predicate<NodeId> isLearning = isRunning.and(current::contains);
+        Predicate<NodeId> isAwaited = voter -> true;
+        if (isGraceOver(now) && isQuorum(wanted.membership(), isLearning)) {
+            isAwaited = isLearning;
+        } else if (limits.needsOnlyQuorum && isQuorum(wanted.membership(), isRunning)) {
+            isAwaited = isRunning;
+        }
+        return wanted.voters().stream().filter(isAwaited).toList();
+    }
+
+    private boolean isGraceOver(long now) {
+        return limits.needsOnlyQuorum && now - begun >= limits.patienceNanos / GRACE_DIVISOR;
+    }
+
+    static boolean isQuorum(Membership members, Predicate<NodeId> isCounted) {
+        long set = 0;
+        for (int i = 0; i < members.voters().size(); i++) {
+            set |= isCounted.test(members.voters().get(i).id()) ? 1L << i : 0;
+        }
+        return members.quorums().isAcceptQuorum(set) && members.quorums().isPrepareQuorum(set);
+    }
+
+    private Membership withLearners(Membership current, List<NodeId> voters) {
         TreeSet<NodeId> learners = new TreeSet<>(current.observers());
-        wanted.voters().stream().filter(voter -> !current.contains(voter)).forEach(learners::add);
+        voters.stream().filter(voter -> !current.contains(voter)).forEach(learners::add);
         return new Membership(
                 current.voters(), List.copyOf(learners), current.quorums(), present.unchangedAddresses(version));
     }

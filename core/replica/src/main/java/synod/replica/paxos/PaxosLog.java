@@ -10,6 +10,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
 import synod.kernel.Outbox;
+import synod.multipaxos.ChangeMode;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.ConsensusNote;
 import synod.multipaxos.ConsensusNote.ChangeRefusal;
@@ -147,9 +148,9 @@ public final class PaxosLog implements OrderedLog {
     }
 
     @Override
-    public @Nullable ChangeRefusal changeMembership(long now, Membership membership, boolean isCheck) {
+    public @Nullable ChangeRefusal changeMembership(long now, Membership membership, ChangeMode mode) {
         changeRefusal = null;
-        step(now, new Event.ChangeMembership(membership, isCheck));
+        step(now, new Event.ChangeMembership(membership, mode));
         return changeRefusal;
     }
 

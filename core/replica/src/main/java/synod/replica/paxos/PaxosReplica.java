@@ -6,6 +6,7 @@ import synod.kernel.Bytes;
 import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.ChangeMode;
 import synod.replica.Capability;
 import synod.replica.Node;
 import synod.replica.ReplicaStats;
@@ -211,7 +212,7 @@ public final class PaxosReplica implements Node {
 
     /** Proposes other members, if this server leads. Every new voter must be an observer that has caught up. */
     public void changeMembership(Membership membership) {
-        log.changeMembership(now, membership, false);
+        log.changeMembership(now, membership, ChangeMode.PROPOSE);
     }
 
     @Override

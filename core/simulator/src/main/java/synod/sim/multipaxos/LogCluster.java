@@ -54,7 +54,7 @@ final class LogCluster {
         this.changesMembership = settings.changesMembership();
         this.membership = settings.changesMembership() ? drawMembership(setup) : Membership.ofVoters(numbers(size));
         this.ledger = new VoteLedger(size, membership);
-        this.memberships = new MembershipChecker(ledger);
+        this.memberships = new MembershipChecker(ledger, settings.changeMode());
         this.network = new Network(queue, plan, streams.named("network"), faults, size, this::arrived);
     }
 

@@ -9,6 +9,7 @@ import synod.kernel.MajorityQuorums;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Event;
 import synod.multipaxos.PaxosSettings;
 
@@ -124,7 +125,7 @@ public final class LogSimulation {
         LogNode leader = leader();
         LogNode asked = leader != null && addOperation.nextInt(4) > 0 ? leader : node;
         if (settings.changesMembership() && kind < 50 && cluster.queue().now() < changesUntil) {
-            asked.input(() -> asked.step(new Event.ChangeMembership(drawMembership(), false)));
+            asked.input(() -> asked.step(new Event.ChangeMembership(drawMembership(), settings.changeMode())));
         } else if (kind < 2) {
             asked.input(() -> asked.step(new Event.Transfer(null)));
         } else if (kind < 300) {
@@ -146,7 +147,8 @@ public final class LogSimulation {
             boolean hasBadDisk = false;
             for (ClusterNode node : cluster.nodes()) {
                 int role = addOperation.nextInt(8);
-                if (role < 5) {
+                // A voter without a known disk recovers. Together with a lost disk, that can be too much.
+                if (role < 5 && !(addsAbsentVoters() && node.isDamageable())) {
                     voters.add(new Member(node.id, 0));
                     hasBadDisk |= node.isDamageable();
                 } else if (role < 7) {
@@ -156,6 +158,10 @@ public final class LogSimulation {
             isSmall = hasBadDisk && voters.size() < 3;
         }
         return new Membership(voters, observers, new MajorityQuorums(voters.size()));
+    }
+
+    private boolean addsAbsentVoters() {
+        return settings.changeMode() == ChangeMode.PROPOSE_WITH_QUORUM;
     }
 
     private @Nullable LogNode leader() {
@@ -232,7 +238,8 @@ public final class LogSimulation {
     private List<LogNode> coreOfVoters(SplittableRandom random) {
         List<LogNode> core = new ArrayList<>();
         List<LogNode> others = new ArrayList<>();
-        boolean needsAll = !cluster.isMembershipComplete()
+        boolean needsAll = addsAbsentVoters()
+                || !cluster.isMembershipComplete()
                 || cluster.ledger().changes() == 0
                 || cluster.ledger().hasOpenMembership();
         for (ClusterNode node : cluster.nodes()) {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import synod.kernel.Member;
 import synod.kernel.NodeId;
+import synod.multipaxos.ChangeMode;
 import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.Message;
 import synod.multipaxos.Value;
@@ -22,6 +23,7 @@ final class MembershipChecker {
     private record Generation(NodeId voter, long number) {}
 
     private final VoteLedger ledger;
+    private final ChangeMode mode;
     private final Map<Ballot, Set<NodeId>> promises = new TreeMap<>();
 
     /** Slot of the membership that each ballot has proposed. */
@@ -39,7 +41,8 @@ final class MembershipChecker {
     /** The voters that have written down each generation. */
     private final Map<Generation, Set<NodeId>> witnesses = new HashMap<>();
 
-    MembershipChecker(VoteLedger ledger) {
+    MembershipChecker(VoteLedger ledger, ChangeMode mode) {
+        this.mode = mode;
         this.ledger = ledger;
     }
 
@@ -117,11 +120,18 @@ final class MembershipChecker {
 
     private void onChange(LogNode node, VoteLedger.Voters voters, Value.Configure change) {
         require(isStored(voters), "MC3", node, "proposes a membership while the last change is open");
+        int ready = 0;
         for (Member voter : change.membership().voters()) {
             long diskId = change.diskIds().of(voter.id());
             boolean hasCaughtUp = diskId != 0 && learnt.getOrDefault(diskId, 0L) > voters.slot();
-            require(voters.nodes().contains(voter.id()) || hasCaughtUp, "MC8", node, "proposes a voter that is behind");
+            ready += voters.nodes().contains(voter.id()) || hasCaughtUp ? 1 : 0;
         }
+        int all = change.membership().voters().size();
+        require(
+                ready >= (mode == ChangeMode.PROPOSE ? all : all / 2 + 1),
+                "MC8",
+                node,
+                "proposes a voter that is behind");
     }
 
     private void onVote(LogNode node) {

@@ -49,6 +49,19 @@ final class LogSimTest {
 
     @Test
     @Tag("larger")
+    void noSeedViolatesARuleWhileAbsentNodesBecomeVoters() {
+        int seeds = SEEDS / 10;
+        long changes = 0;
+        for (long seed = 1; seed <= seeds; seed++) {
+            LogRun run = run(LogSimulationSettings.addingAbsentVoters(), seed);
+            assertThat(run.failure()).as("seed %d", seed).isNull();
+            changes += run.membershipChanges();
+        }
+        assertThat(changes).isGreaterThan(5L * seeds);
+    }
+
+    @Test
+    @Tag("larger")
     void noSeedViolatesARuleWhileTheMembersChange() {
         long changes = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -91,7 +104,7 @@ final class LogSimTest {
     /** Without faults, nearly all requested operations succeed. */
     @Test
     void aRunWithoutFaultsIsFast() {
-        LogSimulationSettings kind = new LogSimulationSettings(5, 100, 20, 60, false, false);
+        LogSimulationSettings kind = new LogSimulationSettings(5, 100, 20, 60, false);
         for (long seed = 1; seed <= 3; seed++) {
             LogRun run = run(kind, seed);
             assertGood(run);

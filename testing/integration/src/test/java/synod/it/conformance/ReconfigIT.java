@@ -94,6 +94,35 @@ class ReconfigIT extends ConformanceTestCase {
     }
 
     @Test
+    void reconfigAddsServersThatDoNotRunWhileAQuorumDoes() throws IOException {
+        List<String> settings = List.of("reconfigEnabled=true", "maxSessionTimeout=60000", SUPER);
+        try (Cluster cluster = Cluster.prepare(new Shape(shape().product(), 5), settings)) {
+            for (ServerProcess server : cluster.servers().subList(0, 3)) {
+                cluster.list(server, 1, 2, 3);
+                server.start();
+            }
+            cluster.awaitServing();
+            try (RawSession root = RawSession.open(cluster.awaitLeader(), 60_000)) {
+                root.auth("digest", "super:test").ok();
+                String joining = String.join(",", cluster.serverLines(1, 2, 3, 4, 5));
+                GetDataResponse done = reconfig(root, joining, null, null, -1).read(new GetDataResponse());
+                String expected = String.join("\n", cluster.serverLines(1, 2, 3, 4, 5)) + "\nversion="
+                        + Long.toHexString(done.getStat().getMzxid());
+                assertThat(new String(done.getData(), StandardCharsets.UTF_8)).isEqualTo(expected);
+                assertThat(root.data(CONFIG)).isEqualTo(expected);
+
+                ServerProcess late = cluster.servers().get(3);
+                cluster.list(late, 1, 2, 3, 4);
+                late.start();
+                cluster.awaitServing();
+                try (RawSession reader = RawSession.open(late, RawSession.TIMEOUT_MILLIS)) {
+                    assertThat(reader.data(CONFIG)).isEqualTo(expected);
+                }
+            }
+        }
+    }
+
+    @Test
     void item229ClientsOfARemovedServerKeepTheirSessions() throws IOException {
         try (Cluster three = enabled(3);
                 RawSession root = RawSession.open(three.awaitLeader(), RawSession.TIMEOUT_MILLIS)) {

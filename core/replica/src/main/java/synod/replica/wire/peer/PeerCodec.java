@@ -8,6 +8,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.ChangeMode;
 import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
 
 /** Encodes and decodes messages between servers. */
@@ -29,6 +30,10 @@ public final class PeerCodec {
     private static final int LIMITS = 115;
     private static final int PROGRESS = 116;
     private static final int SWITCH_REPORT = 117;
+
+    /** The position is the code. */
+    private static final List<ChangeMode> CHANGE_MODES =
+            List.of(ChangeMode.PROPOSE, ChangeMode.CHECK, ChangeMode.PROPOSE_WITH_QUORUM);
 
     private PeerCodec() {}
 
@@ -91,9 +96,17 @@ public final class PeerCodec {
     private static void write(PeerMessage.ChangeMembers change, ByteWriter out) {
         out.writeByte(CHANGE_MEMBERS);
         out.writeLong(change.token());
-        out.writeBoolean(change.isCheck());
+        out.writeByte(CHANGE_MODES.indexOf(change.mode()));
         out.writeLong(change.replacedSlot());
         ValueCodec.encode(change.members(), out);
+    }
+
+    private static ChangeMode readChangeMode(ByteReader in) throws MalformedBytesException {
+        int code = in.readByte();
+        if (code < 0 || code >= CHANGE_MODES.size()) {
+            throw new MalformedBytesException("a change of the members has the unknown mode " + code);
+        }
+        return CHANGE_MODES.get(code);
     }
 
     private static void write(PeerMessage.ServerReport report, ByteWriter out) {
@@ -184,7 +197,7 @@ public final class PeerCodec {
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();
             case CHANGE_MEMBERS ->
                 new PeerMessage.ChangeMembers(
-                        in.readLong(), Fields.readFlag(in), Fields.readNatural(in), ValueCodec.decodeConfiguration(in));
+                        in.readLong(), readChangeMode(in), Fields.readNatural(in), ValueCodec.decodeConfiguration(in));
             case MEMBERS_ANSWER -> new PeerMessage.MembersAnswer(in.readLong(), readVerdict(in));
             case LISTED_SERVERS -> new PeerMessage.ListedServers(readText(in));
             case SERVER_REPORT ->

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Message;
 
 /** A message from one server to another. */
@@ -182,11 +183,10 @@ public sealed interface PeerMessage {
      * Asks the leader to propose other members.
      *
      * @param token identifies the request in the answer
-     * @param isCheck true to ask only whether the leader could propose them now
      * @param replacedSlot slot of the members that the sender knows; the leader refuses if it knows newer ones
      * @param members the wanted members
      */
-    record ChangeMembers(long token, boolean isCheck, long replacedSlot, Membership members) implements PeerMessage {
+    record ChangeMembers(long token, ChangeMode mode, long replacedSlot, Membership members) implements PeerMessage {
         @Override
         public Kind kind() {
             return Kind.CHANGE_MEMBERS;

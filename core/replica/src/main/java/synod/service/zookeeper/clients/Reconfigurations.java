@@ -2,8 +2,10 @@ package synod.service.zookeeper.clients;
 
 import java.util.ArrayDeque;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.replica.log.CloseReason;
 import synod.replica.members.MemberChanges;
 import synod.replica.members.list.InvalidServersException;
@@ -74,11 +76,14 @@ final class Reconfigurations {
         waiting = connection;
         boolean isAllowed = tree.find(Paths.CONFIG, config)
                 && AccessControl.allows(config.acl(), Acl.WRITE, connection.identities());
-        if (isAllowed) {
-            members.begin(server.now, wanted, outcome -> onOutcome(connection, xid, request, outcome));
+        Consumer<MemberChanges.Outcome> then = outcome -> onOutcome(connection, xid, request, outcome);
+        if (isAllowed && server.log.turn().featureLevel() >= FeatureLevel.SECOND) {
+            members.beginWithQuorum(server.now, wanted, then);
+        } else if (isAllowed) {
+            members.begin(server.now, wanted, then);
         } else {
             // ZooKeeper checks permissions last, so the caller learns first whether the change is possible.
-            members.check(server.now, wanted, outcome -> onOutcome(connection, xid, request, outcome));
+            members.check(server.now, wanted, then);
         }
     }
 

@@ -24,6 +24,7 @@ import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.kernel.Quorums;
 import synod.kernel.WeightedQuorums;
+import synod.multipaxos.ChangeMode;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Message;
 import synod.multipaxos.NodeNumbers;
@@ -174,14 +175,16 @@ class PeerCodecTest {
                 random.nextBoolean(), List.of(new PeerMessage.Limits.Entry(bytes(), random.nextInt(1_000)))));
         all.add(new PeerMessage.SendAgain());
         all.add(new PeerMessage.FinishUpgrade());
-        all.add(new PeerMessage.ChangeMembers(random.nextLong(), random.nextBoolean(), slot(), configuration()));
+        all.add(new PeerMessage.ChangeMembers(
+                random.nextLong(), ChangeMode.values()[random.nextInt(3)], slot(), configuration()));
         PeerMessage.MembersAnswer.Verdict[] verdicts = PeerMessage.MembersAnswer.Verdict.values();
         all.add(new PeerMessage.MembersAnswer(random.nextLong(), verdicts[random.nextInt(verdicts.length)]));
         all.add(new PeerMessage.ListedServers(bytes()));
         all.add(new PeerMessage.Transfer(random.nextBoolean() ? null : node()));
         all.add(new PeerMessage.Progress(
                 slot(), slot(), random.nextBoolean(), random.nextBoolean(), slot(), random.nextBoolean(), bytes()));
-        all.add(new PeerMessage.ChangeMembers(random.nextLong(), random.nextBoolean(), slot(), configuration()));
+        all.add(new PeerMessage.ChangeMembers(
+                random.nextLong(), ChangeMode.values()[random.nextInt(3)], slot(), configuration()));
         all.add(new PeerMessage.MembersAnswer(
                 random.nextLong(),
                 List.of(PeerMessage.MembersAnswer.Verdict.values()).get(random.nextInt(6))));
