@@ -31,7 +31,7 @@ final class ZabWorldTest {
     @Test
     @Tag("larger")
     void newEnsembleFormsAfterCrashesInItsFirstElection() {
-        for (long seed = 1; seed <= 10 * SEEDS; seed++) {
+        for (long seed = 1; seed <= 10L * SEEDS; seed++) {
             ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.FIRST_ELECTION, TraceSink.NONE);
             assertThat(result.failure()).as("seed %d", seed).isNull();
         }

@@ -114,7 +114,7 @@ class MixedStartsIT {
     }
 
     private static InetSocketAddress freeAddress() {
-        return new InetSocketAddress("127.0.0.1", Ports.free());
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
     }
 
     private static int drawDelay(Random random) {

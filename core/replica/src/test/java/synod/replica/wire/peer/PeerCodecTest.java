@@ -176,7 +176,7 @@ class PeerCodecTest {
         all.add(new PeerMessage.SendAgain());
         all.add(new PeerMessage.FinishUpgrade());
         all.add(new PeerMessage.ChangeMembers(
-                random.nextLong(), ChangeMode.values()[random.nextInt(3)], slot(), configuration()));
+                random.nextLong(), List.of(ChangeMode.values()).get(random.nextInt(3)), slot(), configuration()));
         PeerMessage.MembersAnswer.Verdict[] verdicts = PeerMessage.MembersAnswer.Verdict.values();
         all.add(new PeerMessage.MembersAnswer(random.nextLong(), verdicts[random.nextInt(verdicts.length)]));
         all.add(new PeerMessage.ListedServers(bytes()));
@@ -184,7 +184,7 @@ class PeerCodecTest {
         all.add(new PeerMessage.Progress(
                 slot(), slot(), random.nextBoolean(), random.nextBoolean(), slot(), random.nextBoolean(), bytes()));
         all.add(new PeerMessage.ChangeMembers(
-                random.nextLong(), ChangeMode.values()[random.nextInt(3)], slot(), configuration()));
+                random.nextLong(), List.of(ChangeMode.values()).get(random.nextInt(3)), slot(), configuration()));
         all.add(new PeerMessage.MembersAnswer(
                 random.nextLong(),
                 List.of(PeerMessage.MembersAnswer.Verdict.values()).get(random.nextInt(6))));
