@@ -2,8 +2,10 @@ package synod.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -11,11 +13,13 @@ import synod.kernel.MalformedBytesException;
 import synod.registry.RegistryReply;
 import synod.registry.RegistryRequest;
 import synod.tree.Acl;
+import synod.tree.CreateMode;
 import synod.tree.RearmedWatches;
 import synod.tree.Request;
 import synod.tree.Stat;
 import synod.tree.WatchKind;
 import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.KeeperFlag;
 import synod.wire.zookeeper.ReplyDecoder;
 import synod.wire.zookeeper.RequestEncoder;
 
@@ -69,6 +73,17 @@ public final class Call<T> {
 
     /** Access list and Stat of a znode. */
     public record AccessList(List<AccessRule> acl, Stat stat) {}
+
+    /**
+     * Child in a list.
+     *
+     * @param data null if the znode has no data, or if it was not asked for
+     */
+    @SuppressWarnings("ArrayRecordComponent") // The record is never compared.
+    public record Child(String name, Stat stat, byte @Nullable [] data) {}
+
+    /** Children with their details, and the Stat of their parent. */
+    public record Listing(List<Child> children, Stat stat) {}
 
     /** Reads data. */
     public static Call<Data> data(String path, boolean isWatching) {
@@ -134,6 +149,94 @@ public final class Call<T> {
     /** Compares the version of a znode's data. Works only as a part of a multi. */
     public static Call<Object> check(String path, int version) {
         return write(new Request.Check(bytes(path), version), path, in -> NOTHING);
+    }
+
+    /** Creates a znode unless it exists, and returns its path. The mode must be persistent or ephemeral. See {@link Client#supports}. */
+    public static Call<String> createIfMissing(
+            String path, byte @Nullable [] data, List<AccessRule> acl, CreateOptions mode) {
+        if (mode.mode() != CreateMode.PERSISTENT && mode.mode() != CreateMode.EPHEMERAL) {
+            throw new IllegalArgumentException("the mode must be persistent or ephemeral, not " + mode.mode());
+        }
+        return write(
+                new Request.CreateIfMissing(
+                        new Request.Create(bytes(path), wrap(data), entries(acl), mode.mode(), false)),
+                path,
+                (in, chroot) -> chroot.toClient(in.readString()));
+    }
+
+    /** Deletes a znode, but also succeeds if it is missing, has another version, or has children. See {@link Client#supports}. */
+    public static Call<Object> tryDelete(String path, int version) {
+        return write(new Request.TryDelete(bytes(path), version), path, in -> NOTHING);
+    }
+
+    /**
+     * Deletes a znode and all znodes below it, or nothing. Succeeds if the znode is missing. See {@link Client#supports}.
+     *
+     * @param limit maximum number of znodes; a subtree above it, or above the limit of the server, gives {@link ServerError#NOT_EMPTY}
+     */
+    public static Call<Object> deleteRecursive(String path, int limit) {
+        return write(new Request.DeleteRecursive(bytes(path), notNegative(limit)), path, in -> NOTHING);
+    }
+
+    /** Fails if a znode exists. Meant as a part of a multi. See {@link Client#supports}. */
+    public static Call<Object> checkMissing(String path) {
+        return write(new Request.CheckMissing(bytes(path), -1), path, in -> NOTHING);
+    }
+
+    /** Compares each field of a znode's Stat that is not -1 in {@code expected}. Meant as a part of a multi. See {@link Client#supports}. */
+    public static Call<Object> checkStat(String path, Stat expected) {
+        return write(new Request.CheckStat(bytes(path), -1, expected), path, in -> NOTHING);
+    }
+
+    /**
+     * Reads the children with their Stats, in one state. The caller must be allowed to read each of them. See {@link Client#supports}.
+     *
+     * @param isWatching true for a watch as that of {@link #children}, which does not see changes of the children's data
+     */
+    public static Call<Listing> list(String path, boolean withData, boolean isWatching) {
+        return new Call<>(
+                new ClientRequest.ListChildren(
+                        bytes(path), isWatching, ClientRequest.ChildFilter.ALL, true, true, withData),
+                path,
+                in -> listing(in, withData),
+                isWatching ? WatchList.CHILDREN : null);
+    }
+
+    private static Listing listing(ReplyDecoder in, boolean withData) throws MalformedBytesException {
+        List<String> names = in.readList(ReplyDecoder::readString);
+        Stat parent = in.readStat();
+        List<Stat> stats = in.readList(ReplyDecoder::readStat);
+        int values = in.readInt();
+        if (stats.size() != names.size() || values != (withData ? names.size() : 0)) {
+            throw new MalformedBytesException(
+                    names.size() + " children have " + stats.size() + " Stats and " + values + " values");
+        }
+        List<Child> children = new ArrayList<>(names.size());
+        for (int i = 0; i < names.size(); i++) {
+            children.add(new Child(names.get(i), stats.get(i), withData ? array(in.readBuffer()) : null));
+        }
+        return new Listing(children, parent);
+    }
+
+    /**
+     * Reads the paths of the znodes below a znode, level by level. A znode that the caller may not read is left out with its subtree.
+     * See {@link Client#supports}.
+     *
+     * @param limit number of paths at which the list ends
+     */
+    public static Call<List<String>> descendants(String path, int limit) {
+        return new Call<>(
+                new ClientRequest.ListDescendants(bytes(path), notNegative(limit)),
+                path,
+                (in, chroot) -> chroot.toClient(in.readList(ReplyDecoder::readString)),
+                null);
+    }
+
+    private static int notNegative(int limit) {
+        if (limit < 0) {
+            throw new IllegalArgumentException("the limit must not be negative: " + limit);
+        }
+        return limit;
     }
 
     /** Reads an access list. */
@@ -323,6 +426,33 @@ public final class Call<T> {
     @Nullable
     WatchList watch() {
         return watch;
+    }
+
+    /** Returns the features of ClickHouse Keeper that the request needs. */
+    Set<KeeperFlag> neededFlags() {
+        Set<KeeperFlag> flags = EnumSet.noneOf(KeeperFlag.class);
+        if (request instanceof ClientRequest.ListChildren) {
+            flags.add(KeeperFlag.LIST_WITH_STAT_AND_DATA);
+        } else if (request instanceof ClientRequest.ListDescendants) {
+            flags.add(KeeperFlag.GET_CHILDREN_RECURSIVE);
+        } else if (request instanceof ClientRequest.Write write) {
+            addFlags(write.request(), flags);
+        }
+        return flags;
+    }
+
+    private static void addFlags(Request write, Set<KeeperFlag> flags) {
+        switch (write.kind()) {
+            case CREATE_IF_MISSING -> flags.add(KeeperFlag.CREATE_IF_NOT_EXISTS);
+            case TRY_DELETE -> flags.add(KeeperFlag.TRY_REMOVE);
+            case DELETE_RECURSIVE -> flags.add(KeeperFlag.REMOVE_RECURSIVE);
+            case CHECK_MISSING -> flags.add(KeeperFlag.CHECK_NOT_EXISTS);
+            case CHECK_STAT -> flags.add(KeeperFlag.CHECK_STAT);
+            case MULTI -> ((Request.Multi) write).parts().forEach(part -> addFlags(part, flags));
+            case CREATE, DELETE, SET_DATA, SET_ACL, CHECK -> {
+                // Every server has these.
+            }
+        }
     }
 
     /** Returns true if the request can change data. */

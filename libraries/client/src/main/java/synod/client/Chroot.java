@@ -46,6 +46,16 @@ record Chroot(String root) {
             return new ClientRequest.Exists(toServer(read.path()), read.watch());
         } else if (request instanceof ClientRequest.GetChildren read) {
             return new ClientRequest.GetChildren(toServer(read.path()), read.watch(), read.withStat());
+        } else if (request instanceof ClientRequest.ListChildren list) {
+            return new ClientRequest.ListChildren(
+                    toServer(list.path()),
+                    list.watch(),
+                    list.filter(),
+                    list.hasDetails(),
+                    list.withStats(),
+                    list.withData());
+        } else if (request instanceof ClientRequest.ListDescendants list) {
+            return new ClientRequest.ListDescendants(toServer(list.path()), list.limit());
         } else if (request instanceof ClientRequest.GetAcl read) {
             return new ClientRequest.GetAcl(toServer(read.path()));
         } else if (request instanceof ClientRequest.GetAllChildrenNumber read) {
@@ -96,6 +106,17 @@ record Chroot(String root) {
             case CHECK -> {
                 Request.Check check = (Request.Check) write;
                 yield new Request.Check(toServer(check.path()), check.version());
+            }
+            case CREATE_IF_MISSING ->
+                new Request.CreateIfMissing((Request.Create) toServer(((Request.CreateIfMissing) write).create()));
+            case TRY_DELETE -> new Request.TryDelete(toServer(write.path()), ((Request.TryDelete) write).version());
+            case DELETE_RECURSIVE ->
+                new Request.DeleteRecursive(toServer(write.path()), ((Request.DeleteRecursive) write).limit());
+            case CHECK_MISSING ->
+                new Request.CheckMissing(toServer(write.path()), ((Request.CheckMissing) write).version());
+            case CHECK_STAT -> {
+                Request.CheckStat check = (Request.CheckStat) write;
+                yield new Request.CheckStat(toServer(check.path()), check.version(), check.expected());
             }
             case MULTI ->
                 new Request.Multi(((Request.Multi) write)

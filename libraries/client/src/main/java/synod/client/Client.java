@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -18,7 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.Bytes;
 import synod.resilience.Commands;
+import synod.wire.zookeeper.KeeperFlag;
 
 /**
  * Session with an ensemble. If a connection breaks, the client connects to another server, sends its credentials again and
@@ -154,6 +157,27 @@ public final class Client implements AutoCloseable {
     @SuppressWarnings("unchecked") // The reply belongs to this request.
     public <T> T call(Call<T> request) throws InterruptedException {
         return (T) calls.call(request.below(chroot));
+    }
+
+    /**
+     * Returns true if the connected server has the operations of ClickHouse Keeper that a request needs. Apache ZooKeeper has none, and
+     * Synod has no such writes during a migration or an upgrade from its first release. A server without them refuses the request, and may
+     * close the connection. The answer takes one round trip.
+     */
+    public boolean supports(Call<?> request) throws InterruptedException {
+        Set<KeeperFlag> needed = request.neededFlags();
+        if (needed.isEmpty()) {
+            return true;
+        }
+        try {
+            byte[] bits = ((Call.Data) calls.call(Call.data(KeeperFlag.PATH, false))).data();
+            return bits != null && KeeperFlag.decode(Bytes.wrap(bits)).containsAll(needed);
+        } catch (ServerErrorException e) {
+            if (e.code() == ServerError.NO_NODE || e.code() == ServerError.NO_AUTH) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private Object callOnce(Call<?> request) throws InterruptedException {

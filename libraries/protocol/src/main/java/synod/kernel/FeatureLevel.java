@@ -21,7 +21,7 @@ public final class FeatureLevel {
 
     /**
      * The voters announce the data that their memory can hold, and the log refuses growth beyond the smallest amount. Limits of
-     * flow control have more fields and stricter names.
+     * flow control have more fields and stricter names. The log takes the writes of ClickHouse Keeper.
      */
     public static final int SECOND = 2;
 

@@ -24,7 +24,8 @@ public sealed interface Reply {
         SESSION_CLOSED,
         CONFIGURED,
         FAILED,
-        MULTI
+        MULTI,
+        UNCHANGED
     }
 
     /**
@@ -125,6 +126,18 @@ public sealed interface Reply {
         @Override
         public Kind kind() {
             return Kind.MULTI;
+        }
+    }
+
+    /**
+     * The request has succeeded without a change, because there was nothing to do.
+     *
+     * @param shown the reply that the client gets, as if there had been a change
+     */
+    record Unchanged(Reply shown) implements Reply {
+        @Override
+        public Kind kind() {
+            return Kind.UNCHANGED;
         }
     }
 }

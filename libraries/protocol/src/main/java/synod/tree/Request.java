@@ -12,6 +12,9 @@ public sealed interface Request {
     /** Returns the kind of this request. */
     Kind kind();
 
+    /** Returns the path as it was sent; empty for a multi. */
+    Bytes path();
+
     /**
      * Kinds of requests. A switch over them has no {@code default}: a new kind then breaks the build wherever it needs work.
      */
@@ -21,7 +24,12 @@ public sealed interface Request {
         SET_DATA,
         SET_ACL,
         CHECK,
-        MULTI
+        MULTI,
+        CREATE_IF_MISSING,
+        TRY_DELETE,
+        DELETE_RECURSIVE,
+        CHECK_MISSING,
+        CHECK_STAT
     }
 
     /**
@@ -87,6 +95,60 @@ public sealed interface Request {
         @Override
         public Kind kind() {
             return Kind.MULTI;
+        }
+
+        @Override
+        public Bytes path() {
+            return Bytes.EMPTY;
+        }
+    }
+
+    /** Like a create, but succeeds without a change if the znode exists. A sequential mode is refused. */
+    record CreateIfMissing(Create create) implements Request {
+        @Override
+        public Kind kind() {
+            return Kind.CREATE_IF_MISSING;
+        }
+
+        @Override
+        public Bytes path() {
+            return create.path();
+        }
+    }
+
+    /** Like a delete, but succeeds without a change if the znode is missing, has another version, or has children. */
+    record TryDelete(Bytes path, int version) implements Request {
+        @Override
+        public Kind kind() {
+            return Kind.TRY_DELETE;
+        }
+    }
+
+    /**
+     * Deletes a znode and all its descendants, or nothing. Succeeds without a change if the znode is missing.
+     *
+     * @param limit the maximum number of znodes, unsigned; a larger subtree gives {@link ErrorCode#NOT_EMPTY}
+     */
+    record DeleteRecursive(Bytes path, int limit) implements Request {
+        @Override
+        public Kind kind() {
+            return Kind.DELETE_RECURSIVE;
+        }
+    }
+
+    /** Fails if the znode exists with this version, and changes nothing. Allowed only inside {@link Multi}. */
+    record CheckMissing(Bytes path, int version) implements Request {
+        @Override
+        public Kind kind() {
+            return Kind.CHECK_MISSING;
+        }
+    }
+
+    /** Like {@link Check}, but also compares each field of {@code expected} that is not -1. */
+    record CheckStat(Bytes path, int version, Stat expected) implements Request {
+        @Override
+        public Kind kind() {
+            return Kind.CHECK_STAT;
         }
     }
 }

@@ -32,7 +32,9 @@ public sealed interface Txn {
         CLOSE_SESSION,
         CONFIGURE,
         FAILED,
-        MULTI_FAILED
+        MULTI_FAILED,
+        DELETE_SUBTREE,
+        UNCHANGED
     }
 
     /**
@@ -92,6 +94,22 @@ public sealed interface Txn {
         @Override
         public Kind kind() {
             return Kind.CHECK;
+        }
+    }
+
+    /** Deletes the znodes of a subtree in this order, children before their parent. ZAB has no such transaction. */
+    record DeleteSubtree(long zxid, long timeMillis, List<Bytes> paths) implements Txn {
+        @Override
+        public Kind kind() {
+            return Kind.DELETE_SUBTREE;
+        }
+    }
+
+    /** Records a request that had nothing to do, see {@link Reply.Unchanged}. ZAB has no such transaction. */
+    record Unchanged(long zxid, long timeMillis, Reply shown) implements Txn {
+        @Override
+        public Kind kind() {
+            return Kind.UNCHANGED;
         }
     }
 

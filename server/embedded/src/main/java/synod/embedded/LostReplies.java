@@ -14,6 +14,7 @@ import synod.kernel.MalformedBytesException;
 import synod.tree.Request;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.RequestDecoder;
+import synod.wire.zookeeper.RequestEncoder;
 
 /**
  * The traffic of clients. On request, it ends a connection in place of the reply to a successful write. The server has sent that
@@ -65,19 +66,13 @@ final class LostReplies {
     }
 
     private static boolean writesTo(Request request, String top) {
-        Bytes path;
-        if (request instanceof Request.Create create) {
-            path = create.path();
-        } else if (request instanceof Request.Delete delete) {
-            path = delete.path();
-        } else if (request instanceof Request.SetData set) {
-            path = set.path();
-        } else if (request instanceof Request.SetAcl set) {
-            path = set.path();
-        } else {
-            return request instanceof Request.Multi multi
-                    && multi.parts().stream().anyMatch(part -> writesTo(part, top));
+        if (request instanceof Request.Multi multi) {
+            return multi.parts().stream().anyMatch(part -> writesTo(part, top));
         }
+        if (!OpCode.isWrite(RequestEncoder.typeOf(request))) {
+            return false;
+        }
+        Bytes path = request.path();
         return top.equals("/") || (new String(path.toArray(), StandardCharsets.UTF_8) + "/").startsWith(top + "/");
     }
 

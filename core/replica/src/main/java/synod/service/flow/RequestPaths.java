@@ -8,6 +8,7 @@ import synod.kernel.MalformedBytesException;
 import synod.service.flow.load.Lane;
 import synod.service.flow.load.RequestCost;
 import synod.service.zookeeper.ClientView;
+import synod.service.zookeeper.tree.SubtreeDeletion;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
 import synod.service.zookeeper.watch.Watches;
@@ -17,6 +18,7 @@ import synod.tree.WatchKind;
 import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.RequestDecoder;
+import synod.wire.zookeeper.RequestEncoder;
 import synod.wire.zookeeper.RequestHeader;
 
 /** Finds the lane and the paths of a request that waits. */
@@ -25,6 +27,11 @@ final class RequestPaths {
     private static final int NAMES_PER_UNIT = 64;
     private static final int BYTES_PER_NAME = 16;
     private static final int ANSWER_BYTES_PER_UNIT = 1_024;
+
+    /** A child with its Stat and data, or a whole path, counts as this many names. */
+    private static final int NAMES_PER_DETAIL = 8;
+
+    private static final int DELETES_PER_UNIT = 8;
 
     /** Keeps the sums of a turn far from an overflow. */
     private static final int MAX_UNITS = 1 << 20;
@@ -45,6 +52,7 @@ final class RequestPaths {
     private int parts;
     private long events;
     private long names;
+    private long deleted;
     private long answerBytes;
 
     RequestPaths(Tree tree, Watches watches) {
@@ -60,7 +68,10 @@ final class RequestPaths {
         } else {
             reset();
         }
-        long more = events / RequestCost.EVENTS_PER_UNIT + names / NAMES_PER_UNIT + answerBytes / ANSWER_BYTES_PER_UNIT;
+        long more = events / RequestCost.EVENTS_PER_UNIT
+                + names / NAMES_PER_UNIT
+                + answerBytes / ANSWER_BYTES_PER_UNIT
+                + deleted / DELETES_PER_UNIT;
         client.units = (int) Math.min(MAX_UNITS, RequestCost.of(frame) + more);
         client.lane = isPrivileged || isVital(client.view, frame) ? Lane.VITAL : lane(type, frame);
     }
@@ -69,6 +80,7 @@ final class RequestPaths {
         parts = 0;
         events = 0;
         names = 0;
+        deleted = 0;
         answerBytes = 0;
     }
 
@@ -92,8 +104,13 @@ final class RequestPaths {
     int newWatches(long connection, Bytes frame) {
         int type = RequestCost.type(frame);
         return switch (type) {
-            case OpCode.EXISTS, OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 ->
-                newWatch(connection, frame);
+            case OpCode.EXISTS,
+                    OpCode.GET_DATA,
+                    OpCode.GET_CHILDREN,
+                    OpCode.GET_CHILDREN2,
+                    OpCode.FILTERED_LIST,
+                    OpCode.LIST_WITH_STAT_AND_DATA -> newWatch(connection, frame);
+            case OpCode.MULTI_READ -> newWatchesOfParts(connection, frame);
             case OpCode.ADD_WATCH -> watches.contains(WatchKind.ANY, path(frame), connection) ? 0 : 1;
             case OpCode.SET_WATCHES, OpCode.SET_WATCHES2 -> restoredWatches(type, frame);
             default -> 0;
@@ -106,6 +123,24 @@ final class RequestPaths {
         return flagAt < frame.length() && frame.at(flagAt) != 0 && !watches.contains(WatchKind.ANY, path, connection)
                 ? 1
                 : 0;
+    }
+
+    private int newWatchesOfParts(long connection, Bytes frame) {
+        try {
+            if (!(READS.decode(OpCode.MULTI_READ, RequestHeader.body(frame), true, true)
+                    instanceof ClientRequest.MultiRead multi)) {
+                return 0;
+            }
+            return (int) multi.reads().stream()
+                    .filter(ClientRequest.Read::watch)
+                    .map(ClientRequest.Read::path)
+                    .distinct()
+                    .filter(path -> !watches.contains(WatchKind.ANY, path, connection))
+                    .count();
+        } catch (MalformedBytesException e) {
+            // The service refuses the request in its turn.
+            return 0;
+        }
     }
 
     private static int restoredWatches(int type, Bytes frame) {
@@ -132,10 +167,24 @@ final class RequestPaths {
         parts++;
         switch (type) {
             case OpCode.GET_DATA -> answerBytes += tree.find(path, znode) ? Math.max(0, znode.dataLength()) : 0;
-            case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 -> names += tree.find(path, znode) ? znode.numChildren() : 0;
-            case OpCode.SET_DATA -> events += watches.countEvents(path, false);
-            case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL, OpCode.DELETE ->
+            case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2, OpCode.FILTERED_LIST ->
+                names += tree.find(path, znode) ? znode.numChildren() : 0;
+            case OpCode.LIST_WITH_STAT_AND_DATA ->
+                names += tree.find(path, znode) ? (long) NAMES_PER_DETAIL * znode.numChildren() : 0;
+            case OpCode.LIST_RECURSIVE ->
+                names += tree.find(path, znode) ? (long) NAMES_PER_DETAIL * znode.descendants() : 0;
+            case OpCode.REMOVE_RECURSIVE -> {
+                deleted += tree.find(path, znode) ? Math.min(znode.descendants(), SubtreeDeletion.MAX_ZNODES) : 0;
                 events += watches.countEvents(path, true);
+            }
+            case OpCode.SET_DATA -> events += watches.countEvents(path, false);
+            case OpCode.CREATE,
+                    OpCode.CREATE2,
+                    OpCode.CREATE_CONTAINER,
+                    OpCode.CREATE_TTL,
+                    OpCode.DELETE,
+                    OpCode.CREATE_IF_NOT_EXISTS,
+                    OpCode.TRY_REMOVE -> events += watches.countEvents(path, true);
             default -> {
                 // Other operations have short answers and cause no events.
             }
@@ -147,7 +196,7 @@ final class RequestPaths {
             return Lane.BULK;
         }
         if (OpCode.isWrite(type) || type == OpCode.SYNC || type == OpCode.RECONFIG || type == OpCode.SERVICE_CALL) {
-            return frame.length() > LONG_BYTES ? Lane.LONG_WRITE : Lane.WRITE;
+            return frame.length() > LONG_BYTES || deleted > MANY_CHILDREN ? Lane.LONG_WRITE : Lane.WRITE;
         }
         return switch (type) {
             case OpCode.GET_EPHEMERALS -> Lane.BULK;
@@ -170,7 +219,8 @@ final class RequestPaths {
     /** Returns true for the end of a session, and for the delete of an ephemeral znode by its owner. */
     boolean isRelease(ClientView client, Bytes frame) {
         int type = RequestCost.type(frame);
-        return type == OpCode.CLOSE_SESSION || (type == OpCode.DELETE && owns(client, path(frame)));
+        return type == OpCode.CLOSE_SESSION
+                || ((type == OpCode.DELETE || type == OpCode.TRY_REMOVE) && owns(client, path(frame)));
     }
 
     private boolean owns(ClientView client, Bytes path) {
@@ -198,41 +248,16 @@ final class RequestPaths {
         }
         try {
             if (type == OpCode.MULTI_READ) {
-                if (READS.decode(type, RequestHeader.body(frame)) instanceof ClientRequest.MultiRead multi) {
-                    multi.reads().forEach(read -> visitor.accept(read.path(), type(read)));
+                if (READS.decode(type, RequestHeader.body(frame), true, true)
+                        instanceof ClientRequest.MultiRead multi) {
+                    multi.reads().forEach(read -> visitor.accept(read.path(), RequestEncoder.typeOf(read)));
                 }
             } else if (RequestDecoder.write(type, RequestHeader.body(frame)) instanceof Request.Multi multi) {
-                multi.parts().forEach(part -> visitor.accept(path(part), type(part)));
+                multi.parts().forEach(part -> visitor.accept(part.path(), RequestEncoder.typeOf(part)));
             }
         } catch (MalformedBytesException e) {
             // The service refuses the request in its turn.
             visitor.accept(Bytes.EMPTY, type);
         }
-    }
-
-    private static int type(ClientRequest read) {
-        return read.kind() == ClientRequest.Kind.GET_DATA ? OpCode.GET_DATA : OpCode.GET_CHILDREN;
-    }
-
-    private static int type(Request part) {
-        return switch (part.kind()) {
-            case CREATE -> OpCode.CREATE;
-            case DELETE -> OpCode.DELETE;
-            case SET_DATA -> OpCode.SET_DATA;
-            case SET_ACL -> OpCode.SET_ACL;
-            case CHECK -> OpCode.CHECK;
-            case MULTI -> OpCode.MULTI;
-        };
-    }
-
-    private static Bytes path(Request part) {
-        return switch (part.kind()) {
-            case CREATE -> ((Request.Create) part).path();
-            case DELETE -> ((Request.Delete) part).path();
-            case SET_DATA -> ((Request.SetData) part).path();
-            case SET_ACL -> ((Request.SetAcl) part).path();
-            case CHECK -> ((Request.Check) part).path();
-            case MULTI -> Bytes.EMPTY;
-        };
     }
 }

@@ -18,8 +18,8 @@ public enum WriteLimit {
 
     private static boolean canGrow(Request request) {
         return switch (request.kind()) {
-            case CREATE, SET_DATA, SET_ACL -> true;
-            case DELETE, CHECK -> false;
+            case CREATE, CREATE_IF_MISSING, SET_DATA, SET_ACL -> true;
+            case DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING, CHECK_STAT -> false;
             case MULTI -> ((Request.Multi) request).parts().stream().anyMatch(WriteLimit::canGrow);
         };
     }

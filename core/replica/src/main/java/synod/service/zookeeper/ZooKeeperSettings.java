@@ -20,6 +20,7 @@ import synod.replica.log.LogSettings;
  * @param expiry the removal of containers and of znodes with a time to live
  * @param reconfig the rules for clients that change the members
  * @param limits the memory that clients may use
+ * @param zone the availability zone that clients of ClickHouse Keeper read; empty for none
  */
 public record ZooKeeperSettings(
         ReadMode reads,
@@ -34,7 +35,8 @@ public record ZooKeeperSettings(
         SessionRules sessions,
         ZnodeExpirySettings expiry,
         ReconfigRules reconfig,
-        ClientLimits limits) {
+        ClientLimits limits,
+        String zone) {
     private static final long MILLISECOND = 1_000_000L;
     /** The secret of all servers, so that a session can move between them, and into an ensemble that begins with a snapshot. */
     public static final Bytes DEFAULT_SESSION_SECRET =
@@ -67,7 +69,8 @@ public record ZooKeeperSettings(
                 SessionRules.DEFAULTS,
                 ZnodeExpirySettings.DEFAULTS,
                 ReconfigRules.DEFAULTS,
-                ClientLimits.NONE);
+                ClientLimits.NONE,
+                "");
     }
 
     /** Returns limits so small that tests reach them. */
@@ -85,7 +88,8 @@ public record ZooKeeperSettings(
                 new SessionRules(false, false, SessionRules.NEVER, 40),
                 new ZnodeExpirySettings(300 * MILLISECOND, 6_000, 1_500),
                 new ReconfigRules(true, true),
-                ClientLimits.NONE);
+                ClientLimits.NONE,
+                "");
     }
 
     /** Returns the same settings with another guarantee for reads. */
@@ -138,6 +142,7 @@ public record ZooKeeperSettings(
                 newSessions,
                 newExpiry,
                 reconfig,
-                newLimits);
+                newLimits,
+                zone);
     }
 }

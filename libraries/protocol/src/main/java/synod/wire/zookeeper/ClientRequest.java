@@ -41,15 +41,18 @@ public sealed interface ClientRequest {
         WHO_AM_I,
         RECONFIG,
         SERVICE_CALL,
+        LIST_CHILDREN,
+        LIST_DESCENDANTS,
+        CHECK,
         UNKNOWN
     }
 
-    /** A read of one znode that can be part of a {@link MultiRead}. */
+    /** A read that can be part of a {@link MultiRead}. */
     sealed interface Read extends ClientRequest {
         /** Returns the path of the znode. */
         Bytes path();
 
-        /** Returns true if the read sets a one-shot watch. Ignored in a multiRead. */
+        /** Returns true if the read sets a one-shot watch. */
         boolean watch();
     }
 
@@ -70,7 +73,7 @@ public sealed interface ClientRequest {
     }
 
     /** Reads the Stat of a znode, or NoNode. */
-    record Exists(Bytes path, boolean watch) implements ClientRequest {
+    record Exists(Bytes path, boolean watch) implements Read {
         @Override
         public Kind kind() {
             return Kind.EXISTS;
@@ -105,6 +108,52 @@ public sealed interface ClientRequest {
         }
     }
 
+    /** The children that a {@link ListChildren} wants, in the order of their numbers in the protocol. */
+    enum ChildFilter {
+        ALL,
+        NOT_EPHEMERAL,
+        EPHEMERAL
+    }
+
+    /**
+     * Reads the names of some children, and the Stat of their parent. The filter does not apply to the watch.
+     *
+     * @param hasDetails true if the reply ends with a list of Stats and a list of data; each is empty unless it is wanted
+     */
+    record ListChildren(
+            Bytes path, boolean watch, ChildFilter filter, boolean hasDetails, boolean withStats, boolean withData)
+            implements Read {
+        @Override
+        public Kind kind() {
+            return Kind.LIST_CHILDREN;
+        }
+    }
+
+    /**
+     * Reads the paths of the descendants that the caller may read, level by level.
+     *
+     * @param limit the number of paths at which the list ends, unsigned
+     */
+    record ListDescendants(Bytes path, int limit) implements Read {
+        @Override
+        public Kind kind() {
+            return Kind.LIST_DESCENDANTS;
+        }
+
+        @Override
+        public boolean watch() {
+            return false;
+        }
+    }
+
+    /** One of the checks of a multi, sent alone. It is a read. */
+    record Check(Request check) implements ClientRequest {
+        @Override
+        public Kind kind() {
+            return Kind.CHECK;
+        }
+    }
+
     /** Reads the number of all descendants. */
     record GetAllChildrenNumber(Bytes path) implements ClientRequest {
         @Override
@@ -121,7 +170,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** Reads several znodes in one state. Each read has its own result. Watches are ignored. */
+    /** Reads several znodes in one state. Each read has its own result. Watches count only for clients of ClickHouse Keeper. */
     record MultiRead(List<Read> reads) implements ClientRequest {
         @Override
         public Kind kind() {

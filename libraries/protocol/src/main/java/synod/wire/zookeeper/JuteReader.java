@@ -38,6 +38,12 @@ final class JuteReader {
         return in.readBoolean();
     }
 
+    /** Reads an unsigned byte. */
+    int readByte(String field) throws MalformedBytesException {
+        require(1, field);
+        return in.readByte() & 0xff;
+    }
+
     int readInt(String field) throws MalformedBytesException {
         require(Integer.BYTES, field);
         return in.readInt();

@@ -92,6 +92,30 @@ public final class OpCode {
     /** Reads the identities of the connection. */
     public static final int WHO_AM_I = 107;
 
+    /** Reads the names of all children, or of the ephemeral or other ones. This and the next seven are from ClickHouse Keeper. */
+    public static final int FILTERED_LIST = 500;
+
+    /** Fails if a znode exists. */
+    public static final int CHECK_NOT_EXISTS = 501;
+
+    /** Creates a znode unless it exists. The reply contains its path. */
+    public static final int CREATE_IF_NOT_EXISTS = 502;
+
+    /** Deletes a subtree. */
+    public static final int REMOVE_RECURSIVE = 503;
+
+    /** Compares a version and a Stat. */
+    public static final int CHECK_STAT = 504;
+
+    /** Deletes a znode if that is possible. */
+    public static final int TRY_REMOVE = 505;
+
+    /** Like {@link #FILTERED_LIST}, with the Stat and the data of each child. */
+    public static final int LIST_WITH_STAT_AND_DATA = 506;
+
+    /** Reads the paths of all descendants. */
+    public static final int LIST_RECURSIVE = 507;
+
     /** Calls another service of the log, such as the outcome registry. Only Synod has this operation. */
     public static final int SERVICE_CALL = 0x5359;
 
@@ -107,6 +131,7 @@ public final class OpCode {
     public static boolean isWrite(int type) {
         return switch (type) {
             case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, DELETE, SET_DATA, SET_ACL, MULTI -> true;
+            case CREATE_IF_NOT_EXISTS, REMOVE_RECURSIVE, TRY_REMOVE -> true;
             default -> false;
         };
     }

@@ -120,6 +120,14 @@ public final class ReplyEncoder {
         end(out, start);
     }
 
+    /** Writes the reply to getData for a value that is not in the tree. Its Stat has only the length. */
+    public static void data(ByteWriter out, int xid, long zxid, Bytes data) {
+        int start = begin(out, xid, zxid);
+        out.writeSized(data);
+        stat(out, new Stat(0, 0, 0, 0, 0, 0, 0, 0, data.length(), 0, 0));
+        end(out, start);
+    }
+
     /**
      * Writes the reply to getACL.
      *
@@ -241,14 +249,30 @@ public final class ReplyEncoder {
     }
 
     /** Writes one result of a multiRead: the names of the children. */
-    public static void multiReadChildren(ByteWriter out, ReadableZnode node) {
-        multiHeader(out, OpCode.GET_CHILDREN, false, 0);
+    public static void multiReadChildren(ByteWriter out, ReadableZnode node, boolean withStat) {
+        multiHeader(out, withStat ? OpCode.GET_CHILDREN2 : OpCode.GET_CHILDREN, false, 0);
         names(out, node);
+        if (withStat) {
+            stat(out, node);
+        }
+    }
+
+    /** Begins one successful result of a multiRead whose record the caller writes. */
+    public static void multiReadResult(ByteWriter out, int type) {
+        multiHeader(out, type, false, 0);
     }
 
     /** Writes one result of a multiRead: an error code. It does not affect the other results. */
     public static void multiReadFailed(ByteWriter out, ErrorCode code) {
         failedPart(out, code);
+    }
+
+    /**
+     * Writes a failed result of a multiRead as ClickHouse Keeper does: with the type of its read, and without a record. ClickHouse can
+     * decode ZooKeeper's form, but its query then fails, because it expects a result of that type.
+     */
+    public static void multiReadFailed(ByteWriter out, int type, ErrorCode code) {
+        multiHeader(out, type, false, code.code());
     }
 
     /** Ends the reply that {@link #beginMultiRead} began. */
@@ -264,7 +288,8 @@ public final class ReplyEncoder {
         end(out, start);
     }
 
-    private static int begin(ByteWriter out, int xid, long zxid) {
+    /** Begins a successful reply whose record the caller writes. Returns the argument for {@link #end}. */
+    public static int begin(ByteWriter out, int xid, long zxid) {
         int start = out.reserveInt();
         out.writeInt(xid);
         out.writeLong(zxid);
@@ -273,7 +298,7 @@ public final class ReplyEncoder {
     }
 
     /** Sets the length of the frame that begins at {@code start}. */
-    static void end(ByteWriter out, int start) {
+    public static void end(ByteWriter out, int start) {
         out.setInt(start, out.length() - start - Integer.BYTES);
     }
 
@@ -297,6 +322,7 @@ public final class ReplyEncoder {
             case DATA_SET -> OpCode.SET_DATA;
             case DELETED -> OpCode.DELETE;
             case CHECKED -> OpCode.CHECK;
+            case UNCHANGED -> typeOf(((Reply.Unchanged) result).shown());
             case ACL_SET, SESSION_CLOSED, CONFIGURED, FAILED, MULTI ->
                 throw new IllegalArgumentException(result + " is no result of a multi");
         };
@@ -324,6 +350,7 @@ public final class ReplyEncoder {
                     stat(out, created.stat());
                 }
             }
+            case UNCHANGED -> body(out, ((Reply.Unchanged) reply).shown());
             case DATA_SET -> stat(out, ((Reply.DataSet) reply).stat());
             case ACL_SET -> stat(out, ((Reply.AclSet) reply).stat());
             case DELETED, CHECKED, SESSION_CLOSED, CONFIGURED -> {
@@ -350,7 +377,7 @@ public final class ReplyEncoder {
         });
     }
 
-    private static void stat(ByteWriter out, Stat stat) {
+    static void stat(ByteWriter out, Stat stat) {
         out.writeLong(stat.czxid());
         out.writeLong(stat.mzxid());
         out.writeLong(stat.ctime());
@@ -364,7 +391,8 @@ public final class ReplyEncoder {
         out.writeLong(stat.pzxid());
     }
 
-    private static void stat(ByteWriter out, ReadableZnode node) {
+    /** Writes the Stat of a znode. */
+    public static void stat(ByteWriter out, ReadableZnode node) {
         out.writeLong(node.czxid());
         out.writeLong(node.mzxid());
         out.writeLong(node.ctime());

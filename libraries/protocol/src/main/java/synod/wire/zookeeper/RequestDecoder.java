@@ -11,6 +11,7 @@ import synod.tree.ErrorCode;
 import synod.tree.RearmedWatches;
 import synod.tree.Reply;
 import synod.tree.Request;
+import synod.tree.Stat;
 import synod.tree.WatchKind;
 
 /**
@@ -27,6 +28,8 @@ public final class RequestDecoder {
     /** The size of a multi's header: type, done, error. */
     private static final int MULTI_HEADER_LENGTH = 9;
 
+    private static final List<ClientRequest.ChildFilter> FILTERS = List.of(ClientRequest.ChildFilter.values());
+
     private final boolean extendedTypes;
 
     /** @param extendedTypes true if clients may create znodes with a time to live */
@@ -34,24 +37,33 @@ public final class RequestDecoder {
         this.extendedTypes = extendedTypes;
     }
 
+    /** Decodes the body of a request for an ensemble without the writes of ClickHouse Keeper, as ZooKeeper's clients mean it. */
+    public ClientRequest decode(int type, Bytes body) throws MalformedBytesException {
+        return decode(type, body, false, false);
+    }
+
     /**
      * Decodes the body of a request.
      *
      * @param type the type in the header of the frame
      * @param body the frame without its header
+     * @param hasKeeperWrites true if the ensemble can apply the writes of ClickHouse Keeper, and its checks in a multi
+     * @param isKeeperClient true to accept what only Keeper allows of ZooKeeper's operations: a check alone, and exists and
+     *     getChildren2 in a multiRead
      */
-    public ClientRequest decode(int type, Bytes body) throws MalformedBytesException {
+    public ClientRequest decode(int type, Bytes body, boolean hasKeeperWrites, boolean isKeeperClient)
+            throws MalformedBytesException {
         JuteReader in = new JuteReader(body);
         return switch (type) {
             case OpCode.CREATE, OpCode.CREATE2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> create(type, in);
             case OpCode.DELETE, OpCode.SET_DATA, OpCode.SET_ACL -> new ClientRequest.Write(single(type, in, false));
-            case OpCode.MULTI -> multiWrite(in);
+            case OpCode.MULTI -> multiWrite(in, hasKeeperWrites);
             case OpCode.EXISTS -> new ClientRequest.Exists(in.readText("path"), in.readBoolean("watch"));
             case OpCode.GET_DATA, OpCode.GET_CHILDREN, OpCode.GET_CHILDREN2 -> read(type, in);
             case OpCode.GET_ACL -> new ClientRequest.GetAcl(in.readText("path"));
             case OpCode.GET_ALL_CHILDREN_NUMBER -> new ClientRequest.GetAllChildrenNumber(in.readText("path"));
             case OpCode.GET_EPHEMERALS -> new ClientRequest.GetEphemerals(in.readBuffer("prefixPath"));
-            case OpCode.MULTI_READ -> multiRead(in);
+            case OpCode.MULTI_READ -> multiRead(in, isKeeperClient);
             case OpCode.SYNC -> new ClientRequest.Sync(in.readBuffer("path"));
             case OpCode.PING -> ClientRequest.Ping.INSTANCE;
             case OpCode.CLOSE_SESSION -> ClientRequest.CloseSession.INSTANCE;
@@ -65,8 +77,29 @@ public final class RequestDecoder {
             case OpCode.WHO_AM_I -> ClientRequest.WhoAmI.INSTANCE;
             case OpCode.RECONFIG -> reconfig(in);
             case OpCode.SERVICE_CALL -> new ClientRequest.ServiceCall(in.readInt("service"), in.readText("body"));
+            default -> ofKeeper(type, in, hasKeeperWrites, isKeeperClient);
+        };
+    }
+
+    private ClientRequest ofKeeper(int type, JuteReader in, boolean hasKeeperWrites, boolean isKeeperClient)
+            throws MalformedBytesException {
+        return switch (type) {
+            case OpCode.FILTERED_LIST, OpCode.LIST_WITH_STAT_AND_DATA, OpCode.LIST_RECURSIVE -> list(type, in);
+            case OpCode.CHECK_NOT_EXISTS, OpCode.CHECK_STAT -> new ClientRequest.Check(single(type, in, false));
+            case OpCode.CHECK ->
+                isKeeperClient ? new ClientRequest.Check(single(type, in, false)) : new ClientRequest.Unknown(type);
+            case OpCode.CREATE_IF_NOT_EXISTS -> hasKeeperWrites ? createIfMissing(in) : new ClientRequest.Unknown(type);
+            case OpCode.REMOVE_RECURSIVE, OpCode.TRY_REMOVE ->
+                hasKeeperWrites ? new ClientRequest.Write(single(type, in, false)) : new ClientRequest.Unknown(type);
             default -> new ClientRequest.Unknown(type);
         };
+    }
+
+    private ClientRequest createIfMissing(JuteReader in) throws MalformedBytesException {
+        ClientRequest plain = create(OpCode.CREATE, in);
+        return plain instanceof ClientRequest.Write write
+                ? new ClientRequest.Write(new Request.CreateIfMissing((Request.Create) write.request()))
+                : plain;
     }
 
     /**
@@ -79,10 +112,10 @@ public final class RequestDecoder {
     public static Request write(int type, Bytes body) throws MalformedBytesException {
         JuteReader in = new JuteReader(body);
         if (type == OpCode.MULTI) {
-            return new Request.Multi(multiParts(in));
+            return new Request.Multi(multiParts(in, true));
         }
         Request request = single(type, in, false);
-        if (request instanceof Request.Check) {
+        if (type == OpCode.CHECK || type == OpCode.CHECK_NOT_EXISTS || type == OpCode.CHECK_STAT) {
             throw new MalformedBytesException("a check stands alone");
         }
         return request;
@@ -105,8 +138,8 @@ public final class RequestDecoder {
         return new ClientRequest.Refused(Reply.Failed.of(code));
     }
 
-    private ClientRequest multiWrite(JuteReader in) throws MalformedBytesException {
-        List<Request> parts = multiParts(in);
+    private ClientRequest multiWrite(JuteReader in, boolean hasKeeperWrites) throws MalformedBytesException {
+        List<Request> parts = multiParts(in, hasKeeperWrites);
         if (!extendedTypes) {
             for (int i = 0; i < parts.size(); i++) {
                 if (parts.get(i) instanceof Request.Create create
@@ -127,7 +160,7 @@ public final class RequestDecoder {
         return new Reply.Multi(results);
     }
 
-    private static List<Request> multiParts(JuteReader in) throws MalformedBytesException {
+    private static List<Request> multiParts(JuteReader in, boolean hasKeeperWrites) throws MalformedBytesException {
         List<Request> parts = new ArrayList<>();
         for (int type = nextPart(in); type != OpCode.ERROR; type = nextPart(in)) {
             switch (type) {
@@ -138,7 +171,12 @@ public final class RequestDecoder {
                         OpCode.DELETE,
                         OpCode.SET_DATA,
                         OpCode.CHECK -> parts.add(single(type, in, true));
-                default -> throw new MalformedBytesException("a multi holds an operation of type " + type);
+                default -> {
+                    if (!hasKeeperWrites || type < OpCode.CHECK_NOT_EXISTS || type > OpCode.TRY_REMOVE) {
+                        throw new MalformedBytesException("a multi holds an operation of type " + type);
+                    }
+                    parts.add(singleOfKeeper(type, in, true));
+                }
             }
         }
         return parts;
@@ -192,8 +230,37 @@ public final class RequestDecoder {
             case OpCode.CHECK -> {
                 return new Request.Check(in.readText("path"), in.readInt("version"));
             }
-            default -> throw new MalformedBytesException("type " + type + " is no write");
+            default -> {
+                return singleOfKeeper(type, in, isPart);
+            }
         }
+    }
+
+    private static Request singleOfKeeper(int type, JuteReader in, boolean isPart) throws MalformedBytesException {
+        return switch (type) {
+            case OpCode.CREATE_IF_NOT_EXISTS ->
+                new Request.CreateIfMissing((Request.Create) single(OpCode.CREATE, in, isPart));
+            case OpCode.TRY_REMOVE -> new Request.TryDelete(in.readText("path"), in.readInt("version"));
+            case OpCode.REMOVE_RECURSIVE -> new Request.DeleteRecursive(in.readText("path"), in.readInt("limit"));
+            case OpCode.CHECK_NOT_EXISTS -> new Request.CheckMissing(in.readText("path"), in.readInt("version"));
+            case OpCode.CHECK_STAT -> new Request.CheckStat(in.readText("path"), in.readInt("version"), stat(in));
+            default -> throw new MalformedBytesException("type " + type + " is no write");
+        };
+    }
+
+    private static Stat stat(JuteReader in) throws MalformedBytesException {
+        return new Stat(
+                in.readLong("czxid"),
+                in.readLong("mzxid"),
+                in.readLong("ctime"),
+                in.readLong("mtime"),
+                in.readInt("version"),
+                in.readInt("cversion"),
+                in.readInt("aversion"),
+                in.readLong("ephemeralOwner"),
+                in.readInt("dataLength"),
+                in.readInt("numChildren"),
+                in.readLong("pzxid"));
     }
 
     /** The fields of a create before its flag and its time to live are checked. */
@@ -258,13 +325,38 @@ public final class RequestDecoder {
                 : new ClientRequest.GetChildren(path, watch, type == OpCode.GET_CHILDREN2);
     }
 
-    private static ClientRequest multiRead(JuteReader in) throws MalformedBytesException {
+    private static ClientRequest.Read list(int type, JuteReader in) throws MalformedBytesException {
+        Bytes path = in.readText("path");
+        if (type == OpCode.LIST_RECURSIVE) {
+            return new ClientRequest.ListDescendants(path, in.readInt("limit"));
+        }
+        boolean watch = in.readBoolean("watch");
+        int filter = in.readByte("filter");
+        if (filter >= FILTERS.size()) {
+            throw new MalformedBytesException("a list has the filter " + filter);
+        }
+        boolean hasDetails = type == OpCode.LIST_WITH_STAT_AND_DATA;
+        boolean withStats = hasDetails && in.readBoolean("withStat");
+        boolean withData = hasDetails && in.readBoolean("withData");
+        return new ClientRequest.ListChildren(path, watch, FILTERS.get(filter), hasDetails, withStats, withData);
+    }
+
+    private static ClientRequest multiRead(JuteReader in, boolean isKeeperClient) throws MalformedBytesException {
         List<ClientRequest.Read> reads = new ArrayList<>();
         for (int type = nextPart(in); type != OpCode.ERROR; type = nextPart(in)) {
-            if (type != OpCode.GET_DATA && type != OpCode.GET_CHILDREN) {
+            if (type == OpCode.GET_DATA
+                    || type == OpCode.GET_CHILDREN
+                    || (type == OpCode.GET_CHILDREN2 && isKeeperClient)) {
+                reads.add(read(type, in));
+            } else if (type == OpCode.EXISTS && isKeeperClient) {
+                reads.add(new ClientRequest.Exists(in.readText("path"), in.readBoolean("watch")));
+            } else if (type == OpCode.FILTERED_LIST
+                    || type == OpCode.LIST_WITH_STAT_AND_DATA
+                    || type == OpCode.LIST_RECURSIVE) {
+                reads.add(list(type, in));
+            } else {
                 throw new MalformedBytesException("a multiRead holds an operation of type " + type);
             }
-            reads.add(read(type, in));
         }
         return new ClientRequest.MultiRead(reads);
     }

@@ -74,20 +74,12 @@ public final class RequestEncoder {
 
     private static void typeAndBody(ByteWriter out, ClientRequest request) {
         switch (request.kind()) {
-            case WRITE -> {
-                Request write = ((ClientRequest.Write) request).request();
-                out.writeInt(typeOf(write));
-                writeBody(out, write);
-            }
-            case EXISTS -> {
-                ClientRequest.Exists exists = (ClientRequest.Exists) request;
-                out.writeInt(OpCode.EXISTS);
-                pathAndFlag(out, exists.path(), exists.watch());
-            }
-            case GET_DATA, GET_CHILDREN -> {
+            case WRITE -> typeAndBody(out, ((ClientRequest.Write) request).request());
+            case CHECK -> typeAndBody(out, ((ClientRequest.Check) request).check());
+            case EXISTS, GET_DATA, GET_CHILDREN, LIST_CHILDREN, LIST_DESCENDANTS -> {
                 ClientRequest.Read read = (ClientRequest.Read) request;
                 out.writeInt(typeOf(read));
-                pathAndFlag(out, read.path(), read.watch());
+                readBody(out, read);
             }
             case GET_ACL -> {
                 out.writeInt(OpCode.GET_ACL);
@@ -128,6 +120,26 @@ public final class RequestEncoder {
                 out.writeSized(((ClientRequest.ServiceCall) request).body());
             }
             case REFUSED, UNKNOWN -> throw neverSent(request);
+        }
+    }
+
+    private static void typeAndBody(ByteWriter out, Request request) {
+        out.writeInt(typeOf(request));
+        writeBody(out, request);
+    }
+
+    private static void readBody(ByteWriter out, ClientRequest.Read read) {
+        if (read instanceof ClientRequest.ListDescendants list) {
+            pathAndNumber(out, list.path(), list.limit());
+            return;
+        }
+        pathAndFlag(out, read.path(), read.watch());
+        if (read instanceof ClientRequest.ListChildren list) {
+            out.writeConstant(list.filter());
+            if (list.hasDetails()) {
+                out.writeBoolean(list.withStats());
+                out.writeBoolean(list.withData());
+            }
         }
     }
 
@@ -174,14 +186,20 @@ public final class RequestEncoder {
         out.writeLong(reconfig.currentConfiguration());
     }
 
-    private static int typeOf(ClientRequest.Read read) {
-        if (read.kind() == ClientRequest.Kind.GET_DATA) {
+    /** Returns the {@link OpCode} of a read. */
+    public static int typeOf(ClientRequest.Read read) {
+        if (read instanceof ClientRequest.GetData) {
             return OpCode.GET_DATA;
+        } else if (read instanceof ClientRequest.GetChildren children) {
+            return children.withStat() ? OpCode.GET_CHILDREN2 : OpCode.GET_CHILDREN;
+        } else if (read instanceof ClientRequest.ListChildren list) {
+            return list.hasDetails() ? OpCode.LIST_WITH_STAT_AND_DATA : OpCode.FILTERED_LIST;
         }
-        return ((ClientRequest.GetChildren) read).withStat() ? OpCode.GET_CHILDREN2 : OpCode.GET_CHILDREN;
+        return read instanceof ClientRequest.Exists ? OpCode.EXISTS : OpCode.LIST_RECURSIVE;
     }
 
-    private static int typeOf(Request request) {
+    /** Returns the {@link OpCode} of a write or a check. */
+    public static int typeOf(Request request) {
         return switch (request.kind()) {
             case CREATE -> {
                 Request.Create create = (Request.Create) request;
@@ -198,6 +216,11 @@ public final class RequestEncoder {
             case SET_ACL -> OpCode.SET_ACL;
             case CHECK -> OpCode.CHECK;
             case MULTI -> OpCode.MULTI;
+            case CREATE_IF_MISSING -> OpCode.CREATE_IF_NOT_EXISTS;
+            case TRY_DELETE -> OpCode.TRY_REMOVE;
+            case DELETE_RECURSIVE -> OpCode.REMOVE_RECURSIVE;
+            case CHECK_MISSING -> OpCode.CHECK_NOT_EXISTS;
+            case CHECK_STAT -> OpCode.CHECK_STAT;
         };
     }
 
@@ -233,6 +256,15 @@ public final class RequestEncoder {
                 Request.Check check = (Request.Check) request;
                 pathAndNumber(out, check.path(), check.version());
             }
+            case CREATE_IF_MISSING -> writeBody(out, ((Request.CreateIfMissing) request).create());
+            case TRY_DELETE -> pathAndNumber(out, request.path(), ((Request.TryDelete) request).version());
+            case DELETE_RECURSIVE -> pathAndNumber(out, request.path(), ((Request.DeleteRecursive) request).limit());
+            case CHECK_MISSING -> pathAndNumber(out, request.path(), ((Request.CheckMissing) request).version());
+            case CHECK_STAT -> {
+                Request.CheckStat check = (Request.CheckStat) request;
+                pathAndNumber(out, check.path(), check.version());
+                ReplyEncoder.stat(out, check.expected());
+            }
             case MULTI -> {
                 for (Request part : ((Request.Multi) request).parts()) {
                     ReplyEncoder.multiHeader(out, typeOf(part), false, -1);
@@ -246,7 +278,7 @@ public final class RequestEncoder {
     private static void multiRead(ByteWriter out, List<ClientRequest.Read> reads) {
         for (ClientRequest.Read read : reads) {
             ReplyEncoder.multiHeader(out, typeOf(read), false, -1);
-            pathAndFlag(out, read.path(), read.watch());
+            readBody(out, read);
         }
         ReplyEncoder.multiHeader(out, OpCode.ERROR, true, -1);
     }

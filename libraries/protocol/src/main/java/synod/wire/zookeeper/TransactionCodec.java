@@ -210,6 +210,8 @@ public final class TransactionCodec {
                 out.writeInt(-1);
             }
             case FAILED -> out.writeInt(((Txn.Failed) txn).code().code());
+            case DELETE_SUBTREE, UNCHANGED ->
+                throw new IllegalArgumentException("ZAB has no transaction " + txn.kind());
             case MULTI_FAILED -> {
                 Txn.MultiFailed failed = (Txn.MultiFailed) txn;
                 out.writeInt(failed.count());
@@ -248,7 +250,7 @@ public final class TransactionCodec {
             case SET_ACL -> OpCode.SET_ACL;
             case CHECK -> OpCode.CHECK;
             case FAILED -> OpCode.ERROR;
-            case MULTI, CLOSE_SESSION, CONFIGURE, MULTI_FAILED ->
+            case MULTI, CLOSE_SESSION, CONFIGURE, MULTI_FAILED, DELETE_SUBTREE, UNCHANGED ->
                 throw new IllegalArgumentException("a multi cannot contain " + part.kind());
         };
     }

@@ -18,6 +18,7 @@ import synod.client.Client;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.kernel.Json;
+import synod.service.zookeeper.tree.SubtreeDeletion;
 
 /** Implements {@code delete}, which deletes a znode, optionally with all znodes below it. */
 @Command(
@@ -25,8 +26,9 @@ import synod.kernel.Json;
         description = "Deletes a znode.",
         footer = {
             "",
-            "A recursive delete is not atomic: other clients see each step, and the znodes",
-            "that cannot be deleted remain.",
+            "A recursive delete of up to 20,000 znodes is one transaction, if the server has",
+            "that operation and you may delete them all. Otherwise other clients see each",
+            "step, and the znodes that cannot be deleted remain.",
             "",
             "Examples:",
             "  delete /app/old",
@@ -72,8 +74,11 @@ public final class DeleteVerb implements Callable<Integer> {
             throw new UsageException(znode + " belongs to the server and cannot be deleted");
         }
         Client client = context.client();
-        int deleted = 1;
-        if (isRecursive) {
+        int deleted = isRecursive && !isDryRun ? deleteAtOnce(client, znode) : 0;
+        if (!isRecursive) {
+            client.call(Call.delete(znode, version));
+            deleted = 1;
+        } else if (deleted == 0) {
             List<String> order = new ArrayList<>();
             addBottomUp(
                     new TreeWalk(client, new Progress(context, "znodes found")).read(znode, Integer.MAX_VALUE), order);
@@ -82,8 +87,6 @@ public final class DeleteVerb implements Callable<Integer> {
                 return 0;
             }
             deleted = delete(client, order);
-        } else {
-            client.call(Call.delete(znode, version));
         }
         if (isJson) {
             Map<String, @Nullable Object> object = JsonText.of(znode);
@@ -94,6 +97,28 @@ public final class DeleteVerb implements Callable<Integer> {
             context.out().line("deleted " + HumanText.inline(znode) + more);
         }
         return 0;
+    }
+
+    /** Deletes a subtree in one transaction, and returns its size. Returns 0 if it must be deleted znode by znode. */
+    private static int deleteAtOnce(Client client, String znode) throws InterruptedException {
+        Call<List<String>> list = Call.descendants(znode, SubtreeDeletion.MAX_ZNODES);
+        if (!client.supports(Call.deleteRecursive(znode, 1)) || !client.supports(list)) {
+            return 0;
+        }
+        try {
+            // The reply to the delete has no number. With this limit, it deletes no more znodes than the command
+            // reports.
+            int size = 1 + client.call(list).size();
+            client.call(Call.deleteRecursive(znode, size));
+            return size;
+        } catch (ServerErrorException e) {
+            if (e.code() == ServerError.NOT_EMPTY
+                    || e.code() == ServerError.NO_AUTH
+                    || e.code() == ServerError.MARSHALLING_ERROR) {
+                return 0;
+            }
+            throw e;
+        }
     }
 
     private static void addBottomUp(TreeWalk.Znode znode, List<String> order) {

@@ -1,6 +1,7 @@
 package synod.cli.znodes;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.cli.client.ShellPaths;
@@ -62,30 +63,60 @@ final class TreeWalk {
     Znode read(String path, int depth) throws InterruptedException {
         Znode root = new Znode(path);
         List<Znode> level = List.of(root);
+        boolean hasListings = depth > 0 && client.supports(Call.list(path, false, false));
         for (int at = 0; at <= depth && !level.isEmpty(); at++) {
-            level = readLevel(root, level, at < depth);
+            boolean isDeeper = at < depth;
+            // The list of its parent may have shown all that is wanted of a znode.
+            List<Znode> unread = level.stream()
+                    .filter(znode -> znode.stat == null || (isDeeper && znode.stat.numChildren() > 0))
+                    .toList();
+            readNames(root, hasListings && isDeeper ? readListings(unread) : unread, isDeeper);
+            found += level.size();
+            progress.at(found);
+            level = level.stream().flatMap(znode -> znode.children.stream()).toList();
         }
         progress.end();
         return root;
     }
 
-    private List<Znode> readLevel(Znode root, List<Znode> level, boolean isDeeper) throws InterruptedException {
-        List<Znode> next = new ArrayList<>();
+    /** Adds the children with their Stats. Returns the znodes for which the server has refused that, for example because of one child. */
+    private List<Znode> readListings(List<Znode> level) throws InterruptedException {
+        List<Znode> refusedZnodes = new ArrayList<>();
+        Pipeline<Znode, Call.Listing> pipeline = new Pipeline<>(client, (znode, listing, refused) -> {
+            if (listing == null) {
+                refusedZnodes.add(znode);
+                return;
+            }
+            znode.stat = listing.stat();
+            List<Call.Child> children = new ArrayList<>(listing.children());
+            children.sort(Comparator.comparing(Call.Child::name));
+            for (Call.Child child : children) {
+                Znode below = new Znode(ShellPaths.child(znode.path, child.name()));
+                below.stat = child.stat();
+                znode.children.add(below);
+            }
+        });
+        for (Znode znode : level) {
+            pipeline.send(znode, Call.list(znode.path, false, false));
+        }
+        pipeline.finish();
+        return refusedZnodes;
+    }
+
+    private void readNames(Znode root, List<Znode> level, boolean isDeeper) throws InterruptedException {
         Pipeline<Znode, Call.Children> pipeline = new Pipeline<>(client, (znode, children, refused) -> {
             if (children != null) {
                 znode.stat = children.stat();
-                found++;
-                progress.at(found);
                 if (isDeeper) {
                     List<String> names = new ArrayList<>(children.names());
                     names.sort(null);
                     names.forEach(name -> znode.children.add(new Znode(ShellPaths.child(znode.path, name))));
-                    next.addAll(znode.children);
                 }
             } else if (refused != null) {
                 if (znode == root) {
                     throw refused;
                 }
+                znode.stat = null;
                 znode.refusal = refused.code();
             }
         });
@@ -93,6 +124,5 @@ final class TreeWalk {
             pipeline.send(znode, Call.children(znode.path, false));
         }
         pipeline.finish();
-        return next;
     }
 }

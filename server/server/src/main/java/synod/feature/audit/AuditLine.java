@@ -73,6 +73,9 @@ final class AuditLine {
 
     private static void add(List<AuditLine> lines, ClientNote.Audited write, Request request, Reply reply) {
         String result = reply.kind() == Reply.Kind.FAILED ? "failure" : "success";
+        if (reply.kind() == Reply.Kind.UNCHANGED) {
+            result = "unchanged";
+        }
         switch (request.kind()) {
             case CREATE -> {
                 Request.Create create = (Request.Create) request;
@@ -83,14 +86,16 @@ final class AuditLine {
                         .with("znode_type", type(create.mode()))
                         .with("result", result));
             }
-            case DELETE -> lines.add(line(write, "delete", ((Request.Delete) request).path(), null, result));
+            case CREATE_IF_MISSING -> add(lines, write, ((Request.CreateIfMissing) request).create(), reply);
+            case DELETE, TRY_DELETE -> lines.add(line(write, "delete", request.path(), null, result));
+            case DELETE_RECURSIVE -> lines.add(line(write, "deleteRecursive", request.path(), null, result));
             case SET_DATA -> lines.add(line(write, "setData", ((Request.SetData) request).path(), null, result));
             case SET_ACL -> {
                 Request.SetAcl set = (Request.SetAcl) request;
                 lines.add(line(write, "setAcl", set.path(), acl(set.acl()), result));
             }
             // A check changes nothing, and a multi has no multi inside.
-            case CHECK, MULTI -> {}
+            case CHECK, CHECK_MISSING, CHECK_STAT, MULTI -> {}
         }
     }
 

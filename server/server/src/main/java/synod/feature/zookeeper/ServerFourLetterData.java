@@ -398,6 +398,11 @@ public final class ServerFourLetterData implements FourLetterData {
     }
 
     @Override
+    public String keeperCommand(String word) {
+        return new KeeperCommands(node, configuration.rules()).answer(word);
+    }
+
+    @Override
     public void resetStats() {
         synod.replica.Node replica = node.replica();
         if (replica != null) {

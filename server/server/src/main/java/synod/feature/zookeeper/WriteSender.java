@@ -98,12 +98,7 @@ final class WriteSender {
         if (error == 0) {
             return;
         }
-        Bytes path = switch (request.kind()) {
-            case CREATE -> ((Request.Create) request).path();
-            case DELETE -> ((Request.Delete) request).path();
-            case SET_ACL -> ((Request.SetAcl) request).path();
-            case SET_DATA, CHECK, MULTI -> call.path();
-        };
+        Bytes path = request instanceof Request.Multi ? call.path() : request.path();
         throw ApiException.of(Objects.requireNonNullElse(ErrorCode.of(error), ErrorCode.SYSTEM_ERROR), path);
     }
 }

@@ -41,6 +41,7 @@ import synod.service.zookeeper.ZnodeExpirySettings;
  * @param access the rules for callers of the HTTP server
  * @param metrics the settings of the additional port for metrics; null for none
  * @param reads the consistency of reads
+ * @param zone the availability zone of this server; empty for none
  * @param rules the rights of clients; the server adds the SASL mode, and the reports for an audit log
  * @param sessions the rules for sessions
  * @param znodeExpiry the settings for the removal of containers and znodes with a time to live
@@ -72,6 +73,7 @@ public record ServerConfiguration(
         AdminAccess access,
         @Nullable MetricsSettings metrics,
         ReadMode reads,
+        String zone,
         ClientRules rules,
         SessionRules sessions,
         ZnodeExpirySettings znodeExpiry,

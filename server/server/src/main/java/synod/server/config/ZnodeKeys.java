@@ -21,6 +21,8 @@ final class ZnodeKeys {
             ReadMode.LOCAL,
             "consistency of reads. `local`: as in ZooKeeper. `lease` and `quorum`: linearizable; `quorum` does"
                     + " not depend on clocks");
+    static final Key<String> ZONE = Key.text(
+            "synod.availabilityZone", "", "zone of this server. ClickHouse can prefer the servers of its own zone");
     private static final Key<String> SUPER_DIGEST = Key.text(
             "DigestAuthenticationProvider.superDigest", "", "`user:hash` of the super user, who may do everything");
     private static final Key<String> ALGORITHM = Key.text(
@@ -60,6 +62,7 @@ final class ZnodeKeys {
 
     static final List<Key<?>> KEYS = List.of(
             READS,
+            ZONE,
             SUPER_DIGEST,
             ALGORITHM,
             HAS_DIGEST,

@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.server.gateway.keeper.KeeperFraming;
 import synod.server.gateway.stats.ConnectedSession;
 import synod.server.gateway.stats.ConnectionStats;
 import synod.server.gateway.stats.RequestClass;
@@ -70,11 +71,11 @@ final class ClientConnection implements FrameCutter.Sink {
     private List<Identity> identities = List.of();
 
     private Phase phase = Phase.NEW;
-    /** The received part of the first four bytes. */
-    private int first;
+    /** The first bytes, until they show a command with its argument, or the kind of frames; then null. */
+    private @Nullable ByteBuf opening = Unpooled.buffer(FIRST_BYTES + Integer.BYTES);
 
-    /** The received part of a command's argument; null if no argument is expected. */
-    private @Nullable ByteBuf argument;
+    /** Null unless the client has chosen options of ClickHouse Keeper. */
+    private @Nullable KeeperFraming framing;
 
     /** The requests in process and the reservation, as {@link RequestMemory} counts them. */
     long requestBytes;
@@ -84,7 +85,7 @@ final class ClientConnection implements FrameCutter.Sink {
 
     private int unsentBytes;
     private long sentBytes;
-    private byte firstFilled;
+
     private byte pauses;
     private boolean isKnown;
     private boolean isFlushPending;
@@ -153,27 +154,10 @@ final class ClientConnection implements FrameCutter.Sink {
         if (phase == Phase.CLOSING) {
             return;
         }
-        if (firstFilled < FIRST_BYTES) {
-            while (firstFilled < FIRST_BYTES && in.isReadable()) {
-                first = first << 8 | in.readUnsignedByte();
-                firstFilled++;
-            }
-            if (firstFilled < FIRST_BYTES) {
-                return;
-            }
-            if (gateway.answerCommand(this, first)) {
-                if (phase == Phase.ARGUMENT) {
-                    takeArgument(in);
-                }
-                return;
-            }
-            cut(Unpooled.copyInt(first));
-        }
-        if (phase == Phase.ARGUMENT) {
-            takeArgument(in);
+        if (opening != null && !open(opening, in)) {
             return;
         }
-        cut(in);
+        cut(framing == null ? in : framing.toServer(in));
         if (phase != Phase.CLOSING) {
             FrameCutter mine = cutter;
             gateway.requests()
@@ -189,18 +173,51 @@ final class ClientConnection implements FrameCutter.Sink {
     /** Waits for the argument of a four-letter command, which has eight bytes. */
     void awaitArgument() {
         phase = Phase.ARGUMENT;
-        argument = Unpooled.buffer(Long.BYTES);
     }
 
-    private void takeArgument(ByteBuf in) {
-        ByteBuf into = argument;
-        if (into != null) {
-            in.readBytes(into, Math.min(into.writableBytes(), in.readableBytes()));
-            if (!into.isWritable(1)) {
-                argument = null;
-                gateway.answerArgument(this, first, into.readLong());
+    /** Reads the first bytes until they show what the client speaks. Returns true if frames follow. */
+    private boolean open(ByteBuf start, ByteBuf in) throws MalformedFrameException {
+        if (!fill(start, in, FIRST_BYTES)) {
+            return false;
+        }
+        int first = start.getInt(0);
+        if (phase == Phase.ARGUMENT || gateway.answerCommand(this, first)) {
+            if (phase == Phase.ARGUMENT && fill(start, in, FIRST_BYTES + Long.BYTES)) {
+                gateway.answerArgument(this, first, start.getLong(FIRST_BYTES));
+            }
+            return false;
+        }
+        if (first == KeeperFraming.HANDSHAKE_LENGTH) {
+            if (!fill(start, in, FIRST_BYTES + Integer.BYTES)) {
+                return false;
+            }
+            int version = start.getInt(FIRST_BYTES);
+            if (KeeperFraming.hasOptions(version)) {
+                return fill(start, in, KeeperFraming.handshakeBytes(version)) && openWithOptions(start);
             }
         }
+        opening = null;
+        cut(start);
+        return true;
+    }
+
+    private boolean openWithOptions(ByteBuf handshake) throws MalformedFrameException {
+        opening = null;
+        if (KeeperFraming.wantsCompression(handshake)) {
+            gateway.onCompressionRefused(this);
+            stopReading();
+            answerAndClose(KeeperFraming.refusal());
+            return false;
+        }
+        framing = new KeeperFraming(handshake);
+        cut(KeeperFraming.withoutOptions(handshake));
+        return true;
+    }
+
+    /** Moves bytes until {@code start} has this length. Returns false if too few have arrived. */
+    private static boolean fill(ByteBuf start, ByteBuf in, int length) {
+        start.writeBytes(in, Math.min(Math.max(0, length - start.writerIndex()), in.readableBytes()));
+        return start.writerIndex() >= length;
     }
 
     private void cut(ByteBuf in) throws MalformedFrameException {
@@ -247,6 +264,15 @@ final class ClientConnection implements FrameCutter.Sink {
             return;
         }
         count(buffer, offset, length);
+        if (framing == null) {
+            send(buffer, offset, length);
+        } else {
+            Bytes frames = framing.toClient(buffer, offset, length);
+            send(frames.array(), frames.offset(), frames.length());
+        }
+    }
+
+    private void send(byte[] buffer, int offset, int length) {
         addUnsent(length);
         if (length > MAX_PENDING_BYTES) {
             writePending();
@@ -354,7 +380,7 @@ final class ClientConnection implements FrameCutter.Sink {
         phase = Phase.CLOSING;
     }
 
-    /** Sends the reply to a four-letter command and closes the connection. */
+    /** Sends the reply to a four-letter command, or a refusal, and closes the connection. */
     void answerAndClose(byte[] text) {
         if (socket.isOpen()) {
             addUnsent(text.length);

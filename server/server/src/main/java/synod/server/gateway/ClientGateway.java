@@ -307,6 +307,14 @@ public final class ClientGateway implements Clients {
         warn("malformed", "closed a connection from {}: {}", connection.address(), e.getMessage() + advice);
     }
 
+    void onCompressionRefused(ClientConnection connection) {
+        warn(
+                "compression",
+                "refused a connection from {}: {}",
+                connection.address(),
+                "it asks for compression. ClickHouse connects again without it; remove use_compression to save that time");
+    }
+
     void onTlsFailure(ClientConnection connection, String reason) {
         warn("tls " + reason, "closed a connection from {}: TLS handshake failed: {}", connection.address(), reason);
     }

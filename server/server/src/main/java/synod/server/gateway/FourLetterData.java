@@ -101,6 +101,9 @@ public interface FourLetterData {
     /** Returns the lines of {@code port} about the other ports that listen at this address of the server. */
     List<String> otherPorts(InetAddress reached);
 
+    /** Executes one of the commands of ClickHouse Keeper, and returns its answer. */
+    String keeperCommand(String word);
+
     /** Resets the statistics about proposals. */
     void resetStats();
 

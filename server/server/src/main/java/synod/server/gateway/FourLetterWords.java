@@ -32,10 +32,13 @@ final class FourLetterWords {
      */
     private static final String PORTS = "port";
 
-    /** All four-letter commands. Any other first four bytes are the length of a frame. */
+    /** These and Keeper's are all four-letter commands. Any other first four bytes are the length of a frame. */
     private static final List<String> KNOWN = List.of(
             "ruok", "srvr", "stat", "mntr", "isro", "conf", "cons", "crst", "srst", "dirs", "envi", "dump", "wchs",
             "wchc", "wchp", "hash", "gtmk", "stmk", SESSION, PORTS);
+
+    /** The commands of ClickHouse Keeper. */
+    private static final List<String> OF_KEEPER = List.of("apiv", "ftfl", "lgif", "csnp", "rqld", "ydld");
 
     /** The bytes that telnet sends when the user interrupts it. */
     private static final int TELNET_CLOSE = 0xfff4fffd;
@@ -64,7 +67,7 @@ final class FourLetterWords {
             connection.closeNow();
             return true;
         }
-        if (!KNOWN.contains(word)) {
+        if (!KNOWN.contains(word) && !OF_KEEPER.contains(word)) {
             return false;
         }
         connection.stats().onWord();
@@ -89,7 +92,9 @@ final class FourLetterWords {
             // ZooKeeper refuses mntr without a quorum, but operators need the metrics most at that time.
             case "mntr" -> send(connection, MonitorReport.text(gateway, data));
             default -> {
-                if (gateway.events().isServing() || gateway.events().isReadOnly()) {
+                if (OF_KEEPER.contains(word)) {
+                    send(connection, data.keeperCommand(word));
+                } else if (gateway.events().isServing() || gateway.events().isReadOnly()) {
                     answerServing(connection, word);
                 } else {
                     send(connection, NOT_SERVING);

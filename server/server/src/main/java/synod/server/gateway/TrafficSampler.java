@@ -66,8 +66,13 @@ public final class TrafficSampler {
                 || type == OpCode.GET_DATA
                 || type == OpCode.GET_CHILDREN
                 || type == OpCode.GET_CHILDREN2;
+        // These lists have further fields after the flag of the watch.
+        int flagAt = pathAt + Integer.BYTES + pathLength;
+        boolean isWatchingList = (type == OpCode.FILTERED_LIST || type == OpCode.LIST_WITH_STAT_AND_DATA)
+                && flagAt < end
+                && array[flagAt] != 0;
         TrafficSample.Kind kind = OpCode.isWrite(type) ? TrafficSample.Kind.WRITE : TrafficSample.Kind.READ;
-        if (type == OpCode.ADD_WATCH || (mayWatch && array[end - 1] != 0)) {
+        if (type == OpCode.ADD_WATCH || isWatchingList || (mayWatch && array[end - 1] != 0)) {
             kind = TrafficSample.Kind.WATCH;
         }
         long key = key(session, ClientConnection.intAt(array, frame.offset()));

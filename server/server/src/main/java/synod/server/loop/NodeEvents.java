@@ -53,7 +53,7 @@ final class NodeEvents {
         } else if (note instanceof SnapshotNote.SnapshotBegun begun) {
             snapshotZxid = begun.zxid();
         } else if (note instanceof SnapshotNote.SnapshotSaved savedNote) {
-            saved = new SavedSnapshot(snapshotZxid, wallMillis);
+            saved = new SavedSnapshot(savedNote.slot(), snapshotZxid, wallMillis);
             notifyBackups(backups -> backups.onSaved(savedNote.slot(), snapshotZxid));
         } else if (note instanceof SnapshotNote.SnapshotAbandoned) {
             notifyBackups(Backups::onAbandoned);

@@ -287,9 +287,9 @@ public final class NodeView {
         return journalGrowth;
     }
 
-    /** Asks for a snapshot, to free disk space. */
+    /** Asks for a snapshot of the present state, or of a later one. */
     public void requestSnapshot() {
-        loop().take("snapshot for space", 0, Node::onSnapshotWanted);
+        loop().take("snapshot wanted", 0, Node::onSnapshotWanted);
     }
 
     /** Returns the last snapshot that was saved since the start. */

@@ -6,7 +6,7 @@ public final class MalformedFrameException extends Exception {
 
     private final boolean isTooLong;
 
-    MalformedFrameException(String message, boolean isTooLong) {
+    public MalformedFrameException(String message, boolean isTooLong) {
         // No stack trace: any client can cause this exception at any rate.
         super(message, null, false, false);
         this.isTooLong = isTooLong;

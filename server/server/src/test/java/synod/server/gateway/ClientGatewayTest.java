@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +77,48 @@ final class ClientGatewayTest {
                 assertThat(xidOf(wire.frame())).isEqualTo(xid);
             }
         }
+    }
+
+    /** Returns a handshake of ClickHouse. Its length does not count the options. */
+    private static byte[] handshake(int version, byte... options) {
+        return ByteBuffer.allocate(49 + options.length)
+                .putInt(45)
+                .putInt(version)
+                .put(options)
+                .putLong(9)
+                .putInt(30_000)
+                .putLong(0)
+                .putInt(16)
+                .array();
+    }
+
+    @Test
+    void carriesLongXidsOfClickHouse() throws IOException {
+        start(settings(100, 1 << 20, 10_000, "srvr"));
+        try (Wire wire = new Wire(port)) {
+            for (byte one : handshake(11, (byte) 0)) {
+                wire.send(new byte[] {one});
+            }
+            assertThat(xidOf(wire.frame())).as("the version").isEqualTo(11);
+            assertThat(onLoop(() -> node.received.get(0).toArray())).isEqualTo(Arrays.copyOfRange(handshake(0), 4, 49));
+            for (long xid : new long[] {1, 1L << 30, 1L << 32, Long.MAX_VALUE}) {
+                wire.frame(ByteBuffer.allocate(70_000).putLong(xid).putInt(4).array());
+                assertThat(ByteBuffer.wrap(wire.frame()).getLong()).isEqualTo(xid);
+            }
+        }
+    }
+
+    @Test
+    void refusesCompressionBeforeASessionBegins() throws IOException {
+        start(settings(100, 1 << 20, 10_000, "srvr"));
+        for (byte[] handshake : List.of(handshake(10), handshake(11, (byte) 1), handshake(12, (byte) 0, (byte) 1))) {
+            try (Wire wire = new Wire(port)) {
+                wire.send(handshake);
+                assertThat(wire.frame()).hasSize(36).startsWith(0, 0, 0, 42);
+                assertThat(wire.isClosedByServer()).isTrue();
+            }
+        }
+        assertThat(onLoop(() -> node.received)).isEmpty();
     }
 
     private void start(Sockets.Kind kind, GatewaySettings settings) throws IOException {

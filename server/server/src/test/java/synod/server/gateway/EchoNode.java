@@ -194,6 +194,11 @@ final class EchoNode implements ClientEvents, FourLetterData {
     }
 
     @Override
+    public String keeperCommand(String word) {
+        return "answer to " + word;
+    }
+
+    @Override
     public void resetStats() {}
 
     @Override

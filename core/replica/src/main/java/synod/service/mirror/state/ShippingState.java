@@ -172,10 +172,13 @@ public final class ShippingState {
                         || (create.mode().isEphemeral()
                                 && partRoots.stream().anyMatch(root -> Paths.contains(create.path(), root)));
             }
-            case DELETE -> isClosed(((Request.Delete) request).path());
-            case SET_DATA -> isClosed(((Request.SetData) request).path());
-            case SET_ACL -> isClosed(((Request.SetAcl) request).path());
-            case CHECK -> false;
+            case CREATE_IF_MISSING -> refuses(((Request.CreateIfMissing) request).create());
+            case DELETE, TRY_DELETE, SET_DATA, SET_ACL -> isClosed(request.path());
+            case DELETE_RECURSIVE ->
+                isClosed(request.path())
+                        || partRoots.stream().anyMatch(root -> Paths.contains(request.path(), root))
+                        || closed.stream().anyMatch(fence -> fence.filter().leadsTo(request.path()));
+            case CHECK, CHECK_MISSING, CHECK_STAT -> false;
             case MULTI -> ((Request.Multi) request).parts().stream().anyMatch(this::refuses);
         };
     }

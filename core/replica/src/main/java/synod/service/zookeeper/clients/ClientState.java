@@ -53,6 +53,9 @@ final class ClientState extends PendingRequests implements ClientView {
     /** True if the client repeats requests that the server refuses. */
     boolean acceptsRefusals;
 
+    /** True if the client has asked for the features of ClickHouse Keeper. Its requests then have Keeper's meaning. */
+    boolean isKeeperClient;
+
     /** The contents of the next refusal. Flow control replaces them with its estimates. */
     int retryAfterMillis = 100;
 

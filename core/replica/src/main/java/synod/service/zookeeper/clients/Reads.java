@@ -11,6 +11,9 @@ import synod.service.zookeeper.ClientNote;
 import synod.service.zookeeper.ReadMode;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.keeper.KeeperZnodes;
+import synod.service.zookeeper.keeper.Listings;
 import synod.service.zookeeper.tree.EarlyAclCheck;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
@@ -22,7 +25,9 @@ import synod.tree.Reply;
 import synod.tree.Request;
 import synod.tree.WatchKind;
 import synod.wire.zookeeper.ClientRequest;
+import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.ReplyEncoder;
+import synod.wire.zookeeper.RequestEncoder;
 import synod.wire.zookeeper.Xid;
 
 /** Answers reads from the applied state of this server, with the checks in ZooKeeper's order. */
@@ -39,13 +44,19 @@ final class Reads {
     private final ClientPort port;
     private final Znode znode = new Znode();
 
-    Reads(ZooKeeperSettings settings, Tree tree, ClientWatches desk, Authentication authentication, ClientPort port) {
+    private final KeeperZnodes keeper;
+    private final Listings listings;
+
+    Reads(ServerContext server, ClientWatches desk, Authentication authentication) {
+        ZooKeeperSettings settings = server.settings;
+        this.port = server.held;
+        this.tree = server.state.tree();
+        this.keeper = server.keeper;
         this.mode = settings.reads();
         this.longestBytes = settings.limits().longestReplyBytes();
         this.sizes = new ReplySizes(tree, longestBytes);
         this.watchBudget = new WatchBudget(settings.limits(), desk.watches(), port);
-        this.port = port;
-        this.tree = tree;
+        this.listings = new Listings(tree, longestBytes);
         this.desk = desk;
         this.watches = desk.watches();
         this.authentication = authentication;
@@ -65,8 +76,16 @@ final class Reads {
     boolean needsBarrier(ClientRequest request) {
         return switch (request.kind()) {
             case SYNC -> true;
-            case EXISTS, GET_DATA, GET_ACL, GET_CHILDREN, GET_ALL_CHILDREN_NUMBER, GET_EPHEMERALS, MULTI_READ ->
-                mode != ReadMode.LOCAL;
+            case EXISTS,
+                    GET_DATA,
+                    GET_ACL,
+                    GET_CHILDREN,
+                    GET_ALL_CHILDREN_NUMBER,
+                    GET_EPHEMERALS,
+                    MULTI_READ,
+                    LIST_CHILDREN,
+                    LIST_DESCENDANTS,
+                    CHECK -> mode != ReadMode.LOCAL;
             case WRITE,
                     REFUSED,
                     PING,
@@ -99,6 +118,12 @@ final class Reads {
                 answerAllChildrenNumber(connection, out, xid, zxid, (ClientRequest.GetAllChildrenNumber) request);
             case GET_EPHEMERALS -> answerEphemerals(connection, out, xid, zxid, (ClientRequest.GetEphemerals) request);
             case MULTI_READ -> multiRead(connection, out, xid, zxid, (ClientRequest.MultiRead) request);
+            case LIST_CHILDREN, LIST_DESCENDANTS ->
+                answerList(connection, out, xid, zxid, (ClientRequest.Read) request);
+            case CHECK -> {
+                Caller caller = new Caller(connection.session, connection.identities());
+                ReplyEncoder.failed(out, xid, zxid, tree.check(((ClientRequest.Check) request).check(), caller));
+            }
             case SET_WATCHES -> {
                 ClientRequest.SetWatches set = (ClientRequest.SetWatches) request;
                 desk.setAgain(connection, set);
@@ -153,11 +178,16 @@ final class Reads {
         if (refusal == ErrorCode.OK && read.watch()) {
             refusal = watch(connection, WatchKind.DATA, read.path());
         }
-        if (refusal != ErrorCode.OK) {
-            ReplyEncoder.failed(out, xid, zxid, refusal);
+        if (refusal == ErrorCode.OK) {
+            ReplyEncoder.data(out, xid, zxid, znode);
             return;
         }
-        ReplyEncoder.data(out, xid, zxid, znode);
+        Bytes ofServer = refusal == ErrorCode.NO_NODE && !read.watch() ? keeper.data(read.path()) : null;
+        if (ofServer == null) {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+        } else {
+            ReplyEncoder.data(out, xid, zxid, ofServer);
+        }
     }
 
     /** Sets a watch, or returns the error if there is no room for it. */
@@ -257,16 +287,67 @@ final class Reads {
         }
         int start = ReplyEncoder.beginMultiRead(out, xid, zxid);
         for (ClientRequest.Read read : request.reads()) {
-            ErrorCode refusal = lookUp(connection, read.path(), Acl.READ);
-            if (refusal != ErrorCode.OK) {
+            // ZooKeeper ignores the watches of the parts.
+            boolean watches = read.watch() && (connection.isKeeperClient || read instanceof ClientRequest.ListChildren);
+            ErrorCode refusal = admit(connection, read, watches);
+            if (refusal != ErrorCode.OK && connection.isKeeperClient) {
+                ReplyEncoder.multiReadFailed(out, RequestEncoder.typeOf(read), refusal);
+            } else if (refusal != ErrorCode.OK) {
                 ReplyEncoder.multiReadFailed(out, refusal);
             } else if (read instanceof ClientRequest.GetData) {
                 ReplyEncoder.multiReadData(out, znode);
+            } else if (read instanceof ClientRequest.GetChildren children) {
+                ReplyEncoder.multiReadChildren(out, znode, children.withStat());
+            } else if (read instanceof ClientRequest.Exists) {
+                ReplyEncoder.multiReadResult(out, OpCode.EXISTS);
+                ReplyEncoder.stat(out, znode);
             } else {
-                ReplyEncoder.multiReadChildren(out, znode);
+                ReplyEncoder.multiReadResult(out, RequestEncoder.typeOf(read));
+                writeList(connection, out, read);
             }
         }
         ReplyEncoder.endMultiRead(out, start);
+    }
+
+    private void answerList(ClientState connection, ByteWriter out, int xid, long zxid, ClientRequest.Read read) {
+        ErrorCode refusal = lookUp(connection, read.path(), Acl.READ);
+        if (refusal == ErrorCode.OK) {
+            refusal = sizes.of(connection, read) > longestBytes
+                    ? tooLong(connection)
+                    : admit(connection, read, read.watch());
+        }
+        if (refusal != ErrorCode.OK) {
+            ReplyEncoder.failed(out, xid, zxid, refusal);
+            return;
+        }
+        int start = ReplyEncoder.begin(out, xid, zxid);
+        writeList(connection, out, read);
+        ReplyEncoder.end(out, start);
+    }
+
+    private void writeList(ClientState connection, ByteWriter out, ClientRequest.Read read) {
+        if (read instanceof ClientRequest.ListChildren list) {
+            listings.write(out, list, znode);
+        } else {
+            listings.write(out, (ClientRequest.ListDescendants) read, connection.identities());
+        }
+    }
+
+    /** Looks up the znode of a list or of a part, checks the permissions, and sets the watch as the single request would. */
+    private ErrorCode admit(ClientState connection, ClientRequest.Read read, boolean setsWatch) {
+        boolean isExists = read instanceof ClientRequest.Exists;
+        ErrorCode refusal =
+                isExists && hasNul(read.path()) ? ErrorCode.BAD_ARGUMENTS : lookUp(connection, read.path(), Acl.READ);
+        if (refusal == ErrorCode.OK
+                && read instanceof ClientRequest.ListChildren list
+                && !listings.mayRead(list, znode, connection.identities())) {
+            return ErrorCode.NO_AUTH;
+        }
+        if (setsWatch && (refusal == ErrorCode.OK || (isExists && refusal == ErrorCode.NO_NODE))) {
+            WatchKind kind = isExists || read instanceof ClientRequest.GetData ? WatchKind.DATA : WatchKind.CHILDREN;
+            return watch(connection, kind, read.path()) == ErrorCode.OK ? refusal : ErrorCode.QUOTA_EXCEEDED;
+        }
+        return refusal;
     }
 
     /** Looks up a znode, and checks that the caller has one of the wanted permissions. */

@@ -2,6 +2,7 @@ package synod.service.zookeeper.clients;
 
 import java.util.List;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.keeper.Listings;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.Znode;
 import synod.service.zookeeper.tree.storage.TreeMemory;
@@ -18,11 +19,14 @@ final class ReplySizes {
     private final Tree tree;
     private final long longestBytes;
     private final Znode znode = new Znode();
+    private final Listings listings;
+
     private long nameBytes;
 
     /** @param longestBytes the measuring of a multiRead ends above this length */
     ReplySizes(Tree tree, long longestBytes) {
         this.tree = tree;
+        this.listings = new Listings(tree, longestBytes);
         this.longestBytes = longestBytes;
     }
 
@@ -34,13 +38,17 @@ final class ReplySizes {
                     case GET_CHILDREN -> ofChildren(((ClientRequest.GetChildren) request).path());
                     case GET_ACL ->
                         tree.find(((ClientRequest.GetAcl) request).path(), znode) ? TreeMemory.of(znode.acl()) : 0;
-                    case MULTI_READ -> ofParts(((ClientRequest.MultiRead) request).reads());
+                    case LIST_CHILDREN -> listings.measure((ClientRequest.ListChildren) request);
+                    case LIST_DESCENDANTS ->
+                        listings.measure((ClientRequest.ListDescendants) request, connection.identities());
+                    case MULTI_READ -> ofParts(connection, ((ClientRequest.MultiRead) request).reads());
                     case GET_EPHEMERALS -> of(tree.ephemerals(connection.session, Bytes.EMPTY));
                     case WHO_AM_I -> connection.encodedIdentities().length();
                     // These replies are short, or not much longer than their requests.
                     case WRITE,
                             REFUSED,
                             EXISTS,
+                            CHECK,
                             GET_ALL_CHILDREN_NUMBER,
                             SYNC,
                             PING,
@@ -93,15 +101,14 @@ final class ReplySizes {
         return nameBytes;
     }
 
-    private long ofParts(List<ClientRequest.Read> reads) {
+    private long ofParts(ClientState connection, List<ClientRequest.Read> reads) {
         long sum = 0;
         for (int i = 0; i < reads.size() && sum <= longestBytes; i++) {
             ClientRequest.Read read = reads.get(i);
-            sum += FIXED_BYTES;
-            if (read instanceof ClientRequest.GetData) {
-                sum += ofData(read.path());
-            } else if (tree.find(read.path(), znode)) {
-                sum += exactly(znode);
+            if (read instanceof ClientRequest.GetChildren) {
+                sum += FIXED_BYTES + (tree.find(read.path(), znode) ? exactly(znode) : 0);
+            } else {
+                sum += of(connection, read);
             }
         }
         return sum;

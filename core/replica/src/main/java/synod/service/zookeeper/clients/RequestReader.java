@@ -5,6 +5,7 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.ClientPort;
 import synod.service.zookeeper.ClientNote;
+import synod.service.zookeeper.keeper.KeeperZnodes;
 import synod.tree.ErrorCode;
 import synod.tree.Reply;
 import synod.tree.Request;
@@ -24,7 +25,10 @@ final class RequestReader {
     private final RequestDecoder decoder;
     private final ClientPort ports;
 
-    RequestReader(RequestDecoder decoder, ClientPort ports) {
+    private final KeeperZnodes keeper;
+
+    RequestReader(RequestDecoder decoder, KeeperZnodes keeper, ClientPort ports) {
+        this.keeper = keeper;
         this.decoder = decoder;
         this.ports = ports;
     }
@@ -42,11 +46,15 @@ final class RequestReader {
         if (tooLate && !isExempt(type)) {
             return THROTTLED;
         }
-        if (connection.isReadOnly && needsOthers(type, connection.isLocal)) {
+        if (connection.isReadOnly && needsOthers(type, connection)) {
             return NOT_READ_ONLY;
         }
         try {
-            return decoder.decode(type, body);
+            ClientRequest request = decoder.decode(type, body, keeper.hasWrites(), connection.isKeeperClient);
+            if (request instanceof ClientRequest.GetData read && KeeperZnodes.isDiscovery(read.path())) {
+                connection.isKeeperClient = true;
+            }
+            return request;
         } catch (MalformedBytesException e) {
             if (type == OpCode.AUTH || type == OpCode.SASL) {
                 throw e;
@@ -60,14 +68,14 @@ final class RequestReader {
         return type == OpCode.PING || type == OpCode.CLOSE_SESSION || type == OpCode.AUTH || type == OpCode.SASL;
     }
 
-    private static boolean needsOthers(int type, boolean isLocal) {
+    private static boolean needsOthers(int type, ClientState connection) {
         return OpCode.isWrite(type)
                 || type == OpCode.SYNC
                 || type == OpCode.RECONFIG
                 || type == OpCode.SERVICE_CALL
-                || type == OpCode.CHECK
+                || (type == OpCode.CHECK && !connection.isKeeperClient)
                 || type == OpCode.DELETE_CONTAINER
-                || (type == OpCode.CLOSE_SESSION && !isLocal);
+                || (type == OpCode.CLOSE_SESSION && !connection.isLocal);
     }
 
     /** Returns true if the write creates an ephemeral znode. */
@@ -75,7 +83,8 @@ final class RequestReader {
         Request request = write.request();
         List<Request> parts = request instanceof Request.Multi multi ? multi.parts() : List.of(request);
         for (Request part : parts) {
-            if (part instanceof Request.Create create && create.mode().isEphemeral()) {
+            Request plain = part instanceof Request.CreateIfMissing optional ? optional.create() : part;
+            if (plain instanceof Request.Create create && create.mode().isEphemeral()) {
                 return true;
             }
         }

@@ -86,8 +86,8 @@ final class RequestRouter {
         this.logins = logins;
         this.reads = reads;
         this.touches = connections.touches();
-        this.reader =
-                new RequestReader(new RequestDecoder(server.settings.rules().extendedTypes()), server.held);
+        this.reader = new RequestReader(
+                new RequestDecoder(server.settings.rules().extendedTypes()), server.keeper, server.held);
         this.budget = budget;
         this.blocked = blocked;
         this.dataLimit = new DataLimit(server.settings.limits(), state, server.locals, server.held);
@@ -170,18 +170,23 @@ final class RequestRouter {
                     ADD_WATCH,
                     CHECK_WATCHES,
                     REMOVE_WATCHES,
+                    LIST_CHILDREN,
+                    LIST_DESCENDANTS,
+                    CHECK,
                     WHO_AM_I -> defer(connection, header.xid(), request);
             case SYNC -> sync(connection, header.xid(), (ClientRequest.Sync) request);
             case SERVICE_CALL -> call(connection, header.xid(), (ClientRequest.ServiceCall) request);
-            case RECONFIG -> {
-                if (reconfigure == null) {
-                    submitOperation(connection, header, body);
-                } else {
-                    reconfigure.accept(connection, header.xid(), (ClientRequest.Reconfig) request);
-                }
-            }
+            case RECONFIG -> reconfigure(connection, header, body, (ClientRequest.Reconfig) request);
         }
         backpressure.limit(connection);
+    }
+
+    private void reconfigure(ClientState connection, RequestHeader header, Bytes body, ClientRequest.Reconfig request) {
+        if (reconfigure == null) {
+            submitOperation(connection, header, body);
+        } else {
+            reconfigure.accept(connection, header.xid(), request);
+        }
     }
 
     /** Returns true for the requests that take effect without waiting for the deferred ones. */
@@ -202,6 +207,9 @@ final class RequestRouter {
                     ADD_WATCH,
                     CHECK_WATCHES,
                     REMOVE_WATCHES,
+                    LIST_CHILDREN,
+                    LIST_DESCENDANTS,
+                    CHECK,
                     WHO_AM_I,
                     SYNC -> false;
         };

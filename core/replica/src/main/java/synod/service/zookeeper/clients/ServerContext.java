@@ -7,6 +7,7 @@ import synod.service.zookeeper.ClientMeter;
 import synod.service.zookeeper.HeldReplies;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.keeper.KeeperZnodes;
 import synod.service.zookeeper.session.LocalSessions;
 
 /** The server as the client side of the ZooKeeper service sees it: its settings, state and ports, the time, and the serving mode. */
@@ -32,6 +33,8 @@ final class ServerContext {
 
     final CommandLog log;
 
+    final KeeperZnodes keeper;
+
     /** The port of the clients. */
     final HeldReplies held;
 
@@ -46,6 +49,7 @@ final class ServerContext {
         this.state = state;
         this.locals = locals;
         this.log = log;
+        this.keeper = new KeeperZnodes(settings, log);
         this.held = new HeldReplies(port, settings.limits().replyBytes() / 8);
         this.now = now;
     }

@@ -2,6 +2,7 @@ package synod.service.zookeeper.clients;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
@@ -26,6 +27,7 @@ import synod.service.zookeeper.session.LocalSessions;
 import synod.service.zookeeper.session.SessionSecrets;
 import synod.tree.Identity;
 import synod.wire.zookeeper.ConnectRequest;
+import synod.wire.zookeeper.KeeperFlag;
 
 /**
  * The client side of the ZooKeeper service. A frame of a client goes to the handshake, to the logins or to the router, by
@@ -81,7 +83,7 @@ public final class ZooKeeperClients implements ClientSide {
                 replies,
                 state.zxid(),
                 settings.sessions().keptChanges());
-        Reads reads = new Reads(settings, state.tree(), watches, authentication, server.held);
+        Reads reads = new Reads(server, watches, authentication);
         this.budget = new ReplyBudget(settings.limits(), server.held, clients, reads.sizes(), now);
         this.blocked = new BlockedRequests(settings.limits(), log, backpressure, this::onFrame);
         replies.whenWritten(budget::onWritten);
@@ -104,6 +106,11 @@ public final class ZooKeeperClients implements ClientSide {
     /** Returns the figures for the operator. */
     public ClientFigures figures() {
         return figures;
+    }
+
+    /** Returns the features of ClickHouse Keeper that this server offers now. */
+    public Set<KeeperFlag> keeperFlags() {
+        return server.keeper.flags();
     }
 
     /** Connects the sources of this ensemble's mirrors. */

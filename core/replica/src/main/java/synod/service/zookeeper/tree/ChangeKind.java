@@ -10,7 +10,8 @@ enum ChangeKind {
     MULTI(6),
     CLOSE_SESSION(7),
     FAILED(8),
-    MULTI_FAILED(9);
+    MULTI_FAILED(9),
+    UNCHANGED(10);
 
     final int tag;
 

@@ -35,8 +35,9 @@ public final class EarlyAclCheck {
                         ? withList(Paths.parent(create.path()), Acl.CREATE, create.acl(), identities)
                         : ErrorCode.OK;
             }
-            case DELETE -> {
-                Bytes path = ((Request.Delete) request).path();
+            case CREATE_IF_MISSING -> refusal(((Request.CreateIfMissing) request).create(), identities);
+            case DELETE, TRY_DELETE, DELETE_RECURSIVE -> {
+                Bytes path = request.path();
                 yield hasParent(path) && !Paths.isReserved(path)
                         ? reach(Paths.parent(path), Acl.DELETE, identities)
                         : ErrorCode.OK;
@@ -46,7 +47,7 @@ public final class EarlyAclCheck {
                 Request.SetAcl set = (Request.SetAcl) request;
                 yield Paths.isValid(set.path()) ? withList(set.path(), Acl.ADMIN, set.acl(), identities) : ErrorCode.OK;
             }
-            case CHECK, MULTI -> ErrorCode.OK;
+            case CHECK, CHECK_MISSING, CHECK_STAT, MULTI -> ErrorCode.OK;
         };
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.service.zookeeper.access.BytesComparator;
@@ -73,7 +74,8 @@ public final class OutstandingChanges {
                 Bytes data = ((Txn.Configure) txn).data();
                 put(txn.zxid(), Paths.CONFIG, required(Paths.CONFIG).withData(-1, data));
             }
-            case CHECK, FAILED, MULTI_FAILED -> {
+            case DELETE_SUBTREE -> ((Txn.DeleteSubtree) txn).paths().forEach(path -> pushDelete(txn.zxid(), path));
+            case CHECK, FAILED, MULTI_FAILED, UNCHANGED -> {
                 // These change no znode.
             }
         }
@@ -86,7 +88,7 @@ public final class OutstandingChanges {
         put(
                 create.zxid(),
                 create.path(),
-                new Node(true, 0, 0, 0, 0, create.lifetime(), create.acl(), length(create.data()), 0));
+                new Node(true, true, 0, 0, 0, 0, create.lifetime(), create.acl(), length(create.data()), 0));
     }
 
     private void pushDelete(long zxid, Bytes path) {
@@ -118,6 +120,21 @@ public final class OutstandingChanges {
     Node node(Bytes path) {
         Node node = nodes.get(path);
         return node != null || base == null ? node : base.node(path);
+    }
+
+    /** Returns the changes of a fork below a path that is not the root. Only ZAB has other outstanding changes. */
+    Map<Bytes, Node> below(Bytes path) {
+        if (base != null && !base.isEmpty()) {
+            throw new InvariantViolationException("a recursive delete follows transactions that are not applied");
+        }
+        return nodes.subMap(append(path, '/'), append(path, (char) ('/' + 1)));
+    }
+
+    private static Bytes append(Bytes path, char last) {
+        ByteWriter out = new ByteWriter(path.length() + 1);
+        out.write(path);
+        out.writeByte(last);
+        return out.toBytes();
     }
 
     /** Returns the ephemerals that a session will own, in ascending order of their paths. */
@@ -170,9 +187,10 @@ public final class OutstandingChanges {
 
     private record Put(long zxid, Bytes path) {}
 
-    /** The properties of a znode that the checks need, with the zxid of the change. */
+    /** The properties of a znode that the checks need, with the zxid of the change. It {@code isNew} if an outstanding change creates it. */
     record Node(
             boolean exists,
+            boolean isNew,
             int version,
             int aversion,
             int children,
@@ -181,22 +199,22 @@ public final class OutstandingChanges {
             List<Acl> acl,
             int dataLength,
             long zxid) {
-        static final Node ABSENT = new Node(false, 0, 0, 0, 0, 0, Acl.OPEN, 0, 0);
+        static final Node ABSENT = new Node(false, false, 0, 0, 0, 0, 0, Acl.OPEN, 0, 0);
 
         Node at(long newZxid) {
-            return new Node(exists, version, aversion, children, creates, owner, acl, dataLength, newZxid);
+            return new Node(exists, isNew, version, aversion, children, creates, owner, acl, dataLength, newZxid);
         }
 
         Node withData(int newVersion, @Nullable Bytes data) {
-            return new Node(exists, newVersion, aversion, children, creates, owner, acl, length(data), zxid);
+            return new Node(exists, isNew, newVersion, aversion, children, creates, owner, acl, length(data), zxid);
         }
 
         Node withAcl(List<Acl> newAcl, int newAversion) {
-            return new Node(exists, version, newAversion, children, creates, owner, newAcl, dataLength, zxid);
+            return new Node(exists, isNew, version, newAversion, children, creates, owner, newAcl, dataLength, zxid);
         }
 
         Node withChildren(int newChildren, int newCreates) {
-            return new Node(exists, version, aversion, newChildren, newCreates, owner, acl, dataLength, zxid);
+            return new Node(exists, isNew, version, aversion, newChildren, newCreates, owner, acl, dataLength, zxid);
         }
     }
 }

@@ -16,6 +16,7 @@ import synod.tree.ErrorCode;
 import synod.tree.Lifetime;
 import synod.tree.Paths;
 import synod.tree.Request;
+import synod.tree.Stat;
 
 /**
  * Checks requests in the order of the protocol. If a request is allowed, the fields contain its resolved values, for
@@ -230,6 +231,52 @@ final class RequestValidator {
         return isOther(request.version(), version) ? ErrorCode.BAD_VERSION : ErrorCode.OK;
     }
 
+    ErrorCode checkMissing(Request.CheckMissing request, Caller caller, OutstandingChanges pending) {
+        ErrorCode code = reach(request.path(), Acl.READ, caller, pending);
+        if (code == ErrorCode.OK) {
+            return isOther(request.version(), version) ? ErrorCode.OK : ErrorCode.NODE_EXISTS;
+        }
+        return code == ErrorCode.NO_NODE ? ErrorCode.OK : code;
+    }
+
+    /** Checks a Stat. All outstanding changes must be earlier parts of the multi with this zxid and time. */
+    ErrorCode checkStat(
+            Request.CheckStat request, Caller caller, OutstandingChanges pending, long zxid, long nowMillis) {
+        ErrorCode code = reach(request.path(), Acl.READ, caller, pending);
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        OutstandingChanges.Node changed = pending.node(request.path());
+        boolean isStored = (changed == null || !changed.isNew()) && walk.to(request.path());
+        Stat before = isStored
+                ? ZnodeRecord.stat(walk.record(), walk.childCount())
+                : new Stat(zxid, zxid, nowMillis, nowMillis, 0, 0, 0, 0, 0, 0, zxid);
+        int cversion = 2 * creates - children;
+        boolean isWritten = version != before.version();
+        Stat wanted = request.expected();
+        boolean differs = isOther(request.version(), version)
+                || isOther(wanted.czxid(), before.czxid())
+                || isOther(wanted.mzxid(), isWritten ? zxid : before.mzxid())
+                || isOther(wanted.ctime(), before.ctime())
+                || isOther(wanted.mtime(), isWritten ? nowMillis : before.mtime())
+                || isOther(wanted.version(), version)
+                || isOther(wanted.cversion(), cversion)
+                || isOther(wanted.aversion(), aversion)
+                || isOther(wanted.ephemeralOwner(), Lifetime.owner(owner))
+                || isOther(wanted.dataLength(), dataLength)
+                || isOther(wanted.numChildren(), children)
+                || isOther(wanted.pzxid(), cversion != before.cversion() ? zxid : before.pzxid());
+        return differs ? ErrorCode.BAD_VERSION : ErrorCode.OK;
+    }
+
+    /** Checks one existing znode of a recursive delete. The caller needs the permission on the znode itself, also on a leaf. */
+    ErrorCode deleteWithSubtree(Bytes wanted, Caller caller, OutstandingChanges pending) {
+        Tree.require(look(wanted, pending), "find", wanted);
+        return AccessControl.allows(acl, Acl.DELETE, caller.identities())
+                ? checkChange(wanted, caller, pending)
+                : ErrorCode.NO_AUTH;
+    }
+
     private ErrorCode reach(Bytes wanted, int permission, Caller caller, OutstandingChanges pending) {
         if (!Paths.isValid(wanted)) {
             return ErrorCode.BAD_ARGUMENTS;
@@ -240,7 +287,7 @@ final class RequestValidator {
         return AccessControl.allows(acl, permission, caller.identities()) ? ErrorCode.OK : ErrorCode.NO_AUTH;
     }
 
-    private static boolean isOther(int wanted, int actual) {
+    private static boolean isOther(long wanted, long actual) {
         return wanted != -1 && wanted != actual;
     }
 
@@ -331,6 +378,7 @@ final class RequestValidator {
         byte[] record = walk.record();
         return new OutstandingChanges.Node(
                 true,
+                false,
                 ZnodeRecord.version(record),
                 ZnodeRecord.aversion(record),
                 walk.childCount(),

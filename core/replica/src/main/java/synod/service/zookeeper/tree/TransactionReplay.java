@@ -56,7 +56,7 @@ public final class TransactionReplay {
                 yield new Reply.Multi(results);
             }
             case CLOSE_SESSION -> closeSession((Txn.CloseSession) txn, changes);
-            case CHECK, CONFIGURE, FAILED, MULTI_FAILED -> tree.applyPart(txn, changes);
+            case CHECK, CONFIGURE, FAILED, MULTI_FAILED, DELETE_SUBTREE, UNCHANGED -> tree.applyPart(txn, changes);
         };
     }
 

@@ -80,7 +80,7 @@ public final class Tree {
         quotas = new Quotas(this, root);
         guards = new Guards(root);
         rules = new RequestValidator(this, walk, quotas);
-        transactions = new TxnBuilder(rules);
+        transactions = new TxnBuilder(this, rules);
         rows = new TreeRows(this, root);
     }
 
@@ -155,6 +155,14 @@ public final class Tree {
                 Bytes data = ((Txn.Configure) txn).data();
                 yield new Reply.Configured(setDataHere(txn.zxid(), txn.timeMillis(), Paths.CONFIG, data, -1, changes));
             }
+            case DELETE_SUBTREE -> {
+                ((Txn.DeleteSubtree) txn).paths().forEach(path -> applyDelete(txn.zxid(), path, changes));
+                yield Reply.Deleted.INSTANCE;
+            }
+            case UNCHANGED -> {
+                fold(ChangeKind.UNCHANGED, 0);
+                yield new Reply.Unchanged(((Txn.Unchanged) txn).shown());
+            }
             case FAILED -> failHere(((Txn.Failed) txn).code());
             case MULTI_FAILED -> applyMultiFailed((Txn.MultiFailed) txn);
         };
@@ -223,8 +231,16 @@ public final class Tree {
                 ErrorCode code = rules.delete(delete, caller, nothingPending);
                 yield code == ErrorCode.OK ? deleteHere(zxid, delete.path(), changes) : failHere(code);
             }
-            case SET_ACL, CHECK, MULTI -> apply(prepare(nothingPending, request, caller, zxid, nowMillis), changes);
+            case SET_ACL, CHECK, MULTI, CREATE_IF_MISSING, TRY_DELETE, DELETE_RECURSIVE, CHECK_MISSING, CHECK_STAT ->
+                apply(prepare(nothingPending, request, caller, zxid, nowMillis), changes);
         };
+    }
+
+    /** Returns the result that a check would have as the only part of a multi. Changes nothing. */
+    public ErrorCode check(Request check, Caller caller) {
+        return transactions.preparePart(nothingPending, check, caller, lastZxid, 0) instanceof Txn.Failed failed
+                ? failed.code()
+                : ErrorCode.OK;
     }
 
     /** Deletes the ephemerals of an ended session at this zxid. */

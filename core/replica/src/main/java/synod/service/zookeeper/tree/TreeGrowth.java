@@ -27,7 +27,8 @@ public final class TreeGrowth {
     public boolean adds(Request request) {
         return switch (request.kind()) {
             case CREATE -> true;
-            case DELETE, CHECK -> false;
+            case CREATE_IF_MISSING -> !tree.find(request.path(), found);
+            case DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING, CHECK_STAT -> false;
             case SET_DATA -> {
                 Request.SetData set = (Request.SetData) request;
                 int length = set.data() == null ? 0 : set.data().length();
@@ -36,8 +37,24 @@ public final class TreeGrowth {
             }
             // The old list may stay for other znodes, so only a list that exists is free.
             case SET_ACL -> !tree.acls.contains(((Request.SetAcl) request).acl());
-            case MULTI -> ((Request.Multi) request).parts().stream().anyMatch(this::adds);
+            case MULTI -> firstThatAdds((Request.Multi) request) >= 0;
         };
+    }
+
+    /** Returns the index of the first part that adds; -1 if there is none. */
+    private int firstThatAdds(Request.Multi multi) {
+        boolean hasDeleted = false;
+        for (int i = 0; i < multi.parts().size(); i++) {
+            Request part = multi.parts().get(i);
+            // The znode that is there now may be gone when its part runs.
+            if (adds(part) || (hasDeleted && part instanceof Request.CreateIfMissing)) {
+                return i;
+            }
+            hasDeleted |= part instanceof Request.Delete
+                    || part instanceof Request.TryDelete
+                    || part instanceof Request.DeleteRecursive;
+        }
+        return -1;
     }
 
     /**
@@ -52,10 +69,7 @@ public final class TreeGrowth {
     /** Returns the transaction that refuses a write for which {@link #adds} is true. */
     public Txn refusal(Request request, long zxid, long timeMillis) {
         if (request instanceof Request.Multi multi) {
-            int index = 0;
-            while (!adds(multi.parts().get(index))) {
-                index++;
-            }
+            int index = firstThatAdds(multi);
             return new Txn.MultiFailed(zxid, timeMillis, index, multi.parts().size(), ErrorCode.QUOTA_EXCEEDED);
         }
         return new Txn.Failed(zxid, timeMillis, ErrorCode.QUOTA_EXCEEDED);
@@ -80,7 +94,8 @@ public final class TreeGrowth {
         return switch (request.kind()) {
             case CREATE -> length(((Request.Create) request).acl(), identities);
             case SET_ACL -> length(((Request.SetAcl) request).acl(), identities);
-            case SET_DATA, DELETE, CHECK -> 0;
+            case CREATE_IF_MISSING -> longestAcl(((Request.CreateIfMissing) request).create(), identities);
+            case SET_DATA, DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING, CHECK_STAT -> 0;
             case MULTI -> {
                 List<Request> parts = ((Request.Multi) request).parts();
                 long longest = 0;
@@ -100,7 +115,8 @@ public final class TreeGrowth {
         return switch (request.kind()) {
             case CREATE -> AccessControl.countAuth(((Request.Create) request).acl());
             case SET_ACL -> AccessControl.countAuth(((Request.SetAcl) request).acl());
-            case SET_DATA, DELETE, CHECK -> 0;
+            case CREATE_IF_MISSING -> authEntries(((Request.CreateIfMissing) request).create());
+            case SET_DATA, DELETE, TRY_DELETE, DELETE_RECURSIVE, CHECK, CHECK_MISSING, CHECK_STAT -> 0;
             case MULTI -> {
                 List<Request> parts = ((Request.Multi) request).parts();
                 long sum = 0;

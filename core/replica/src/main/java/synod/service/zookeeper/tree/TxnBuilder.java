@@ -5,6 +5,7 @@ import java.util.List;
 import synod.service.zookeeper.access.Caller;
 import synod.tree.ErrorCode;
 import synod.tree.Lifetime;
+import synod.tree.Reply;
 import synod.tree.Request;
 import synod.tree.Txn;
 
@@ -12,19 +13,24 @@ import synod.tree.Txn;
 final class TxnBuilder {
     private final RequestValidator rules;
 
-    TxnBuilder(RequestValidator rules) {
+    private final SubtreeDeletion subtrees;
+
+    TxnBuilder(Tree tree, RequestValidator rules) {
         this.rules = rules;
+        this.subtrees = new SubtreeDeletion(tree, rules);
     }
 
     Txn prepare(OutstandingChanges pending, Request request, Caller caller, long zxid, long nowMillis) {
+        subtrees.beginTransaction();
         return switch (request.kind()) {
-            case CREATE, DELETE, SET_DATA, SET_ACL -> preparePart(pending, request, caller, zxid, nowMillis);
-            case CHECK -> new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
+            case CREATE, DELETE, SET_DATA, SET_ACL, CREATE_IF_MISSING, TRY_DELETE, DELETE_RECURSIVE ->
+                preparePart(pending, request, caller, zxid, nowMillis);
+            case CHECK, CHECK_MISSING, CHECK_STAT -> new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
             case MULTI -> prepareMulti(pending, (Request.Multi) request, caller, zxid, nowMillis);
         };
     }
 
-    private Txn preparePart(OutstandingChanges pending, Request request, Caller caller, long zxid, long nowMillis) {
+    Txn preparePart(OutstandingChanges pending, Request request, Caller caller, long zxid, long nowMillis) {
         return switch (request.kind()) {
             case CREATE -> {
                 Request.Create create = (Request.Create) request;
@@ -64,14 +70,52 @@ final class TxnBuilder {
             }
             case CHECK -> {
                 Request.Check check = (Request.Check) request;
-                ErrorCode code = rules.check(check, caller, pending);
-                yield code == ErrorCode.OK
-                        ? new Txn.Check(zxid, nowMillis, check.path())
-                        : new Txn.Failed(zxid, nowMillis, code);
+                yield checked(check, rules.check(check, caller, pending), zxid, nowMillis);
             }
+            case CHECK_MISSING ->
+                checked(request, rules.checkMissing((Request.CheckMissing) request, caller, pending), zxid, nowMillis);
+            case CHECK_STAT ->
+                checked(
+                        request,
+                        rules.checkStat((Request.CheckStat) request, caller, pending, zxid, nowMillis),
+                        zxid,
+                        nowMillis);
+            case CREATE_IF_MISSING ->
+                createIfMissing(pending, (Request.CreateIfMissing) request, caller, zxid, nowMillis);
+            case TRY_DELETE -> tryDelete(pending, (Request.TryDelete) request, caller, zxid, nowMillis);
+            case DELETE_RECURSIVE ->
+                subtrees.prepare(pending, (Request.DeleteRecursive) request, caller, zxid, nowMillis);
             // A multi cannot contain another multi.
             case MULTI -> new Txn.Failed(zxid, nowMillis, ErrorCode.UNIMPLEMENTED);
         };
+    }
+
+    private static Txn checked(Request check, ErrorCode code, long zxid, long nowMillis) {
+        return code == ErrorCode.OK
+                ? new Txn.Check(zxid, nowMillis, check.path())
+                : new Txn.Failed(zxid, nowMillis, code);
+    }
+
+    private Txn createIfMissing(
+            OutstandingChanges pending, Request.CreateIfMissing request, Caller caller, long zxid, long nowMillis) {
+        if (request.create().mode().isSequential()) {
+            return new Txn.Failed(zxid, nowMillis, ErrorCode.BAD_ARGUMENTS);
+        }
+        Txn txn = preparePart(pending, request.create(), caller, zxid, nowMillis);
+        return txn instanceof Txn.Failed failed && failed.code() == ErrorCode.NODE_EXISTS
+                ? new Txn.Unchanged(zxid, nowMillis, new Reply.Created(request.path(), null))
+                : txn;
+    }
+
+    private Txn tryDelete(
+            OutstandingChanges pending, Request.TryDelete request, Caller caller, long zxid, long nowMillis) {
+        Txn txn = preparePart(pending, new Request.Delete(request.path(), request.version()), caller, zxid, nowMillis);
+        // A guard also answers BadVersion, for an old fence. The check of that fence then fails the multi.
+        boolean isSkipped = txn instanceof Txn.Failed failed
+                && (failed.code() == ErrorCode.NO_NODE
+                        || failed.code() == ErrorCode.BAD_VERSION
+                        || failed.code() == ErrorCode.NOT_EMPTY);
+        return isSkipped ? new Txn.Unchanged(zxid, nowMillis, Reply.Deleted.INSTANCE) : txn;
     }
 
     private Txn prepareMulti(

@@ -2,6 +2,7 @@ package synod.service.zookeeper.tree;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
@@ -163,6 +164,37 @@ public final class Znode implements ReadableZnode {
                 sink.onName(child, ZnodeRecord.nameAt(child), ZnodeRecord.nameLength(child));
             }
         }
+    }
+
+    /** Returns true if the znode belongs to a session. */
+    public boolean isEphemeral() {
+        return Lifetime.isSession(ZnodeRecord.owner(record));
+    }
+
+    /** Returns the last component of the path, without a copy. */
+    public Bytes name() {
+        return Bytes.wrap(record, ZnodeRecord.nameAt(record), ZnodeRecord.nameLength(record));
+    }
+
+    /**
+     * Tests the children in the order of {@link #children}, until one fails. Returns true if none has failed.
+     *
+     * @param child the view that shows each child to the test
+     */
+    public boolean allChildren(Znode child, Predicate<Znode> test) {
+        for (int i = 0; directory != null && i < directory.pageCount(); i++) {
+            Page page = directory.page(i);
+            for (int j = 0; j < page.used; j++) {
+                Object entry = page.entries[j];
+                child.tree = tree;
+                child.record = Page.record(entry);
+                child.directory = entry instanceof Directory below ? below : null;
+                if (!test.test(child)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** Returns a path as text for messages. */

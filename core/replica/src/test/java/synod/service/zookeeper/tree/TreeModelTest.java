@@ -153,7 +153,7 @@ final class TreeModelTest {
         return dump;
     }
 
-    private static SortedMap<String, String> dump(Twin twin) {
+    static SortedMap<String, String> dump(Twin twin) {
         SortedMap<String, String> dump = new TreeMap<>();
         for (var entry : twin.nodes.entrySet()) {
             String path = entry.getKey();

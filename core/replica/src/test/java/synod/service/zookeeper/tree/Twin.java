@@ -70,7 +70,7 @@ public final class Twin {
         node("/zookeeper/config").aversion = -1;
     }
 
-    private Twin(Map<String, Node> from) {
+    Twin(Map<String, Node> from) {
         from.forEach((path, node) -> nodes.put(path, node.copy()));
     }
 
@@ -130,7 +130,8 @@ public final class Twin {
     }
 
     Reply execute(Request request, Caller caller, long zxid, long now) {
-        if (request.kind() == Request.Kind.CHECK) {
+        if (List.of(Request.Kind.CHECK, Request.Kind.CHECK_MISSING, Request.Kind.CHECK_STAT)
+                .contains(request.kind())) {
             return fail(ErrorCode.UNIMPLEMENTED);
         }
         if (request.kind() != Request.Kind.MULTI) {
@@ -174,7 +175,92 @@ public final class Twin {
             case SET_DATA -> setData((Request.SetData) request, caller, zxid, now);
             case SET_ACL -> setAcl((Request.SetAcl) request, caller);
             case CHECK -> check((Request.Check) request, caller);
+            case CREATE_IF_MISSING -> createIfMissing(((Request.CreateIfMissing) request).create(), caller, zxid, now);
+            case TRY_DELETE -> tryDelete((Request.TryDelete) request, caller, zxid);
+            case DELETE_RECURSIVE -> deleteRecursive((Request.DeleteRecursive) request, caller, zxid);
+            case CHECK_MISSING -> checkMissing((Request.CheckMissing) request, caller);
+            case CHECK_STAT -> checkStat((Request.CheckStat) request, caller);
             case MULTI -> fail(ErrorCode.UNIMPLEMENTED);
+        };
+    }
+
+    private static boolean isFailure(Reply reply, ErrorCode... codes) {
+        return reply instanceof Reply.Failed failed && List.of(codes).contains(failed.code());
+    }
+
+    private Reply createIfMissing(Request.Create create, Caller caller, long zxid, long now) {
+        Reply reply = create.mode().isSequential() ? fail(ErrorCode.BAD_ARGUMENTS) : create(create, caller, zxid, now);
+        return isFailure(reply, ErrorCode.NODE_EXISTS)
+                ? new Reply.Unchanged(new Reply.Created(create.path(), null))
+                : reply;
+    }
+
+    private Reply tryDelete(Request.TryDelete delete, Caller caller, long zxid) {
+        Reply reply = delete(new Request.Delete(delete.path(), delete.version()), caller, zxid);
+        return isFailure(reply, ErrorCode.NO_NODE, ErrorCode.BAD_VERSION, ErrorCode.NOT_EMPTY)
+                ? new Reply.Unchanged(new Reply.Deleted())
+                : reply;
+    }
+
+    private Reply deleteRecursive(Request.DeleteRecursive delete, Caller caller, long zxid) {
+        String root = text(delete.path());
+        Reply ofRoot = isValid(root)
+                ? new Twin(nodes).delete(new Request.Delete(delete.path(), -1), caller, zxid)
+                : fail(ErrorCode.BAD_ARGUMENTS);
+        if (isFailure(ofRoot, ErrorCode.NO_NODE)) {
+            return new Reply.Unchanged(new Reply.Deleted());
+        }
+        if (isFailure(ofRoot, ErrorCode.BAD_ARGUMENTS, ErrorCode.NO_AUTH)) {
+            return ofRoot;
+        }
+        List<String> paths = nodes.descendingKeySet().stream()
+                .filter(path -> (path + "/").startsWith(root + "/"))
+                .toList();
+        if (paths.size() > Integer.toUnsignedLong(delete.limit())) {
+            return fail(ErrorCode.NOT_EMPTY);
+        }
+        if (!paths.stream().allMatch(path -> allows(node(path), Acl.DELETE, caller))) {
+            return fail(ErrorCode.NO_AUTH);
+        }
+        paths.forEach(path -> delete(new Request.Delete(Paths.of(path), -1), caller, zxid));
+        return new Reply.Deleted();
+    }
+
+    private Reply checkMissing(Request.CheckMissing check, Caller caller) {
+        Reply reply = check(new Request.Check(check.path(), check.version()), caller);
+        if (reply instanceof Reply.Checked) {
+            return fail(ErrorCode.NODE_EXISTS);
+        }
+        return isFailure(reply, ErrorCode.NO_NODE, ErrorCode.BAD_VERSION) ? new Reply.Checked() : reply;
+    }
+
+    private Reply checkStat(Request.CheckStat check, Caller caller) {
+        Reply reply = check(new Request.Check(check.path(), check.version()), caller);
+        if (reply instanceof Reply.Checked) {
+            long[] wanted = fields(check.expected());
+            long[] actual = fields(stat(text(check.path())));
+            for (int i = 0; i < wanted.length; i++) {
+                if (wanted[i] != -1 && wanted[i] != actual[i]) {
+                    return fail(ErrorCode.BAD_VERSION);
+                }
+            }
+        }
+        return reply;
+    }
+
+    static long[] fields(Stat s) {
+        return new long[] {
+            s.czxid(),
+            s.mzxid(),
+            s.ctime(),
+            s.mtime(),
+            s.version(),
+            s.cversion(),
+            s.aversion(),
+            s.ephemeralOwner(),
+            s.dataLength(),
+            s.numChildren(),
+            s.pzxid()
         };
     }
 

@@ -209,17 +209,17 @@ public final class ConnectionStats {
     /** Returns ZooKeeper's abbreviation of an operation. */
     private static String nameOf(int operation) {
         return switch (operation) {
-            case 1, 15, 19, 21 -> "CREA";
-            case 2, 20 -> "DELE";
+            case 1, 15, 19, 21, 502 -> "CREA";
+            case 2, 20, 503, 505 -> "DELE";
             case 3 -> "EXIS";
             case 4 -> "GETD";
             case 5 -> "SETD";
             case 6 -> "GETA";
             case 7 -> "SETA";
-            case 8, 12 -> "GETC";
+            case 8, 12, 500, 506, 507 -> "GETC";
             case 9 -> "SYNC";
             case 11 -> "PING";
-            case 13 -> "CHEC";
+            case 13, 501, 504 -> "CHEC";
             case 14 -> "MULT";
             case 16 -> "RECO";
             case 17 -> "CHKW";

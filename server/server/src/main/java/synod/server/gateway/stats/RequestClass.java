@@ -13,7 +13,7 @@ public enum RequestClass {
     /** Returns the kind of an operation of the protocol. */
     static RequestClass of(int operation) {
         return switch (operation) {
-            case 1, 2, 5, 7, 15, 16, 19, 20, 21 -> WRITE;
+            case 1, 2, 5, 7, 15, 16, 19, 20, 21, 502, 503, 505 -> WRITE;
             case 14 -> MULTI;
             case 9 -> SYNC;
             case 11 -> PING;

@@ -126,7 +126,8 @@ public final class NodeConfiguration {
                 configuration.sessions(),
                 configuration.znodeExpiry(),
                 configuration.reconfig(),
-                configuration.limits());
+                configuration.limits(),
+                configuration.zone());
     }
 
     private static PaxosSettings paxos(Timing timing) {
