@@ -1,10 +1,24 @@
 package synod.replica;
 
+import java.util.ArrayList;
+import java.util.List;
 import synod.journal.Disk;
 import synod.journal.DiskFile;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
+import synod.kernel.InvariantViolationException;
+import synod.kernel.MalformedBytesException;
+import synod.kernel.Turn;
 import synod.replica.formatone.FormatOneSnapshot;
+import synod.replica.log.LogApplier;
+import synod.replica.snapshot.NewState;
 import synod.replica.snapshot.SnapshotHeader;
+import synod.service.mirror.state.MirrorState;
+import synod.service.mirror.state.ShippingCommand;
+import synod.service.mirror.state.ShippingState;
+import synod.service.mirror.state.SourceFence;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.snapshot.SnapshotInfo;
 import synod.snapshot.SnapshotStore;
@@ -23,8 +37,12 @@ import synod.snapshot.Writer;
  * @param znodes the number of znodes
  * @param sessions the number of sessions
  * @param identity a number that tells this state from others; never 0
+ * @param readOnly the reasons why the new ensemble refuses all or some writes, for the operator
  */
-public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long identity) {
+public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long identity, List<String> readOnly) {
+    /** The turn of the commands that no log has. It depends only on the state, so all voters get the same seed. */
+    private record OfflineTurn(long slot, long timeMillis, long leadership, int featureLevel) implements Turn {}
+
     /**
      * Reads a snapshot file and copies it to an empty disk.
      *
@@ -47,13 +65,71 @@ public record EnsembleSeed(long slot, long zxid, int znodes, int sessions, long 
 
     /** Reads and checks a snapshot file, as {@link #plant} does, and copies nothing. */
     public static EnsembleSeed check(DiskFile from, String name) {
+        return of(LoadedSnapshot.read(from, name));
+    }
+
+    /** Plants a snapshot as {@link #plant} does, but without its mirrors and fences. The new ensemble then takes all writes. */
+    public static EnsembleSeed plantWritable(DiskFile from, String name, Disk to) {
         LoadedSnapshot loaded = LoadedSnapshot.read(from, name);
+        ShippingState shipping = loaded.zookeeper().shipping();
+        LogApplier applier = loaded.applier();
+        Turn turn = new OfflineTurn(
+                applier.appliedSlot(),
+                shipping.mirrors().values().stream()
+                        .mapToLong(MirrorState::appliedMillis)
+                        .max()
+                        .orElse(0),
+                applier.leadership(),
+                applier.featureLevel());
+        // A whole mirror must end before the fences, and the fences before the mirrors of subtrees.
+        MirrorState whole = shipping.whole();
+        if (whole != null) {
+            apply(loaded, turn, new ShippingCommand.Remove(whole.config().name()));
+        }
+        if (!shipping.activeFences().isEmpty()) {
+            apply(loaded, turn, new ShippingCommand.Unfence());
+        }
+        for (MirrorState part : shipping.mirrorsOf(root -> true)) {
+            apply(loaded, turn, new ShippingCommand.Remove(part.config().name()));
+        }
+        NewState.write(applier, SnapshotStore.open(to));
+        return of(loaded);
+    }
+
+    private static void apply(LoadedSnapshot loaded, Turn turn, ShippingCommand command) {
+        ByteWriter out = new ByteWriter(64);
+        ZooKeeperCommands.write(out, loaded.applier().identity(), command);
+        try {
+            loaded.commands().apply(turn, new ByteReader(out.toBytes()));
+        } catch (MalformedBytesException e) {
+            throw new InvariantViolationException("cannot read the own command " + command + ": " + e.getMessage());
+        }
+    }
+
+    private static List<String> readOnly(ShippingState shipping) {
+        List<String> reasons = new ArrayList<>();
+        for (MirrorState mirror : shipping.mirrorsOf(root -> true)) {
+            reasons.add("the backup has the mirror " + mirror.config().name()
+                    + ": the new ensemble follows its source, and "
+                    + (mirror.config().filter().isWhole() ? "is read-only" : "the mirrored subtrees are read-only"));
+        }
+        for (SourceFence fence : shipping.activeFences()) {
+            reasons.add("the backup is fenced for " + fence.successor() + ": "
+                    + (fence.filter().isWhole()
+                            ? "the new ensemble is read-only"
+                            : "the fenced subtrees are read-only"));
+        }
+        return reasons;
+    }
+
+    private static EnsembleSeed of(LoadedSnapshot loaded) {
         ZooKeeperState state = loaded.zookeeper();
         return new EnsembleSeed(
                 loaded.applier().appliedSlot(),
                 state.zxid(),
                 state.tree().nodeCount(),
                 state.sessions().size(),
-                loaded.applier().identity());
+                loaded.applier().identity(),
+                readOnly(state.shipping()));
     }
 }

@@ -8,6 +8,7 @@ import synod.replica.log.LogApplier;
 import synod.replica.snapshot.StateLoader;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ZnodeScan;
+import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.StoredZnode;
 import synod.snapshot.SnapshotInfo;
@@ -16,9 +17,9 @@ import synod.snapshot.SnapshotInfo;
  * State of a snapshot file, for tools that work without a server.
  *
  * @param applier the state of all services
- * @param zookeeper the znodes and sessions in it
+ * @param commands the state machine of ZooKeeper in it
  */
-public record LoadedSnapshot(LogApplier applier, ZooKeeperState zookeeper) {
+public record LoadedSnapshot(LogApplier applier, ZooKeeperCommands commands) {
     /** The state does not depend on ZooKeeper's tickTime. */
     private static final int TICK_MILLIS = 2_000;
 
@@ -38,7 +39,12 @@ public record LoadedSnapshot(LogApplier applier, ZooKeeperState zookeeper) {
         StateLoader loader = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
         loader.begin(info);
         FormatOneSnapshot.read(from, name, loader::block);
-        return new LoadedSnapshot(loader.finish(), services.zookeeper());
+        return new LoadedSnapshot(loader.finish(), services.commands());
+    }
+
+    /** Returns the znodes and sessions. */
+    public ZooKeeperState zookeeper() {
+        return commands.state();
     }
 
     /** Visits the znodes of a snapshot file with little memory, or none if the file is damaged. Fails as {@link #read} does. */

@@ -2,6 +2,7 @@ package synod.replica;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,12 +30,13 @@ import synod.replica.snapshot.StateLoader;
 import synod.replica.wire.peer.RecordCodec;
 import synod.service.zookeeper.ZooKeeperSettings;
 import synod.service.zookeeper.commands.ChangeTracer;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.Tree;
 import synod.snapshot.SnapshotFile;
 
 /**
- * Applies the journal of a running server to a second state, to find earlier changes of znodes (decision 0046). It only reads. The
- * server may reuse its files meanwhile, so a replay counts only if it ends with the digest of the server. All calls block.
+ * Applies the journal between two states of a running server to a second state, to find earlier changes of znodes (decision 0046). It only reads. The
+ * server may reuse its files meanwhile, so a replay counts only if it ends with the digest of the later state. All calls block.
  */
 public final class LogReplay {
     /** The approximate memory that a {@link ChangeTracer} adds to a znode. */
@@ -48,8 +50,8 @@ public final class LogReplay {
 
     private static final int TICK_MILLIS = 2_000;
 
-    /** The replay goes back at most this many slots. */
-    private static final int MAX_SLOTS = 1 << 21;
+    /** One replay has at most this many slots. */
+    private static final int MAX_SLOTS = 1 << 24;
 
     /** The files of one folder, for reading only. */
     public interface Folder {
@@ -67,15 +69,29 @@ public final class LogReplay {
      */
     public record Base(long slot, @Nullable String snapshot) {}
 
+    /** A state at which a replay must end. */
+    public record End(long slot, long digest) {}
+
+    /**
+     * A successful replay.
+     *
+     * @param base the end for the replay of the slots before
+     * @param baseZxid the zxid of the base
+     * @param firstMillis the time of the first request, in milliseconds since 1970; 0 if there was none
+     * @param state the state at the end
+     */
+    public record Result(End base, long baseZxid, long firstMillis, ZooKeeperState state) {}
+
     private final Folder journal;
     private final Folder snapshots;
-    private final long lastSlot;
+    private final Base base;
+    private final End end;
     private final LongPredicate memory;
 
-    /** True if the running replay has left something out for lack of memory. */
+    /** True if the replay has left something out for lack of memory. */
     private boolean isTooLarge;
 
-    /** The journal position and the ballot of the chosen value of each slot. The index is the distance from the last slot. */
+    /** The journal position and the ballot of the chosen value of each slot after the base. */
     private long[] positions = new long[0];
 
     private Ballot[] ballots = new Ballot[0];
@@ -83,18 +99,37 @@ public final class LogReplay {
     private @Nullable VoterList firstVoters;
     private long firstMillis;
 
-    /**
-     * Reads the journal once, to find the chosen values.
-     *
-     * @param lastSlot a slot that the server has applied
-     * @param memory receives the bytes that the replay uses at present, and returns false if they are too many
-     */
-    public LogReplay(Folder journal, Folder snapshots, long lastSlot, LongPredicate memory) {
+    /** The lowest slot with a value in the segment that is being read. */
+    private long lowestSlot;
+
+    /** @param memory receives the bytes that the replay uses at present, and returns false if they are too many */
+    public LogReplay(Folder journal, Folder snapshots, Base base, End end, LongPredicate memory) {
         this.journal = journal;
         this.snapshots = snapshots;
-        this.lastSlot = lastSlot;
+        this.base = base;
+        this.end = end;
         this.memory = memory;
-        scan(this::index, () -> true);
+    }
+
+    /** Returns the states up to a slot for which the folders have files, newest first. */
+    public static List<Base> bases(Folder journal, Folder snapshots, long lastSlot) {
+        List<Long> segments = journal.names().stream()
+                .map(JournalScan::positionOf)
+                .filter(first -> first > 0)
+                .toList();
+        long oldest = segments.isEmpty() ? Long.MAX_VALUE : segments.get(0);
+        List<Base> bases = new ArrayList<>();
+        // The journal of a seeded server also begins at 1, but not with the empty state.
+        if (oldest == 1 && snapshots.names().stream().noneMatch(name -> SnapshotFile.positionOf(name) == 1)) {
+            bases.add(new Base(0, null));
+        }
+        for (String name : snapshots.names()) {
+            if (SnapshotFile.positionOf(name) >= oldest && SnapshotFile.slotOf(name) <= lastSlot) {
+                bases.add(new Base(SnapshotFile.slotOf(name), name));
+            }
+        }
+        Collections.reverse(bases);
+        return bases;
     }
 
     /** Returns the approximate memory that a replay needs for this tree, in bytes. */
@@ -107,12 +142,21 @@ public final class LogReplay {
         return !isTooLarge;
     }
 
+    /** Reads the segments that can have the slots of this replay. */
     private void scan(Replay records, BooleanSupplier continues) {
-        for (String name : journal.names()) {
-            if (JournalScan.isSegment(name) && continues.getAsBoolean()) {
-                try (DiskFile file = journal.read(name)) {
-                    JournalScan.read(file, records);
-                }
+        long needed = base.snapshot == null ? 1 : SnapshotFile.positionOf(base.snapshot);
+        List<String> segments =
+                journal.names().stream().filter(JournalScan::isSegment).toList();
+        for (int i = 0; i < segments.size() && continues.getAsBoolean(); i++) {
+            if (i + 1 < segments.size() && JournalScan.positionOf(segments.get(i + 1)) <= needed) {
+                continue;
+            }
+            lowestSlot = Long.MAX_VALUE;
+            try (DiskFile file = journal.read(segments.get(i))) {
+                JournalScan.read(file, records);
+            }
+            if (lowestSlot != Long.MAX_VALUE && lowestSlot > end.slot && positions[positions.length - 1] != 0) {
+                return;
             }
         }
     }
@@ -130,19 +174,10 @@ public final class LogReplay {
         if (decoded instanceof Record.Identified identified
                 && identified.identity().firstVoters() != null) {
             firstVoters = identified.identity().firstVoters();
-        } else if (decoded instanceof Record.Accepted value
-                && value.slot() <= lastSlot
-                && lastSlot - value.slot() < MAX_SLOTS) {
-            int at = (int) (lastSlot - value.slot());
-            if (at >= positions.length) {
-                // The index must leave most of the memory to the tree, and it is copied when it grows.
-                if (!memory.test(4L * SLOT_BYTES * at)) {
-                    return;
-                }
-                positions = Arrays.copyOf(positions, Math.min(MAX_SLOTS, at + 1 + at / 8));
-                ballots = Arrays.copyOf(ballots, positions.length);
-            }
-            if (positions[at] == 0 || !value.ballot().isBelow(ballots[at])) {
+        } else if (decoded instanceof Record.Accepted value) {
+            lowestSlot = Math.min(lowestSlot, value.slot());
+            int at = (int) (value.slot() - base.slot);
+            if (isInside(value.slot()) && (positions[at] == 0 || !value.ballot().isBelow(ballots[at]))) {
                 lastBallot = lastBallot.equals(value.ballot()) ? lastBallot : value.ballot();
                 positions[at] = position;
                 ballots[at] = lastBallot;
@@ -150,58 +185,50 @@ public final class LogReplay {
         }
     }
 
-    /** Returns the states after which the journal has all slots, oldest first. */
-    public List<Base> bases() {
-        int complete = 0;
-        while (complete < positions.length && positions[complete] != 0) {
-            complete++;
+    private boolean isInside(long slot) {
+        return slot > base.slot && slot <= end.slot;
+    }
+
+    /** Finds the chosen values. Returns false if the journal lacks one. */
+    private boolean findValues() {
+        long slots = end.slot - base.slot;
+        // The index must leave most of the memory to the tree.
+        if (slots >= MAX_SLOTS || !fits(2 * SLOT_BYTES * slots)) {
+            return false;
         }
-        long first = lastSlot - complete;
-        List<Base> bases = new ArrayList<>();
-        for (String name : snapshots.names()) {
-            long slot = SnapshotFile.slotOf(name);
-            if (slot >= first && slot <= lastSlot) {
-                bases.add(new Base(slot, name));
-            }
-        }
-        if (first == 0 && (bases.isEmpty() || bases.get(0).slot > 0)) {
-            bases.add(0, new Base(0, null));
-        }
-        return bases;
+        positions = new long[(int) slots + 1];
+        ballots = new Ballot[positions.length];
+        scan(this::index, () -> true);
+        return Arrays.stream(positions).skip(1).allMatch(position -> position != 0);
     }
 
     /**
-     * Replays the slots after a base.
+     * Replays the slots after the base. Call it once.
      *
-     * @param digest the digest of the server at the last slot
-     * @return false if the changes must not be used: the replay has led to another state, or needs too much memory
+     * @return null if the changes must not be used: the replay has led to another state, or needs too much memory
      * @throws synod.snapshot.DamagedSnapshotException if the server has reused the file of the snapshot
      */
-    public boolean run(Base base, long digest, ChangeTracer.Scope scope, ChangeTracer.Receiver changes) {
-        isTooLarge = false;
+    public @Nullable Result run(ChangeTracer.Scope scope, ChangeTracer.Receiver changes) {
         Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
-        LogApplier applier = load(base, services);
+        LogApplier applier = findValues() ? load(services, changes) : null;
         if (applier == null) {
-            return false;
+            return null;
         }
+        End first = new End(base.slot, applier.digest());
+        long baseZxid = services.zookeeper().zxid();
         ChangeTracer.trace(services.commands(), applier, scope, changes);
         OutgoingBatches nobody = new OutgoingBatches(NodeId.of(0), 1, 1);
         Tree tree = services.zookeeper().tree();
         TreeMap<Long, Value> early = new TreeMap<>();
         // If the server has reused a segment since the first scan, all later values would wait for ever.
         long[] earlyBytes = {0};
-        BooleanSupplier fits = () -> fits(bytesOf(tree) + earlyBytes[0]);
-        firstMillis = 0;
+        BooleanSupplier fits = () -> fits(bytesOf(tree) + changes.bytes() + earlyBytes[0]);
         Replay records = (position, entry) -> {
-            long distance = lastSlot - entry.slot();
-            boolean isChosen = distance >= 0 && distance < positions.length && positions[(int) distance] == position;
-            if (isChosen
-                    && entry.slot() > base.slot
-                    && fits.getAsBoolean()
-                    && decode(entry) instanceof Record.Accepted value) {
+            boolean isChosen = isInside(entry.slot()) && positions[(int) (entry.slot() - base.slot)] == position;
+            if (isChosen && fits.getAsBoolean() && decode(entry) instanceof Record.Accepted value) {
                 early.put(value.slot(), value.value());
                 earlyBytes[0] += WAITING_BYTES + value.value().weight();
-                while (early.containsKey(applier.appliedSlot() + 1) && fits(bytesOf(tree))) {
+                while (early.containsKey(applier.appliedSlot() + 1) && fits(bytesOf(tree) + changes.bytes())) {
                     Map.Entry<Long, Value> next = Objects.requireNonNull(early.pollFirstEntry());
                     earlyBytes[0] -= WAITING_BYTES + next.getValue().weight();
                     firstMillis = firstMillis == 0 ? StoppedServer.timeOf(next.getValue()) : firstMillis;
@@ -209,17 +236,18 @@ public final class LogReplay {
                 }
             }
         };
-        scan(records, fits);
-        return applier.appliedSlot() == lastSlot && applier.digest() == digest;
+        scan(records, () -> applier.appliedSlot() < end.slot && fits.getAsBoolean());
+        boolean isRight = applier.appliedSlot() == end.slot && applier.digest() == end.digest;
+        return isRight ? new Result(first, baseZxid, firstMillis, services.zookeeper()) : null;
     }
 
-    /** Returns the time of the first request of the last replay, in milliseconds since 1970; 0 if it had none. */
-    public long firstMillis() {
-        return firstMillis;
+    /** Returns true if the replay has ended for lack of memory. */
+    public boolean isTooLarge() {
+        return isTooLarge;
     }
 
     /** Returns null if the snapshot is too large. */
-    private @Nullable LogApplier load(Base base, Services services) {
+    private @Nullable LogApplier load(Services services, ChangeTracer.Receiver changes) {
         StateLoader loader = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
         if (base.snapshot != null) {
             try (DiskFile file = snapshots.read(base.snapshot)) {
@@ -229,7 +257,7 @@ public final class LogReplay {
                 // The first pass finds damage. The loader must only see blocks that are good.
                 loader.begin(SnapshotFile.read(file, base.snapshot, block -> {}));
                 // A small znode needs many times more memory than room in the file.
-                BooleanSupplier fits = () -> fits(bytesOf(services.partialTree()));
+                BooleanSupplier fits = () -> fits(bytesOf(services.partialTree()) + changes.bytes());
                 SnapshotFile.read(file, base.snapshot, block -> {
                     if (fits.getAsBoolean()) {
                         loader.block(block);

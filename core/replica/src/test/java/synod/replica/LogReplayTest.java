@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import synod.journal.Disk;
 import synod.journal.DiskFile;
@@ -21,7 +20,12 @@ final class LogReplayTest {
     private record WatchedFolder(Disk disk, List<String> opened) implements LogReplay.Folder {
         @Override
         public List<String> names() {
-            return disk.list();
+            // The oldest segment is gone after the first scan.
+            return opened.isEmpty()
+                    ? disk.list()
+                    : disk.list().stream()
+                            .filter(name -> !name.equals(opened.get(0)))
+                            .toList();
         }
 
         @Override
@@ -39,12 +43,13 @@ final class LogReplayTest {
         List<String> segments =
                 disk.list().stream().filter(JournalScan::isSegment).toList();
         WatchedFolder journal = new WatchedFolder(disk, new ArrayList<>());
-        AtomicLong maxBytes = new AtomicLong(Long.MAX_VALUE);
-        LogReplay replay = new LogReplay(journal, journal, slots, bytes -> bytes <= maxBytes.get());
         // The index has 12 bytes for each slot.
-        maxBytes.set(4_000 + 12L * slots);
-        disk.delete(segments.get(0));
-        journal.opened.clear();
+        LogReplay replay = new LogReplay(
+                journal,
+                journal,
+                new LogReplay.Base(0, null),
+                new LogReplay.End(slots, 0),
+                bytes -> journal.opened.isEmpty() || bytes <= 4_000 + 12L * slots);
         ChangeTracer.Receiver none = new ChangeTracer.Receiver() {
             @Override
             public void onChange(ZnodeChange change) {
@@ -57,7 +62,9 @@ final class LogReplayTest {
             }
         };
         ChangeTracer.Scope all = new ChangeTracer.Scope(Paths.ROOT, true, acl -> true);
-        assertThat(replay.run(new LogReplay.Base(0, null), 0, all, none)).isFalse();
-        assertThat(journal.opened).containsExactly(segments.get(1));
+        assertThat(replay.run(all, none)).isNull();
+        assertThat(replay.isTooLarge()).isTrue();
+        assertThat(journal.opened.subList(segments.size(), journal.opened.size()))
+                .containsExactly(segments.get(1));
     }
 }

@@ -1,6 +1,7 @@
 package synod.journal;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A port to one folder of files, used by the journal and by snapshots. Names have no directories. The server implements
@@ -24,6 +25,21 @@ public interface Disk {
 
     /** Deletes a file, if it exists. */
     void delete(String name);
+
+    /**
+     * Gives up a segment or a snapshot that the server no longer needs. A disk may keep its content in another place.
+     *
+     * @param reusable the name for a file of the same kind that the caller may overwrite; null if the caller needs none
+     * @return true if there is such a file now. A segment has the length of the one that was given up
+     */
+    default boolean retire(String name, @Nullable String reusable) {
+        if (reusable == null) {
+            delete(name);
+        } else {
+            rename(name, reusable);
+        }
+        return reusable != null;
+    }
 
     /** Makes every earlier creation, renaming and deletion durable. */
     void fsyncDirectory();

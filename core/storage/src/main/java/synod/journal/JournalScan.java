@@ -9,6 +9,11 @@ public final class JournalScan {
         return Segment.firstOf(name) > 0;
     }
 
+    /** Returns the position of the first record of a segment; 0 if the file is no segment. */
+    public static long positionOf(String name) {
+        return Segment.firstOf(name);
+    }
+
     /**
      * Passes on the records of a segment, up to the first one that is missing or bad.
      *

@@ -28,15 +28,23 @@ final class ReusableSegments {
     /** Takes over the files of an earlier run, or deletes them. */
     void inherit(boolean isToKeep) {
         for (String name : disk.list()) {
-            if (name.startsWith(Segment.RETIRED)) {
-                keepOrDelete(name, name, isToKeep);
+            if (!name.startsWith(Segment.RETIRED)) {
+                continue;
+            }
+            if (isToKeep && isWanted(name)) {
+                names.addLast(name);
+            } else {
+                disk.delete(name);
             }
         }
     }
 
     /** Keeps a trimmed segment, or deletes it. Durable after the next {@link Disk#fsyncDirectory}. */
     void add(String segment) {
-        keepOrDelete(segment, Segment.RETIRED + segment, true);
+        String reusable = Segment.RETIRED + segment;
+        if (disk.retire(segment, isWanted(segment) ? reusable : null)) {
+            names.addLast(reusable);
+        }
     }
 
     /** Takes a file for the next segment; null if there is none. */
@@ -46,15 +54,8 @@ final class ReusableSegments {
         return name == null ? null : NextSegment.reused(disk, name, length);
     }
 
-    private void keepOrDelete(String name, String newName, boolean isToKeep) {
-        if (!isToKeep || names.size() == MOST || sizeOf(name) != length || disk.freeBytes() / MIN_FREE < length) {
-            disk.delete(name);
-            return;
-        }
-        if (!name.equals(newName)) {
-            disk.rename(name, newName);
-        }
-        names.addLast(newName);
+    private boolean isWanted(String name) {
+        return names.size() < MOST && sizeOf(name) == length && disk.freeBytes() / MIN_FREE >= length;
     }
 
     private long sizeOf(String name) {

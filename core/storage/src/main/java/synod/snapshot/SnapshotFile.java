@@ -31,6 +31,18 @@ public final class SnapshotFile {
         }
     }
 
+    /** Returns true if a file begins as a snapshot does. The rest can be damaged. */
+    public static boolean isSnapshot(DiskFile file) {
+        ByteBuffer kind = ByteBuffer.allocate(Integer.BYTES);
+        return file.read(0, kind) == Integer.BYTES && kind.getInt(0) == SnapshotFormat.HEADER;
+    }
+
+    /** Returns the first position of the journal that a snapshot in a server's folder needs; 0 if the file is not a snapshot. */
+    public static long positionOf(String fileName) {
+        SnapshotFormat.Name name = SnapshotFormat.Name.parse(fileName);
+        return name == null ? 0 : name.journalPosition();
+    }
+
     /** Returns the slot in the name of a file in a server's folder; -1 if the file is not a snapshot. */
     public static long slotOf(String fileName) {
         SnapshotFormat.Name name = SnapshotFormat.Name.parse(fileName);

@@ -229,7 +229,7 @@ public final class SnapshotStore {
         }
         for (String name : disk.list()) {
             if (SnapshotFormat.Name.parse(name) != null && !names.contains(name)) {
-                retire(name);
+                disk.retire(name, disk.exists(SnapshotFormat.RETIRED) ? null : SnapshotFormat.RETIRED);
             }
         }
         // The new name must be durable before anything is written into the file.
@@ -237,14 +237,6 @@ public final class SnapshotStore {
         damaged.clear();
         unread.retainAll(kept);
         return info;
-    }
-
-    private void retire(String name) {
-        if (disk.exists(SnapshotFormat.RETIRED)) {
-            disk.delete(name);
-        } else {
-            disk.rename(name, SnapshotFormat.RETIRED);
-        }
     }
 
     private static SnapshotFormat.Name nameOf(SnapshotInfo info) {

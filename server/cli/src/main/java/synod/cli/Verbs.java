@@ -21,6 +21,10 @@ import synod.cli.members.MemberVerb;
 import synod.cli.members.UpgradeVerb;
 import synod.cli.migration.MigrateVerb;
 import synod.cli.mirror.MirrorVerb;
+import synod.cli.restore.ExportVerb;
+import synod.cli.restore.HistoryVerb;
+import synod.cli.restore.ImportVerb;
+import synod.cli.restore.RestoreVerb;
 import synod.cli.sessions.AddAuthVerb;
 import synod.cli.sessions.EphemeralsVerb;
 import synod.cli.sessions.SessionVerb;
@@ -34,14 +38,11 @@ import synod.cli.znodes.AclVerb;
 import synod.cli.znodes.CountVerb;
 import synod.cli.znodes.CreateVerb;
 import synod.cli.znodes.DeleteVerb;
-import synod.cli.znodes.ExportVerb;
 import synod.cli.znodes.GetVerb;
 import synod.cli.znodes.GuardVerb;
-import synod.cli.znodes.ImportVerb;
 import synod.cli.znodes.LsVerb;
 import synod.cli.znodes.MultiVerb;
 import synod.cli.znodes.QuotaVerb;
-import synod.cli.znodes.RestoreVerb;
 import synod.cli.znodes.SetVerb;
 import synod.cli.znodes.StatVerb;
 import synod.cli.znodes.SyncVerb;
@@ -67,6 +68,7 @@ public final class Verbs {
             Verb.inSession("guard", Group.LOCKS, GuardVerb::new),
             Verb.inSession("watch", Group.ZNODES, WatchVerb::new),
             Verb.inSession("multi", Group.ZNODES, MultiVerb::new),
+            Verb.inSession("history", Group.ZNODES, HistoryVerb::new),
             Verb.inSession("restore", Group.ZNODES, RestoreVerb::new),
             Verb.inSession("export", Group.ZNODES, ExportVerb::new),
             Verb.inSession("import", Group.ZNODES, ImportVerb::new),

@@ -3,16 +3,21 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import synod.feature.migration.SeedCommand;
 import synod.journal.DiskFile;
 import synod.kernel.Bytes;
 import synod.replica.LogReplay;
@@ -155,8 +160,8 @@ final class HistoryApiTest extends ApiTestCase {
         LogReplay.Base base = new LogReplay.Base(SnapshotFile.slotOf(name), name);
         ListedFolder files = new ListedFolder(snapshot.resolveSibling(""), new AtomicInteger());
         long size = Files.size(snapshot);
-        LogReplay replay = new LogReplay(files, files, base.slot(), bytes -> bytes <= 2 * size);
-        files.listings.set(0);
+        LogReplay replay =
+                new LogReplay(files, files, base, new LogReplay.End(base.slot(), 0), bytes -> bytes <= 2 * size);
         ChangeTracer.Receiver none = new ChangeTracer.Receiver() {
             @Override
             public void onChange(ZnodeChange change) {
@@ -168,9 +173,68 @@ final class HistoryApiTest extends ApiTestCase {
                 throw new AssertionError(path);
             }
         };
-        assertThat(replay.run(base, 0, new ChangeTracer.Scope(Paths.ROOT, true, acl -> true), none))
-                .isFalse();
-        assertThat(files.listings).as("scans of the journal").hasValue(0);
+        assertThat(replay.run(new ChangeTracer.Scope(Paths.ROOT, true, acl -> true), none))
+                .isNull();
+        assertThat(replay.isTooLarge()).isTrue();
+        assertThat(files.listings)
+                .as("scans of the journal, with that for the index")
+                .hasValue(1);
+    }
+
+    @Test
+    void restoreIsWholeAfterManySnapshots() throws IOException {
+        Server server = alone("snapCount=20\n");
+        ok(server, operator, "POST tree/q");
+        for (int i = 0; i < 10; i++) {
+            ok(server, operator, "POST tree/q/n?sequential=true", "job");
+        }
+        for (int i = 0; i < 5; i++) {
+            ok(server, operator, "DELETE tree/q/n000000000" + i + "?version=0");
+        }
+        ok(server, operator, "POST tree/q?op=acl&version=0&acl=world:anyone:r");
+        ok(server, admin, "DELETE tree/q?recursive=true");
+        // More than the first segment of the journal.
+        for (int i = 0; i < 30; i++) {
+            ok(server, operator, "POST tree/other" + i, "x".repeat(100_000));
+        }
+        Answer deletion = ok(server, viewer, "GET history/q?subtree=true&group=true&limit=1");
+        assertThat(deletion.field("count")).isEqualTo("6");
+        String restore = " restore/q?at=0x" + Long.toHexString(Long.decode(deletion.field("zxid")) - 1);
+        assertThat(ok(server, viewer, "GET" + restore).all("op")).hasSize(7).endsWith("create", "sequence");
+        assertThat(ask(server, viewer, "POST" + restore).status()).isEqualTo(403);
+        assertRefused(ask(server, viewer, "GET tree/q"), 404, "no_node");
+        ok(server, operator, "POST" + restore);
+        assertThat(ok(server, viewer, "GET tree/q").body()).contains("[\"world:anyone:r\"]");
+        assertThat(ok(server, viewer, "GET" + restore).field("total")).isEqualTo("0");
+        assertThat(ok(server, admin, "POST tree/q/n?sequential=true").field("path"))
+                .isEqualTo("/q/n0000000010");
+        assertRefused(ask(server, viewer, "GET restore/q?at=1"), 409, "too_early");
+
+        close(server);
+        assertThat(keptFiles())
+                .anyMatch(name -> name.startsWith("journal-"))
+                .anyMatch(name -> name.startsWith("snapshot-"));
+        alone("synod.history.keepMiB=0\n");
+        await(() -> keptFiles().isEmpty());
+    }
+
+    private List<String> keptFiles() {
+        return Stream.of(Objects.requireNonNull(
+                        folder.resolve("synod/history").toFile().listFiles()))
+                .flatMap(journal -> Stream.of(Objects.requireNonNull(journal.list())))
+                .toList();
+    }
+
+    @Test
+    void restoreDoesNotPublishAZnodeThatWasClosedLater() throws IOException {
+        Server server = alone("");
+        ok(server, owner, "POST tree/s", "gold");
+        String restore = "POST restore/s?at=" + ok(server, owner, "GET tree/s").field("czxid");
+        ok(server, owner, "POST tree/s?op=acl&version=0&" + PRIVATE);
+        ok(server, owner, "DELETE tree/s?version=0");
+        assertRefused(ask(server, operator, restore), 403, "no_auth");
+        ok(server, owner, restore);
+        assertThat(ok(server, owner, "GET tree/s").field("data")).isEqualTo("gold");
     }
 
     /** A server that has fetched a snapshot has a gap in its journal. */
@@ -224,5 +288,39 @@ final class HistoryApiTest extends ApiTestCase {
         ok(source, owner, "DELETE tree/a?version=1");
         await(() -> ask(mirror, viewer, "GET tree/a").status() == 404);
         assertThat(ok(mirror, viewer, "GET history/a").all("data")).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void seedOfAMirrorSaysSoAndCanBeWritable() throws Exception {
+        Server source = alone(SUPER);
+        Path home = folder.resolve("mirror");
+        Files.writeString(Files.createDirectories(home.resolve("mirror-logins")).resolve("main"), "digest:super:test");
+        Server mirror = start("dataDir=" + home + "\n" + SUPER + sharedTokens());
+        await(mirror::isServing);
+        ok(source, operator, "POST tree/a", "one");
+        getAsSuper(
+                mirror,
+                "/commands/mirror_add?name=main&from=127.0.0.1:" + ports(source).adminPort());
+        await(() -> ask(mirror, viewer, "GET tree/a").status() == 200);
+        Path backup = folder.resolve("backup");
+        URLConnection download = URI.create("http://127.0.0.1:" + ports(mirror).adminPort() + "/commands/snapshot")
+                .toURL()
+                .openConnection();
+        download.setRequestProperty("Authorization", "digest super:test");
+        try (InputStream in = download.getInputStream()) {
+            Files.copy(in, backup);
+        }
+        assertThat(SeedCommand.seed(backup, folder.resolve("same"), folder.resolve("same"))
+                        .readOnly())
+                .singleElement()
+                .asString()
+                .contains("mirror main", "is read-only");
+        Path open = folder.resolve("open");
+        assertThat(SeedCommand.seed(backup, open, open, true))
+                .isEqualTo(SeedCommand.seed(backup, folder.resolve("twin"), folder.resolve("twin"), true));
+        Server seeded = start("dataDir=" + open + "\n" + sharedTokens());
+        await(seeded::isServing);
+        ok(seeded, operator, "PUT tree/a?version=0", "two");
     }
 }

@@ -41,6 +41,7 @@ class OneAddressIT {
             "watch /a --count 1",
             "export /a",
             "backup save saved",
+            "history /a",
             "restore /a --from saved",
             "snapshot dump saved",
             "import exported",

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -69,6 +73,97 @@ class RestoreIT {
         }
     }
 
+    /** Runs a block of the page "Undo a mistake" with the values of this test. */
+    private Commands.Outcome step(Commands commands, String name, String zxid) throws Exception {
+        Matcher block = Pattern.compile("<!-- test: " + name + " -->\n```\n([^`]*)```")
+                .matcher(Files.readString(Path.of("../../docs/operate/undo.md")));
+        assertThat(block.find()).as(name).isTrue();
+        Commands.Outcome last = null;
+        for (String line : block.group(1).lines().toList()) {
+            String typed = line.replace("0x100000019", zxid)
+                    .replace("10 minutes", "0 seconds")
+                    .replace("/backups", scratch.toString());
+            last = commands.run(
+                    "",
+                    Pattern.compile("'([^']*)'|\\S+")
+                            .matcher(typed + " --auth digest:super:test")
+                            .results()
+                            .skip(1)
+                            .map(word -> word.group(1) == null ? word.group() : word.group(1))
+                            .toArray(String[]::new));
+            assertThat(last.code()).as("%s: %s", line, last).isZero();
+        }
+        return Objects.requireNonNull(last);
+    }
+
+    private static String enqueue(ZooKeeper zk) throws Exception {
+        return zk.create("/prod/q/n", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL);
+    }
+
+    @Test
+    void pageUndoesADeleteall() throws Exception {
+        int port = Ports.free();
+        try (Cluster cluster = Cluster.start(new Shape(Product.SYNOD, 1), 2_000, Backup.settings(port))) {
+            ZooKeeper zk = Clients.connect(cluster.connectString());
+            Commands commands = new Commands(scratch, cluster.connectString());
+            zk.create("/prod", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            Backup.take(port, scratch.resolve("z-old"));
+            zk.create("/prod/q", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            for (int i = 0; i < 10; i++) {
+                enqueue(zk);
+            }
+            for (int i = 0; i < 5; i++) {
+                zk.delete("/prod/q/n000000000" + i, -1);
+            }
+            zk.setACL("/prod", Ids.READ_ACL_UNSAFE, -1);
+            Backup.take(port, scratch.resolve("a-new"));
+            Files.setLastModifiedTime(scratch.resolve("a-new"), FileTime.fromMillis(1_000));
+            String export = Files.writeString(
+                            scratch.resolve("text"),
+                            commands.run("", "export", "/prod").out())
+                    .toString();
+            deleteAll(cluster);
+            Backup.take(port, Files.createDirectory(scratch.resolve("later")).resolve("one"));
+            Backup.take(port, scratch.resolve("later/two"));
+
+            Matcher deletion = Pattern.compile("(0x\\w+) +delete 7 znodes +/prod +digest:super")
+                    .matcher(step(commands, "undo-history", "").out());
+            assertThat(deletion.find()).isTrue();
+            assertThat(step(commands, "undo-preview", deletion.group(1)).out()).startsWith("create /prod\n");
+            assertThat(zk.exists("/prod", false)).isNull();
+            step(commands, "undo-apply", deletion.group(1));
+            assertThat(step(commands, "undo-time", "").out()).startsWith("/prod is as at zxid");
+            assertWholeAndDelete(zk, cluster);
+
+            assertThat(commands.run("", "backup", "list", scratch.toString()).out())
+                    .containsSubsequence("a-new", "z-old");
+            assertThat(step(commands, "undo-backup", "").err()).contains("a-new, the newest backup");
+            assertWholeAndDelete(zk, cluster);
+
+            // An interrupted run has left the root open, and this caller has no login.
+            zk.create("/prod", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            assertThat(commands.run("", "import", export, "--apply").code()).isZero();
+            assertWholeAndDelete(zk, cluster);
+            assertThat(commands.run("", "import", export, "--apply").code()).isZero();
+            assertWholeAndDelete(zk, cluster);
+            zk.close();
+        }
+    }
+
+    private static void assertWholeAndDelete(ZooKeeper zk, Cluster cluster) throws Exception {
+        assertThat(zk.getACL("/prod", null)).isEqualTo(Ids.READ_ACL_UNSAFE);
+        assertThat(zk.getChildren("/prod/q", false)).hasSize(5);
+        assertThat(enqueue(zk)).isEqualTo("/prod/q/n0000000010");
+        deleteAll(cluster);
+    }
+
+    private static void deleteAll(Cluster cluster) throws Exception {
+        ZooKeeper root = Clients.connect(cluster.connectString());
+        root.addAuthInfo("digest", "super:test".getBytes(StandardCharsets.UTF_8));
+        ZKUtil.deleteRecursive(root, "/prod");
+        root.close();
+    }
+
     private void exportAndImport(ZooKeeper zk, Commands commands) throws Exception {
         zk.create("/app/binary", new byte[] {0, -1, 10}, Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
         zk.create("/app/gone-empty", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -81,7 +176,8 @@ class RestoreIT {
 
         assertThat(commands.run("", "import", file).out())
                 .startsWith("create /app\n")
-                .hasLineCount(7);
+                .endsWith("sequence /app\n")
+                .hasLineCount(8);
         assertThat(zk.exists("/app", false)).isNull();
         assertThat(commands.run("", "import", file, "--apply").code()).isZero();
         assertThat(zk.getData("/app/binary", false, null)).containsExactly(0, -1, 10);
@@ -91,7 +187,9 @@ class RestoreIT {
         assertThat(commands.run("", "import", file, "--apply").out()).isEqualTo("nothing to change in /app\n");
         assertThat(commands.run("", "import", file, "--delete", "--apply").out())
                 .isEqualTo("delete /app/more\n");
-        assertThat(commands.run("", "export", "/app").out()).isEqualTo(text);
+        // The counter of /app never falls.
+        assertThat(commands.run("", "export", "/app").out().replaceFirst("\"sequence\":[0-9]+", ""))
+                .isEqualTo(text.replaceFirst("\"sequence\":[0-9]+", ""));
 
         List<ACL> hidden = new ArrayList<>(Ids.READ_ACL_UNSAFE);
         hidden.add(new ACL(Perms.ALL, new Id("digest", "bob:hash")));

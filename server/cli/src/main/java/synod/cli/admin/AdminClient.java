@@ -42,6 +42,9 @@ public final class AdminClient {
     private final String address;
     private final @Nullable String authorization;
 
+    /** The header {@code Synod-Login}, or null. */
+    private @Nullable String secondLogin;
+
     /** The last answer. */
     private String body = "";
 
@@ -55,6 +58,45 @@ public final class AdminClient {
         this.scheme = address.contains("://") ? "" : scheme;
         this.address = address;
         this.authorization = authorization;
+    }
+
+    /**
+     * Returns a client with other logins.
+     *
+     * @param token replaces the header {@code Authorization}; null to keep it
+     * @param digest a login for the access lists; without a token, that of the super user
+     */
+    AdminClient as(@Nullable String token, @Nullable String digest) {
+        String first = token == null ? authorization : token;
+        boolean hasToken = first != null && first.regionMatches(true, 0, "bearer ", 0, "bearer ".length());
+        AdminClient other = new AdminClient(http, scheme, address, hasToken || digest == null ? first : digest);
+        other.secondLogin = hasToken ? digest : null;
+        return other;
+    }
+
+    /**
+     * Sends a request without a body to a route below {@code /api/v1} that can take minutes.
+     *
+     * @return the fields, also those of a refusal that has a {@code code}
+     * @throws AdminException if the server does not answer, or refuses the login
+     */
+    public JsonPart slowApi(String method, String route, String znode, Map<String, String> arguments)
+            throws InterruptedException {
+        String path = URLEncoder.encode(znode, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("%2F", "/");
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        uri("").resolve("/api/v1/" + route + path + query(arguments)))
+                .timeout(SNAPSHOT_TIMEOUT)
+                .method(method, HttpRequest.BodyPublishers.noBody());
+        if (secondLogin != null) {
+            request.header("Synod-Login", secondLogin);
+        }
+        HttpResponse<String> response = send(request);
+        boolean isJson =
+                response.headers().firstValue("content-type").orElse("").startsWith("application/json");
+        JsonPart answer = new JsonPart(isJson ? JsonText.parse(response.body()) : null);
+        return answer.has("code") ? answer : new JsonPart(fields(response, route));
     }
 
     /**
@@ -108,7 +150,10 @@ public final class AdminClient {
     }
 
     private HttpResponse<String> get(URI uri, Duration timeout) throws InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(timeout);
+        return send(HttpRequest.newBuilder(uri).timeout(timeout));
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request) throws InterruptedException {
         if (authorization != null) {
             request.header("Authorization", authorization);
         }

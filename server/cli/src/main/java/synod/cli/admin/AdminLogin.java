@@ -1,7 +1,9 @@
 package synod.cli.admin;
 
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +45,35 @@ public final class AdminLogin {
         login.ensemble = session.ensemble();
         login.tls = session.tls();
         return address == null ? login.anyClient() : login.client(address);
+    }
+
+    /**
+     * Returns a client for the admin port with the options of a verb that works in a session. A digest login goes with the token, so
+     * the access lists treat the caller as on the client port.
+     *
+     * @param address the admin port; null to find it
+     */
+    public static AdminClient client(ConnectionOptions options, @Nullable String address) throws IOException {
+        AdminClient client = clientBeside(options, address);
+        List<String> given = options.logins().stream().map(String::strip).toList();
+        String token =
+                given.stream().filter(ConnectionOptions::isToken).findFirst().orElse(null);
+        String digest = given.stream()
+                .filter(line -> line.startsWith("digest:"))
+                .findFirst()
+                .orElse(null);
+        if (token != null && !token.matches("\\w+:[!-~]+")) {
+            throw new AdminException(
+                    AdminException.USAGE, "a token must be one word of ASCII, as synod token create prints it");
+        }
+        return client.as(
+                token == null || !options.hasLogin() ? null : token.replaceFirst(":", " "),
+                digest == null
+                        ? null
+                        : "digest "
+                                + URLEncoder.encode(digest.substring("digest:".length()), StandardCharsets.UTF_8)
+                                        .replace("+", "%20")
+                                        .replace("%3A", ":"));
     }
 
     /** Returns the option {@code --server}. */

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,7 +14,6 @@ import picocli.CommandLine.Spec;
 import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminOptions;
-import synod.feature.backup.BackupFolder;
 import synod.feature.backup.BackupName;
 import synod.feature.migration.SavedState;
 import synod.server.files.TransferException;
@@ -37,7 +37,7 @@ import synod.server.files.TransferException;
             "  synod token create backup --data-dir /var/lib/synod > auth",
             "  synod backup save /backups --auth-file auth",
             "  synod backup save today.backup --server db1 --auth-file auth",
-            "  synod backup verify /backups/*.backup",
+            "  synod backup verify /backups",
             "  synod backup list /backups"
         })
 public final class BackupVerb {
@@ -96,10 +96,19 @@ public final class BackupVerb {
             name = "verify",
             mixinStandardHelpOptions = true,
             description = "Reads backups completely and checks them.")
-    int verify(@Parameters(paramLabel = "FILE", arity = "1..*", description = "The backups.") List<Path> files)
+    int verify(
+            @Parameters(paramLabel = "FILE", arity = "1..*", description = "The backups, or folders with backups.")
+                    List<Path> files)
             throws InterruptedException {
         int code = 0;
-        for (Path file : files) {
+        List<Path> all = new ArrayList<>();
+        for (Path given : files) {
+            code = Math.max(code, run(out -> {
+                List<Path> inside = Files.isDirectory(given) ? BackupFiles.files(given) : List.of();
+                all.addAll(inside.isEmpty() ? List.of(given) : inside);
+            }));
+        }
+        for (Path file : all) {
             code = Math.max(code, run(out -> out.println(file + ": good, " + summary(file))));
         }
         return code;
@@ -108,20 +117,26 @@ public final class BackupVerb {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Lists the backups in a folder, newest first.")
+            description = "Lists the backups in a folder, newest first.",
+            footer = {
+                "",
+                "Commands that get the folder use the first one. For a file with a name of your",
+                "own, TIME and ZXID are those of the last change of a znode in it."
+            })
     int list(@Parameters(paramLabel = "DIR", description = "The folder.") Path folder) throws InterruptedException {
         return run(out -> {
             if (!Files.isDirectory(folder)) {
                 throw new AdminException(AdminException.USAGE, "there is no folder " + folder);
             }
             out.println("TIME                  ENSEMBLE          ZXID                BYTES  FILE");
-            for (BackupFolder.Entry entry : BackupFolder.list(folder)) {
+            BackupFiles.Damage damage = reason -> spec.commandLine().getErr().println("synod: " + reason.getMessage());
+            for (BackupFiles.Entry entry : BackupFiles.list(folder, damage)) {
                 out.printf(
-                        "%s  %016x  0x%-12x %10d  %s%n",
-                        Instant.ofEpochMilli(entry.name().timeMillis()),
-                        entry.name().ensemble(),
-                        entry.name().zxid(),
-                        entry.bytes(),
+                        "%s  %-16s  0x%-12x %10d  %s%n",
+                        Instant.ofEpochSecond(entry.timeMillis() / 1_000),
+                        entry.ensemble() == null ? "-" : String.format("%016x", entry.ensemble()),
+                        entry.zxid(),
+                        entry.path().toFile().length(),
                         entry.path().getFileName());
             }
         });

@@ -252,7 +252,9 @@ public final class RecoverVerb {
                     Path target) {
         return run(out -> {
             RecoveryFiles.Plan plan = RecoveryFiles.readPlan(file);
-            ZooKeeperState recovered = SavedState.read(backup, null).state();
+            ZooKeeperState recovered = SavedState.read(
+                            BackupFiles.choose(backup, spec.commandLine().getErr()::println), null)
+                    .state();
             StoppedFolder old = StoppedFolder.read(folder, logDirectory);
             StoppedServer disk = old.content();
             if (disk.ensembleId() != plan.ensemble()) {

@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
 import synod.feature.migration.SeedCommand;
 import synod.replica.EnsembleSeed;
 import synod.server.files.FolderOwner;
+import synod.server.files.TransferException;
 
 /** Implements {@code synod seed}, which writes a snapshot into the data folder of a new server. */
 @Command(
@@ -42,7 +43,11 @@ public final class SeedVerb implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    @Option(names = "--from", required = true, paramLabel = "FILE", description = "File with the snapshot.")
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "FILE",
+            description = "File with the snapshot, or a folder for its newest backup.")
     @SuppressWarnings("NullAway.Init")
     private Path from;
 
@@ -53,23 +58,36 @@ public final class SeedVerb implements Callable<Integer> {
     @Option(names = "--data-log-dir", paramLabel = "DIR", description = "dataLogDir of the new server, if it has one.")
     private @Nullable Path journalDirectory;
 
+    @Option(
+            names = "--writable",
+            description =
+                    "Leaves out the mirrors and fences in the backup, which would make the new ensemble read-only.")
+    private boolean isWritable;
+
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         Path journal = journalDirectory == null ? dataDirectory : journalDirectory;
         try {
-            EnsembleSeed seed = SeedCommand.seed(from, dataDirectory, journal);
+            PrintWriter err = spec.commandLine().getErr();
+            EnsembleSeed seed =
+                    SeedCommand.seed(BackupFiles.choose(from, err::println), dataDirectory, journal, isWritable);
             out.printf(
                     "%s now contains %d znodes and %d sessions at zxid 0x%x (seed %016x)%n",
                     dataDirectory, seed.znodes(), seed.sessions(), seed.zxid(), seed.identity());
             out.println("Seed every other voter with the same file before you start any.");
+            seed.readOnly().forEach(reason -> err.println("synod: warning: " + reason));
+            if (!seed.readOnly().isEmpty()) {
+                err.println("synod: for an ensemble that takes all writes, delete " + dataDirectory.resolve("synod")
+                        + ", and seed every voter with --writable");
+            }
             FolderOwner.restore(dataDirectory.resolve("synod"));
             FolderOwner.restore(journal.resolve("synod"));
             return ExitCode.OK;
         } catch (IOException e) {
             spec.commandLine().getErr().println("synod: give the new files to the user of the server with chown: " + e);
             return ExitCode.SOFTWARE;
-        } catch (SeedCommand.SeedException e) {
+        } catch (SeedCommand.SeedException | TransferException e) {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return ExitCode.SOFTWARE;
         }

@@ -34,7 +34,8 @@ import synod.tree.Paths;
         footer = {
             "",
             "FILE is a backup, a snapshot of Apache ZooKeeper (also .gz and .snappy), or the",
-            "dataDir of a stopped ZooKeeper server. Files are only read, never changed.",
+            "dataDir of a stopped ZooKeeper server. A folder with backups stands for the",
+            "newest one. Files are only read, never changed.",
             "",
             "Exit codes: 0 success, 1 a file cannot be used, or diff found a difference,",
             "            2 invalid command line.",
@@ -56,6 +57,10 @@ public final class SnapshotVerb {
 
     private interface Action {
         int run(PrintWriter out) throws TransferException;
+    }
+
+    private Path chosen(Path given) throws TransferException {
+        return BackupFiles.choose(given, spec.commandLine().getErr()::println);
     }
 
     private int run(Action action) {
@@ -121,7 +126,7 @@ public final class SnapshotVerb {
             throw new ParameterException(spec.commandLine(), "--myid must not be negative");
         }
         return run(out -> {
-            SavedState saved = SavedState.read(from, null);
+            SavedState saved = SavedState.read(chosen(from), null);
             saved.writeZooKeeper(target, myid);
             out.println(target + " contains " + summary(saved));
             return 0;
@@ -134,7 +139,7 @@ public final class SnapshotVerb {
             description = "Prints the number of znodes and sessions, and the largest znodes.")
     int stat(@Parameters(paramLabel = "FILE", description = "File or dataDir.") Path file) {
         return run(out -> {
-            SavedState saved = SavedState.read(file, null);
+            SavedState saved = SavedState.read(chosen(file), null);
             LargestZnodes largest = new LargestZnodes(saved.state().tree());
             out.println(saved.source());
             out.println(summary(saved));
@@ -153,7 +158,7 @@ public final class SnapshotVerb {
         int code = 0;
         for (Path file : files) {
             code = Math.max(code, run(out -> {
-                out.println(file + ": good, " + summary(SavedState.read(file, null)));
+                out.println(file + ": good, " + summary(SavedState.read(chosen(file), null)));
                 return 0;
             }));
         }
@@ -168,7 +173,7 @@ public final class SnapshotVerb {
             @Option(names = "--json", description = "Prints one JSON object per line.") boolean isJson) {
         Bytes below = subtree(spec, path);
         return run(out -> {
-            SavedZnodes.visit(file, node -> {
+            SavedZnodes.visit(chosen(file), node -> {
                 Bytes visited = node.path();
                 if (TreeDifference.isBelow(visited, below)) {
                     out.println(isJson ? json(visited, node) : name(visited) + "\t" + data(node));
@@ -235,8 +240,8 @@ public final class SnapshotVerb {
                     String path) {
         Bytes below = subtree(spec, path);
         return run(out -> {
-            SavedState one = SavedState.read(before, null);
-            SavedState other = SavedState.read(after, null);
+            SavedState one = SavedState.read(chosen(before), null);
+            SavedState other = SavedState.read(chosen(after), null);
             return printDifferences(one.state(), other.state(), below, out) == 0 ? 0 : FAILED;
         });
     }

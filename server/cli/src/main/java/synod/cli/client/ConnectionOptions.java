@@ -53,6 +53,8 @@ public final class ConnectionOptions {
     @Mixin
     private TlsOptions tls = new TlsOptions();
 
+    private @Nullable List<String> logins;
+
     /** Returns the transport to the servers: TLS or plain TCP. */
     public Transport transport() {
         return tls.transport();
@@ -66,6 +68,18 @@ public final class ConnectionOptions {
     /** Returns the options for TLS. */
     public TlsOptions tls() {
         return tls;
+    }
+
+    /** Returns the logins for all ports. They are read only once, because the file can be a pipe. */
+    public List<String> logins() throws IOException {
+        List<String> known = logins == null ? logins(auths, authFile) : logins;
+        logins = known;
+        return known;
+    }
+
+    /** Returns true if the command line names a login. */
+    public boolean hasLogin() {
+        return authFile != null || !auths.isEmpty();
     }
 
     /** Returns the servers of the option or of the environment. */
@@ -156,8 +170,7 @@ public final class ConnectionOptions {
 
     /** Opens a session with other servers than those of the option. */
     public Client connect(Servers others, Client.Listener listener) throws IOException, InterruptedException {
-        return Client.connect(
-                others, transport(), millis(SESSION_MILLIS), credentials(logins(auths, authFile)), listener);
+        return Client.connect(others, transport(), millis(SESSION_MILLIS), credentials(logins()), listener);
     }
 
     /** Opens a session that stays with one server. */

@@ -58,6 +58,11 @@ public final class SingleCommand implements VerbContext, AutoCloseable {
     }
 
     @Override
+    public ConnectionOptions options() {
+        return options;
+    }
+
+    @Override
     public Transport transport() {
         return options.transport();
     }

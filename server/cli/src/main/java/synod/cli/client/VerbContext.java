@@ -15,6 +15,9 @@ public interface VerbContext {
     /** Returns the servers of the ensemble. */
     Servers servers();
 
+    /** Returns the options of the connection, which also lead to the admin port. */
+    ConnectionOptions options();
+
     /** Returns the transport to the servers: TLS or plain TCP. */
     Transport transport();
 

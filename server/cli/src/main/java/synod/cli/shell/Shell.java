@@ -21,6 +21,7 @@ import synod.client.Transport;
 
 /** Runs the commands of a shell in one session. */
 final class Shell implements VerbContext, Client.Listener {
+    private final ConnectionOptions options;
     private final Printer out;
     private final Printer err;
     private final boolean isTerminal;
@@ -30,7 +31,13 @@ final class Shell implements VerbContext, Client.Listener {
     private boolean isLeaving;
 
     /** @param isTerminal true if a person reads the output */
-    Shell(Map<String, Function<VerbContext, Object>> verbs, Printer out, Printer err, boolean isTerminal) {
+    Shell(
+            Map<String, Function<VerbContext, Object>> verbs,
+            ConnectionOptions options,
+            Printer out,
+            Printer err,
+            boolean isTerminal) {
+        this.options = options;
         this.out = out;
         this.err = err;
         this.isTerminal = isTerminal;
@@ -167,6 +174,11 @@ final class Shell implements VerbContext, Client.Listener {
     @Override
     public Servers servers() {
         return client().servers();
+    }
+
+    @Override
+    public ConnectionOptions options() {
+        return options;
     }
 
     @Override

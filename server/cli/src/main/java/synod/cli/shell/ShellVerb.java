@@ -77,7 +77,7 @@ final class ShellVerb implements Callable<Integer> {
                 TerminalStream.of(new FileOutputStream(FileDescriptor.out), TerminalStream.isTerminal('o')));
         Printer err = new Printer(
                 TerminalStream.of(new FileOutputStream(FileDescriptor.err), TerminalStream.isTerminal('e')));
-        Shell shell = new Shell(verbs, out, err, isTerminal);
+        Shell shell = new Shell(verbs, connection, out, err, isTerminal);
         try (Client client = connection.connect(shell);
                 LineSource lines = lines(shell, client, out)) {
             int code = shell.run(lines, client, isInteractive || keepsGoing);

@@ -14,7 +14,7 @@ import synod.client.ServerErrorException;
  * @param <K> key that identifies a request
  * @param <T> type of the replies
  */
-final class Pipeline<K, T> {
+public final class Pipeline<K, T> {
     private static final int WINDOW = 256;
     private static final long WINDOW_BYTES = 8L << 20;
 
@@ -27,22 +27,22 @@ final class Pipeline<K, T> {
     private record Pending<K, T>(K key, CompletableFuture<T> reply, long bytes) {}
 
     /** Receives the replies, in the order of the requests. */
-    interface Replies<K, T> {
+    public interface Replies<K, T> {
         /** Called with either the reply or the error. */
         void onReply(K key, @Nullable T reply, @Nullable ServerErrorException error);
     }
 
-    Pipeline(Client client, Replies<K, T> replies) {
+    public Pipeline(Client client, Replies<K, T> replies) {
         this.client = client;
         this.replies = replies;
     }
 
-    void send(K key, Call<T> call) throws InterruptedException {
+    public void send(K key, Call<T> call) throws InterruptedException {
         send(key, call, 0);
     }
 
     /** @param bytes the length of the data in the request, or the expected length of the data in its reply */
-    void send(K key, Call<T> call, long bytes) throws InterruptedException {
+    public void send(K key, Call<T> call, long bytes) throws InterruptedException {
         while (open.size() >= WINDOW || openBytes >= WINDOW_BYTES) {
             awaitOldest();
         }
@@ -51,7 +51,7 @@ final class Pipeline<K, T> {
     }
 
     /** Waits for all replies. */
-    void finish() throws InterruptedException {
+    public void finish() throws InterruptedException {
         while (!open.isEmpty()) {
             awaitOldest();
         }

@@ -7,7 +7,7 @@ import synod.cli.output.Printer;
 import synod.cli.output.TerminalStream;
 
 /** Prints a counter on standard error during long commands. It appears after half a second. */
-final class Progress {
+public final class Progress {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -17,7 +17,7 @@ final class Progress {
     private long next = System.nanoTime() + QUIET_NANOS;
     private boolean isPrinted;
 
-    Progress(VerbContext context, String noun) {
+    public Progress(VerbContext context, String noun) {
         this.err = context.err();
         this.isShown = context.isTerminal() && TerminalStream.isTerminal('e');
         this.noun = noun;

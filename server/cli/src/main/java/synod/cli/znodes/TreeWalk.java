@@ -12,13 +12,13 @@ import synod.client.ServerErrorException;
 import synod.tree.Stat;
 
 /** Reads a znode and the znodes below it, level by level, with many requests at a time. */
-final class TreeWalk {
+public final class TreeWalk {
     private final Client client;
     private final Progress progress;
     private int found;
 
     /** Znode with its children. The walk adds the children when it reads the next level. */
-    static final class Znode {
+    public static final class Znode {
         private final String path;
         private final List<Znode> children = new ArrayList<>();
         private @Nullable Stat stat;
@@ -28,28 +28,26 @@ final class TreeWalk {
             this.path = path;
         }
 
-        String path() {
+        public String path() {
             return path;
         }
 
-        List<Znode> children() {
+        public List<Znode> children() {
             return children;
         }
 
         /** Returns the Stat, or null if the znode could not be read. */
-        @Nullable
-        Stat stat() {
+        public @Nullable Stat stat() {
             return stat;
         }
 
         /** Returns the reason why the znode could not be read, or null. */
-        @Nullable
-        ServerError refusal() {
+        public @Nullable ServerError refusal() {
             return refusal;
         }
     }
 
-    TreeWalk(Client client, Progress progress) {
+    public TreeWalk(Client client, Progress progress) {
         this.client = client;
         this.progress = progress;
     }
@@ -60,7 +58,7 @@ final class TreeWalk {
      * @param depth number of levels below {@code path}
      * @throws ServerErrorException if {@code path} itself cannot be read
      */
-    Znode read(String path, int depth) throws InterruptedException {
+    public Znode read(String path, int depth) throws InterruptedException {
         Znode root = new Znode(path);
         List<Znode> level = List.of(root);
         boolean hasListings = depth > 0 && client.supports(Call.list(path, false, false));

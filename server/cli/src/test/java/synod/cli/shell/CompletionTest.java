@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import synod.cli.Verbs;
+import synod.cli.client.ConnectionOptions;
 import synod.cli.output.Printer;
 
 final class CompletionTest {
     private final Completion completion = new Completion(
             new Shell(
                             Verbs.ofShell(Verbs.ALL),
+                            new ConnectionOptions(),
                             new Printer(OutputStream.nullOutputStream()),
                             new Printer(OutputStream.nullOutputStream()),
                             false)

@@ -37,12 +37,19 @@ public final class SeedCommand {
      * @throws SeedException if the file is damaged, the folder was used or the disk is full; the folder is then unchanged
      */
     public static EnsembleSeed seed(Path from, Path dataDirectory, Path journalDirectory) throws SeedException {
+        return seed(from, dataDirectory, journalDirectory, false);
+    }
+
+    /** @param isWritable true to leave out the mirrors and fences of the snapshot */
+    public static EnsembleSeed seed(Path from, Path dataDirectory, Path journalDirectory, boolean isWritable)
+            throws SeedException {
         Path file = from.toAbsolutePath().normalize();
         refuseOtherFiles(file);
         try (DiskFile source = FileDisk.readOnly(file)) {
             // Check the file before the folder is created.
-            EnsembleSeed.check(source, file.toString());
-            return plant(source, file, DataFolder.forSeed(dataDirectory, journalDirectory), dataDirectory);
+            boolean opens =
+                    !EnsembleSeed.check(source, file.toString()).readOnly().isEmpty() && isWritable;
+            return plant(source, file, DataFolder.forSeed(dataDirectory, journalDirectory), dataDirectory, opens);
         } catch (DamagedSnapshotException | UnusableFormatException | UnusableStateException e) {
             throw new SeedException(
                     e.getMessage() + ". Nothing was changed. Use another copy of the file, or another snapshot");
@@ -65,10 +72,12 @@ public final class SeedCommand {
         }
     }
 
-    private static EnsembleSeed plant(DiskFile source, Path file, Path snapshots, Path dataDirectory)
+    private static EnsembleSeed plant(DiskFile source, Path file, Path snapshots, Path dataDirectory, boolean opens)
             throws SeedException {
         try (FileDisk target = FileDisk.open(snapshots)) {
-            return EnsembleSeed.plant(source, file.toString(), target);
+            return opens
+                    ? EnsembleSeed.plantWritable(source, file.toString(), target)
+                    : EnsembleSeed.plant(source, file.toString(), target);
         } catch (DamagedSnapshotException | DiskFailureException e) {
             // The reader of the good file also reports the failures of the copy.
             String reason = e.getCause() instanceof DiskFailureException disk ? disk.getMessage() : e.getMessage();

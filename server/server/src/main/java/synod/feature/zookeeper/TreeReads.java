@@ -215,7 +215,8 @@ final class TreeReads {
                 List<Acl> acl = ZnodeFields.completeAcl(row, call.caller());
                 bytes[0] += row.bytes();
                 znodes.add(() -> ZnodeFields.withData(JsonObject.of("path", Paths.text(row.path())), row.data())
-                        .with("acl", ZnodeFields.acl(acl, call.caller())));
+                        .with("acl", ZnodeFields.acl(acl, call.caller()))
+                        .with("sequence", row.creates()));
             }
             return true;
         };

@@ -2,6 +2,8 @@ package synod.feature.zookeeper;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import synod.feature.AdminPort;
 import synod.feature.Feature;
 import synod.feature.FeatureContext;
@@ -11,6 +13,8 @@ import synod.kernel.MemoryShare;
 import synod.replica.Capability;
 import synod.server.api.ApiCalls;
 import synod.server.api.ApiException;
+import synod.server.config.KeyGroup;
+import synod.server.disk.HistoryFiles;
 import synod.server.http.AdminCommand;
 import synod.server.http.Route;
 import synod.server.http.RouteRole;
@@ -20,6 +24,12 @@ import synod.server.net.ConnectionBudget;
 /** ZooKeeper's commands and metrics, and the routes for znodes and sessions. */
 public final class ZooKeeperFeature implements Feature {
     private static final int WAITING_REPLAYS = 4;
+    private static final int PRUNE_SECONDS = 2;
+
+    @Override
+    public KeyGroup<?> keys() {
+        return HistoryKeys.GROUP;
+    }
 
     @Override
     public List<Need> needs() {
@@ -31,7 +41,7 @@ public final class ZooKeeperFeature implements Feature {
                         entry -> "synod.reads must be local with synod.protocol=zab: its leaders have no leases"),
                 new Need.OfRoutes(
                         Capability.HISTORY,
-                        List.of("/api/v1/history/"),
+                        List.of("/api/v1/history/", "/api/v1/restore/"),
                         () -> new ApiException(
                                         ApiException.UNSUPPORTED,
                                         "unsupported",
@@ -41,10 +51,29 @@ public final class ZooKeeperFeature implements Feature {
 
     @Override
     public OpenFeature open(FeatureContext context) {
-        return new Open(context);
+        HistoryKeys.Settings settings = context.configuration().get(HistoryKeys.GROUP);
+        HistoryFiles files = new HistoryFiles(
+                context.folder().journal(),
+                context.folder().snapshots(),
+                settings.keepMillis(),
+                settings.maxBytes(),
+                context.upkeep().disks()::spareBytes);
+        context.host().keepIn(files);
+        ScheduledFuture<?> pruning = context.loop()
+                .scheduleWithFixedDelay(
+                        () -> context.background().execute(files::prune),
+                        PRUNE_SECONDS,
+                        PRUNE_SECONDS,
+                        TimeUnit.SECONDS);
+        return new Open(context, files, pruning);
     }
 
-    private record Open(FeatureContext context) implements OpenFeature {
+    private record Open(FeatureContext context, HistoryFiles files, ScheduledFuture<?> pruning) implements OpenFeature {
+        @Override
+        public void close() {
+            pruning.cancel(false);
+        }
+
         @Override
         public List<Route> routes(AdminPort port) {
             LongListings listings = new LongListings(
@@ -53,7 +82,14 @@ public final class ZooKeeperFeature implements Feature {
                     context.loop(),
                     port.thread());
             List<Route> all = new ArrayList<>(new AdminCommands(context).all(listings));
-            all.addAll(List.of(tree(port.api()), history(port.api()), sessions(port.api())));
+            ApiCalls api = port.api();
+            History history = new History(
+                    files,
+                    api.work(),
+                    api.thread("synod-history", WAITING_REPLAYS),
+                    context.spare(),
+                    context.node().self());
+            all.addAll(List.of(tree(api), history(api, history), restore(api, history), sessions(api)));
             return all;
         }
 
@@ -86,18 +122,25 @@ public final class ZooKeeperFeature implements Feature {
                     .always();
         }
 
-        private Route history(ApiCalls api) {
-            HistoryRoute history = new HistoryRoute(
-                    context.folder().journal(),
-                    context.folder().snapshots(),
-                    api.work(),
-                    api.thread("synod-history", WAITING_REPLAYS),
-                    context.spare());
+        private Route history(ApiCalls api, History history) {
             return Route.of(
-                            "/api/v1/history/ subtree=true limit=100 before=0x9-0",
+                            "/api/v1/history/ subtree=true group=false limit=100 before=0x9-0 member=1",
                             RouteRole.LOGIN,
                             "Lists the changes of the znode after the prefix",
-                            api.handler(history::answer))
+                            api.slowOfMember(new HistoryRoute(history, api.work())::answer))
+                    .always();
+        }
+
+        private Route restore(ApiCalls api, History history) {
+            int maxBytes = context.configuration().gateway().maxFrameBytes();
+            AdminCommand.Handler restore = api.slowOfMember(new RestoreRoute(
+                    history, api.work(), new WriteSender(context.gateway(), maxBytes), maxBytes)::answer);
+            return Route.of(
+                            "/api/v1/restore/ at=0x9 limit=100 member=1",
+                            RouteRole.LOGIN,
+                            "Compares the subtree after the prefix with its state at a zxid or a time",
+                            restore)
+                    .method("post at=0x9 limit=100 member=1", RouteRole.OPERATOR, "Brings that state back", restore)
                     .always();
         }
 

@@ -18,6 +18,7 @@ import synod.service.zookeeper.ClientRules;
 public final class ApiCalls implements AutoCloseable {
     private static final int MIN_PAGES = 4;
     private static final int WAITING_LOOKUPS = 16;
+    private static final int SLOW_SECONDS = 600;
 
     private final NodeView node;
     private final ScheduledExecutorService loop;
@@ -76,13 +77,22 @@ public final class ApiCalls implements AutoCloseable {
 
     /** Returns the handler for a route whose argument {@code member} chooses the server that answers. */
     public AdminCommand.Handler ofMember(Consumer<ApiCall> route) {
+        return ofMember(route, MemberRelay.SILENT_SECONDS);
+    }
+
+    /** Returns a handler as {@link #ofMember} does, for a route that can work for minutes before it answers. */
+    public AdminCommand.Handler slowOfMember(Consumer<ApiCall> route) {
+        return ofMember(route, SLOW_SECONDS);
+    }
+
+    private AdminCommand.Handler ofMember(Consumer<ApiCall> route, int silentSeconds) {
         return handler(call -> {
             int self = node.self().value();
             int member = call.arguments().number("member", self, 0, Integer.MAX_VALUE);
             if (member == self) {
                 route.accept(call);
             } else {
-                relay.pass(call, member, lookups, lasting);
+                relay.pass(call, member, lookups, lasting, silentSeconds);
             }
         });
     }

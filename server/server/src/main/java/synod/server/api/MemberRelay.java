@@ -13,7 +13,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -30,14 +29,14 @@ import synod.kernel.HostPort;
 import synod.server.net.Sockets;
 import synod.server.security.Tls;
 
-/** Passes a reading request with its login to the HTTP port of another member, and the answer back. */
+/** Passes a request without a body, with its login to the HTTP port of another member, and the answer back. */
 // Ignore these futures: a failed write also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class MemberRelay {
     private static final int CONNECT_MILLIS = 2_000;
 
     /** An event stream sends something at least every ten seconds. */
-    private static final int SILENT_SECONDS = 15;
+    static final int SILENT_SECONDS = 15;
 
     private static final int MAX_UNSENT_BYTES = 4 << 20;
     private static final List<String> PASSED = List.of("authorization", ApiCaller.LOGIN, "last-event-id");
@@ -61,7 +60,7 @@ public final class MemberRelay {
     }
 
     /** @param lookups resolves the name of the member */
-    void pass(ApiCall call, int member, SideThread lookups, LastingAnswers lasting) {
+    void pass(ApiCall call, int member, SideThread lookups, LastingAnswers lasting, int silentSeconds) {
         HostPort address = addresses.apply(member);
         if (address == null || call.request().headers().containsKey(ApiCaller.FORWARDED)) {
             throw new IllegalArgumentException("server " + member
@@ -77,8 +76,8 @@ public final class MemberRelay {
                     : passedWithoutTls(
                             Sockets.resolve(own), resolved, call.caller().role() != null);
             return () -> call.then()
-                    .accept(lasting.of(
-                            (request, channel) -> new Link(member, address, channel).open(resolved, request, passed)));
+                    .accept(lasting.of((request, channel) ->
+                            new Link(member, address, channel).open(resolved, request, passed, silentSeconds)));
         });
     }
 
@@ -133,8 +132,8 @@ public final class MemberRelay {
             this.caller = caller;
         }
 
-        void open(InetSocketAddress resolved, HttpRequest original, List<String> passed) {
-            HttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, original.uri());
+        void open(InetSocketAddress resolved, HttpRequest original, List<String> passed, int silentSeconds) {
+            HttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, original.method(), original.uri());
             passed.forEach(
                     name -> request.headers().set(name, original.headers().getAll(name)));
             request.headers().set(HttpHeaderNames.HOST, address.toString()).set(ApiCaller.FORWARDED, "1");
@@ -149,7 +148,7 @@ public final class MemberRelay {
                                 channel.pipeline().addLast(tls.dial(channel.alloc(), address.host(), address.port()));
                             }
                             channel.pipeline()
-                                    .addLast(new ReadTimeoutHandler(SILENT_SECONDS), new HttpClientCodec(), Link.this);
+                                    .addLast(new ReadTimeoutHandler(silentSeconds), new HttpClientCodec(), Link.this);
                         }
                     })
                     .connect(resolved);

@@ -32,6 +32,7 @@ import synod.server.files.TransferException;
  * dataDir/synod/format           "synod data folder", "format 3", "server N"
  * dataDir/synod/snapshots/       snapshots of the state
  * dataLogDir/synod/journal/      promises and accepted values; dataLogDir has its own lock if it is another folder
+ * synod/history/                 in both folders: old snapshots and segments, for the history of znodes
  * *.format-1/                    the journal and the snapshots from before a conversion; no server reads them
  * dataLogDir/synod/changes/      the change log, if this ensemble has mirrors or readers of changes
  * dataLogDir/synod/relay/        the relay logs, if this ensemble is a mirror

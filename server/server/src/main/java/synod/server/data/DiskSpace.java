@@ -72,6 +72,16 @@ public final class DiskSpace {
         return volumes.journal();
     }
 
+    /** Returns the free bytes beyond the reserve on the fullest disk. Any thread may call it. */
+    public long spareBytes() {
+        Volume.Pair now = volumes;
+        return Stream.of(now.snapshots(), now.journal())
+                .filter(Volume::isKnown)
+                .mapToLong(volume -> volume.free() - volume.reserveBytes(dataBytes))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Returns the state of the fullest disk. */
     public DiskState next(DiskState before) {
         Volume.Pair now = volumes;

@@ -11,12 +11,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import synod.replica.Capability;
 import synod.replica.ReplicaSettings;
 import synod.replica.Status;
 import synod.replica.log.UnusableStateException;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.server.disk.HistoryFiles;
 import synod.server.disk.JournalThread;
 import synod.server.disk.SnapshotThread;
 import synod.server.loop.NodeState.Phase;
@@ -54,6 +56,7 @@ public final class NodeLifecycle {
     private final SortedMap<Integer, Clients> services = new TreeMap<>();
     private @Nullable ServiceClients allClients;
     private MirrorInputs.@Nullable Host mirrors;
+    private @Nullable HistoryFiles history;
     private @Nullable ScheduledFuture<?> reminder;
     private volatile NodeState state;
 
@@ -114,6 +117,11 @@ public final class NodeLifecycle {
         mirrors = host;
     }
 
+    /** Keeps old segments and snapshots. Call it before {@link #start}. */
+    public void keepIn(HistoryFiles files) {
+        history = files;
+    }
+
     /** Passes the audited writes of clients to a log. Call it before {@link #start}. */
     public void auditTo(AuditSink audit) {
         events.auditTo(audit);
@@ -162,6 +170,9 @@ public final class NodeLifecycle {
         NodeProtocol protocol = state.protocol();
         NodeSettings settings = protocol.settings();
         ReplicaFiles files = protocol.open(members.lines(), settings.journal().withIdentity(random.nextLong()));
+        if (history != null) {
+            files.keepIn(history, view.can(Capability.HISTORY));
+        }
         JournalThread journal =
                 new JournalThread(files.journal(), protocol.loop()::onDurable, settings.fsyncWarningNanos(), fatalExit);
         journal.reportTo(stalls, view.journalTimes());

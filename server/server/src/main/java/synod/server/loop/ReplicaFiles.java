@@ -18,6 +18,7 @@ import synod.replica.migration.files.ProtocolFiles;
 import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.server.disk.FileDisk;
+import synod.server.disk.HistoryFiles;
 
 /** Open files of one node. Reading them can take long, so it must not happen on the event loop. */
 final class ReplicaFiles implements AutoCloseable {
@@ -121,6 +122,13 @@ final class ReplicaFiles implements AutoCloseable {
 
     OpenedJournal opened() {
         return storage.opened();
+    }
+
+    /** Passes the files that the node gives up to the history, if its protocol has one. */
+    void keepIn(HistoryFiles history, boolean hasHistory) {
+        history.begin(hasHistory ? Long.valueOf(journal().identity()) : null);
+        journalDisk.retireTo(history);
+        snapshotDisk.retireTo(history);
     }
 
     /** Deletes every snapshot, because the state in them is wrong. */

@@ -12,10 +12,11 @@ export const login = store({phase: 'opening', reason: null});
 
 export class ApiError extends Error {
     /** The status is 0 if there was no answer. */
-    constructor(status, message, code) {
+    constructor(status, message, code, others) {
         super(sentence(message));
         this.status = status;
         this.code = code;
+        this.others = others ?? [];
     }
 }
 
@@ -61,7 +62,7 @@ async function refusal(response, path) {
     const fallback = response.status === 404
         ? missing(path)
         : `The server has refused the request with the status ${response.status}.`;
-    return new ApiError(response.status, answer.error ?? fallback, answer.code);
+    return new ApiError(response.status, answer.error ?? fallback, answer.code, answer.others);
 }
 
 const missing = path => `This server has no route /${path}. It probably runs another release: see the page Members.`;
@@ -81,6 +82,7 @@ export const post = (path, query, body) => call('POST', path, {query, body});
 const encoded = path => path.split('/').map(encodeURIComponent).join('/');
 export const treePath = path => `api/v1/tree${encoded(path)}`;
 export const commandPath = name => `${document.documentElement.dataset.commands.slice(1)}/${name}`;
+export const restorePath = path => `api/v1/restore${encoded(path)}`;
 export const historyPath = path => `api/v1/history${encoded(path)}`;
 
 /** Repeats a request while its answer has a cursor. Returns false if isWanted() has ended it early. */

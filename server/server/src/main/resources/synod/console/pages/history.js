@@ -1,6 +1,6 @@
 // The changes of a znode or a subtree, and a way to put an old value back.
 import {h, useEffect, useState} from '../core/view.js';
-import {call, historyPath, post, treePath} from '../core/api.js';
+import {call, historyPath, post, restorePath, treePath} from '../core/api.js';
 import {plural} from '../core/format.js';
 import {useAction, useAnswer} from '../core/requests.js';
 import {go, href} from '../core/route.js';
@@ -50,6 +50,57 @@ function PutBackDialog({change: {path, before, op}, onDone, onClose}) {
             : (isGone || current) && h(Difference, {from: current && bytesOf(current.value), to: body}));
 }
 
+const SLOW_MILLIS = 600_000;
+const slowly = (method, path, query) => call(method, restorePath(path), {query, signal: AbortSignal.timeout(SLOW_MILLIS)});
+
+/** Returns the plan of the first server whose history reaches the moment. */
+async function findPlan(path, at) {
+    try {
+        return await slowly('GET', path, {at});
+    } catch (error) {
+        for (const member of ['too_early', 'too_large'].includes(error.code) ? error.others : []) {
+            // If no other server has a plan either, the first refusal tells the reason.
+            const plan = await slowly('GET', path, {at, member}).catch(() => null);
+            if (plan) {
+                return {...plan, member};
+            }
+        }
+        throw error;
+    }
+}
+
+/** Shows the difference first. It then restores the zxid of that preview, because a time ago moves on. */
+function RestoreDialog({path, onDone, onClose}) {
+    const [moment, setMoment] = useState('10');
+    const [plan, setPlan] = useState(null);
+    const action = useAction();
+    const text = moment.trim();
+    const isZxid = /^0x[0-9a-f]+$/.test(text);
+    async function submit() {
+        if (!plan) {
+            setPlan(await findPlan(path, isZxid ? `0x${(BigInt(text) - 1n).toString(16)}` : Math.round(Date.now() - text * 60_000)));
+            return;
+        }
+        const done = await slowly('POST', path, {at: plan.zxid, member: plan.member}).finally(onDone);
+        announce(`Restored ${path} with ${plural(done.total, 'change')}.`);
+        onClose();
+    }
+    const isReady = plan ? plan.total > 0 : isZxid || /^\d+(\.\d+)?$/.test(text);
+    const change = value => {
+        if (!action.isBusy) {
+            setMoment(value);
+            setPlan(null);
+        }
+    };
+    return h(Dialog, {title: `Restore ${path}`, submit: plan ? 'Restore' : 'Preview', isDangerous: Boolean(plan), isReady, action, onSubmit: submit, onClose},
+        h(Field, {label: 'Minutes ago, or the zxid of the first change to undo', value: moment, onChange: change}),
+        plan && h('p', {role: 'status'}, `${plural(plan.total, 'change')} to reach the state at zxid ${plan.zxid}.`,
+            plan.counts.delete > 0 && ` This deletes ${plural(plan.counts.delete, 'newer znode')}.`),
+        plan?.total > 0 && h('pre.value', {tabIndex: 0, role: 'group', 'aria-label': 'Changes'},
+            plan.changes.map(step => `${step.op} ${step.path}`).join('\n'), plan.total > plan.changes.length && '\n…'),
+        plan?.kept.map(kept => h(Notice, {key: kept.path, level: 'warning'}, `${kept.path} stays: ${kept.reason}.`)));
+}
+
 function Change({change, onPutBack}) {
     const {op, before, after, session, address, identities, cause} = change;
     const sides = op === 'acl' ? [aclBytes(before), aclBytes(after)] : [before && bytesOf(before.value), after && bytesOf(after.value)];
@@ -69,6 +120,7 @@ export function HistoryPage({query: {path, subtree, before}}) {
     const [form, setForm] = useState({});
     useEffect(() => setForm({path: path ?? '/', subtree: path ? Boolean(subtree) : true}), [path, subtree]);
     const [chosen, setChosen] = useState(null);
+    const [isRestoring, setRestoring] = useState(false);
     const isValid = path?.startsWith('/');
     const answer = useAnswer(isValid ? historyPath(path) : null, {subtree, before, limit: PAGE_ROWS});
     const submit = event => {
@@ -80,7 +132,8 @@ export function HistoryPage({query: {path, subtree, before}}) {
         h('form.card.inline', {onSubmit: submit},
             h(Field, {label: 'Path', value: form.path, onChange: text => setForm({...form, path: text})}),
             h(Check, {label: 'With everything below it', checked: form.subtree, onChange: value => setForm({...form, subtree: value})}),
-            h('button.primary', 'Show the history')),
+            h('button.primary', 'Show the history'),
+            isValid && path !== '/' && h('button', {type: 'button', onClick: () => setRestoring(true)}, 'Restore the subtree')),
         !isValid && h(Notice, 'Enter a path that starts with a slash. It may belong to a deleted znode. The server then reads its journal, which can take some seconds.'),
         isValid && h(Card, {title: answer.data ? plural(answer.data.changes.length, 'change') : 'Changes', tools: h(Reload, {answer})},
             h(Loaded, {answer}, ({changes, sinceMillis, next}) => [
@@ -89,8 +142,9 @@ export function HistoryPage({query: {path, subtree, before}}) {
                     : h(Empty, 'The journal has no change of this path that you may read.'),
                 h('div.tools',
                     next && h('a.button', {href: href('history', {path, subtree, before: next})}, 'Older changes'),
-                    sinceMillis && h('span.muted', 'The journal reaches back to ', h(Time, {at: sinceMillis}), '.')),
+                    sinceMillis && h('span.muted', 'The history reaches back to ', h(Time, {at: sinceMillis}), '.')),
             ])),
+        isRestoring && h(RestoreDialog, {path, onDone: answer.reload, onClose: () => setRestoring(false)}),
         chosen && h(PutBackDialog, {change: chosen, onDone: answer.reload, onClose: () => setChosen(null)}),
     ];
 }

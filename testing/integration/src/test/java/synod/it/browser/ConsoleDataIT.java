@@ -392,6 +392,18 @@ final class ConsoleDataIT {
         tab.await("document.querySelectorAll('.change').length === 4");
         assertThat(read("/story")).isEqualTo("precious");
         assertThat(tab.texts(".change").get(0)).contains("created", "token:ada", "+precious");
+
+        create("/story/child", "small");
+        client.delete("/story/child", -1);
+        String first = "0x" + Long.toHexString(client.exists("/story", false).getPzxid());
+        client.delete("/story", -1);
+        tab.click("Restore the subtree");
+        tab.fill("Minutes ago, or the zxid of the first change to undo", first);
+        tab.confirm("Preview");
+        tab.await("document.querySelector('dialog pre')?.textContent.includes('create /story/child') === true");
+        tab.confirm("Restore");
+        tab.await("document.querySelector('dialog') === null");
+        assertThat(read("/story/child")).isEqualTo("small");
     }
 
     /** Item 115. */

@@ -37,6 +37,14 @@ public final class ChangeTracer implements WriteResults {
 
         /** The reader has lost the permission for a znode. It must not see the earlier changes at and below this path. */
         void onHidden(Bytes path);
+
+        /** Shows the state before each command, with the time of that command in milliseconds since 1970. */
+        default void onTurn(ZooKeeperState state, long timeMillis) {}
+
+        /** Returns the memory of the znodes that this receiver keeps, if that has no small limit. */
+        default long bytes() {
+            return 0;
+        }
     }
 
     private final ZooKeeperState state;
@@ -83,6 +91,7 @@ public final class ChangeTracer implements WriteResults {
     public void onTurn() {
         caller = null;
         aclPath = null;
+        receiver.onTurn(state, turn.timeMillis());
     }
 
     @Override

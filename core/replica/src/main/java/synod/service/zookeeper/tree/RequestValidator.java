@@ -95,8 +95,18 @@ final class RequestValidator {
         }
         path = full;
         fixedAcl = fixed;
-        newCreates = creates + 1;
+        newCreates = createsAfter(full, caller);
         return ErrorCode.OK;
+    }
+
+    /** Returns the parent's counter after a create. A {@link SequenceMark} can raise it, but never lowers it. */
+    private int createsAfter(Bytes child, Caller caller) {
+        int marked = SequenceMark.numberIn(child);
+        boolean jumps = creates >= 0
+                && marked > creates
+                && caller.featureLevel() >= FeatureLevel.SECOND
+                && AccessControl.allows(acl, Acl.ADMIN, caller.identities());
+        return jumps ? marked : creates + 1;
     }
 
     /** Checks a new znode against the rules for fences, limits and guards. */

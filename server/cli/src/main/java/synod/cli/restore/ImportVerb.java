@@ -1,4 +1,4 @@
-package synod.cli.znodes;
+package synod.cli.restore;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +14,7 @@ import synod.cli.client.VerbContext;
 import synod.cli.output.HumanText;
 import synod.client.text.TypedText;
 import synod.client.text.UnreadableTextException;
+import synod.service.zookeeper.restore.SavedZnode;
 
 /** Implements {@code import}, which writes the text of {@code export} to an ensemble. */
 @Command(
@@ -22,8 +23,8 @@ import synod.client.text.UnreadableTextException;
         footer = {
             "",
             "Without --apply, the command only prints what would change. New znodes are",
-            "persistent. The parent of the first znode must exist. Other clients see each",
-            "step.",
+            "persistent, and ephemeral ones stay. The parent of the first znode must exist.",
+            "Other clients see each step. After an interruption, repeat the command.",
             "",
             "Examples:",
             "  import app.json",
@@ -46,8 +47,12 @@ public final class ImportVerb implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        Map<String, SavedTree.Znode> saved;
+    public Integer call() throws Exception {
+        return HistoryServers.report(context, this::run);
+    }
+
+    private int run() throws InterruptedException {
+        Map<String, SavedZnode> saved;
         InputLimit limit = InputLimit.ofSubtree();
         try (TypedText reader = new TypedText(file.toString(), Files.newInputStream(file), limit.maxBytes())) {
             limit.check(file.toString(), Files.size(file));

@@ -1,4 +1,4 @@
-package synod.cli.znodes;
+package synod.cli.restore;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -6,25 +6,51 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import synod.cli.client.UsageException;
 import synod.cli.output.JsonText;
 import synod.client.AccessRule;
-import synod.client.CreateOptions;
 import synod.client.text.TypedText;
 import synod.kernel.Bytes;
 import synod.kernel.Json;
+import synod.service.zookeeper.restore.RestorePlan;
+import synod.service.zookeeper.restore.SavedZnode;
+import synod.tree.Acl;
+import synod.tree.Lifetime;
+import synod.tree.Paths;
 
-/** Text form of a subtree: one JSON object per znode and line, with its path, data and access list. */
+/** Text form of a subtree: one JSON object per znode and line, with its path, data, access list and next sequence number. */
 final class SubtreeText {
+    /** The end of a sequential name. Higher numbers are more often times than counters. */
+    private static final Pattern SEQUENTIAL = Pattern.compile("0000[0-9]{6}$");
+
     private SubtreeText() {}
 
     /** Returns the line of a znode. */
-    static String line(String path, byte @Nullable [] data, List<AccessRule> acl) {
+    static String line(String path, byte @Nullable [] data, List<AccessRule> acl, int sequence) {
         Map<String, @Nullable Object> object = JsonText.of(path);
         JsonText.putData(object, data);
         object.put("acl", acl.stream().map(AccessRule::toString).toList());
+        object.put("sequence", sequence);
         return Json.compact(object);
+    }
+
+    static AccessRule rule(Acl entry) {
+        return new AccessRule(entry.perms(), text(entry.scheme()), text(entry.id()));
+    }
+
+    private static String text(@Nullable Bytes bytes) {
+        return bytes == null ? "" : Paths.text(bytes);
+    }
+
+    static List<Acl> entries(List<AccessRule> rules) {
+        return rules.equals(AccessRule.OPEN)
+                ? Acl.OPEN
+                : rules.stream()
+                        .map(rule -> Acl.of(rule.permissions(), rule.scheme(), rule.id()))
+                        .toList();
     }
 
     /**
@@ -33,8 +59,8 @@ final class SubtreeText {
      * @param name the name of the file, for messages
      * @throws UsageException if a line is wrong
      */
-    static Map<String, SavedTree.Znode> parse(String name, TypedText lines) throws IOException {
-        Map<String, SavedTree.Znode> znodes = new LinkedHashMap<>();
+    static Map<String, SavedZnode> parse(String name, TypedText lines) throws IOException {
+        Map<String, SavedZnode> znodes = new LinkedHashMap<>();
         int number = 0;
         for (String line = lines.nextLine(); line != null; line = lines.nextLine()) {
             number++;
@@ -52,7 +78,7 @@ final class SubtreeText {
         return znodes;
     }
 
-    private static void add(Map<String, @Nullable Object> object, Map<String, SavedTree.Znode> znodes) {
+    private static void add(Map<String, @Nullable Object> object, Map<String, SavedZnode> znodes) {
         if (!(object.get("path") instanceof String text)
                 || !object.containsKey("data")
                 || !(object.get("acl") instanceof List<?> rules)
@@ -66,9 +92,25 @@ final class SubtreeText {
         List<AccessRule> acl = rules.stream()
                 .map(rule -> AccessRule.parse(String.valueOf(rule)))
                 .toList();
-        if (znodes.put(path, new SavedTree.Znode(data(object), acl, CreateOptions.PERSISTENT)) != null) {
+        if (znodes.put(path, new SavedZnode(data(object), entries(acl), Lifetime.STAYS, sequence(object))) != null) {
             throw new UsageException(path + " occurs twice: remove one of its lines");
         }
+        Matcher name = SEQUENTIAL.matcher(path);
+        if (!object.containsKey("sequence") && name.find()) {
+            // Without counters in the file, the next name must at least follow the saved ones.
+            int next = Integer.parseInt(name.group()) + 1;
+            znodes.computeIfPresent(
+                    RestorePlan.parentOf(path),
+                    (key, parent) -> new SavedZnode(
+                            parent.data(), parent.acl(), parent.lifetime(), Math.max(next, parent.sequence())));
+        }
+    }
+
+    private static int sequence(Map<String, @Nullable Object> object) {
+        if (object.getOrDefault("sequence", 0L) instanceof Long number && number == number.intValue()) {
+            return number.intValue();
+        }
+        throw new UsageException("sequence must be a whole number of 32 bits");
     }
 
     private static @Nullable Bytes data(Map<String, @Nullable Object> object) {

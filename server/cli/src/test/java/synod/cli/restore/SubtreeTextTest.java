@@ -1,23 +1,27 @@
-package synod.cli.znodes;
+package synod.cli.restore;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import synod.cli.client.UsageException;
 import synod.client.AccessRule;
 import synod.client.text.TypedText;
+import synod.service.zookeeper.restore.SavedZnode;
 
 final class SubtreeTextTest {
     private static String line(String path) {
-        return SubtreeText.line(path, new byte[] {-1}, AccessRule.OPEN);
+        return SubtreeText.line(path, new byte[] {-1}, AccessRule.OPEN, 0);
     }
 
-    private static void parse(String name, String... lines) throws IOException {
+    private static Map<String, SavedZnode> parse(String name, String... lines) throws IOException {
         byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
-        SubtreeText.parse(name, new TypedText(name, new ByteArrayInputStream(text), text.length));
+        return SubtreeText.parse(name, new TypedText(name, new ByteArrayInputStream(text), text.length));
     }
 
     private static void assertRefused(String second, String reason) {
@@ -25,6 +29,15 @@ final class SubtreeTextTest {
                 .isInstanceOf(UsageException.class)
                 .hasMessageStartingWith("app.json, line 2: ")
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    void fileWithoutCountersContinuesAfterItsSequentialNames() throws IOException {
+        String[] lines = Stream.of("/q", "/q/n0000000009", "/q/t1798237078")
+                .map(path -> line(path).replace(",\"sequence\":0", ""))
+                .toArray(String[]::new);
+        assertThat(parse("f", lines).values()).map(SavedZnode::sequence).containsExactly(10, 0, 0);
+        assertRefused(line("/a/b").replace("\"sequence\":0", "\"sequence\":4294967296"), "32 bits");
     }
 
     @Test

@@ -1,0 +1,72 @@
+package synod.cli.restore;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import synod.cli.client.UsageException;
+import synod.cli.client.VerbContext;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.client.Client;
+import synod.tree.Stat;
+
+/** Implements {@code export}, which prints a subtree as text. */
+@Command(
+        name = "export",
+        description = "Prints a znode and all znodes below it as text for import.",
+        footer = {
+            "",
+            "Each line is a JSON object with path, data, access list and the next sequence",
+            "number, sorted by path. Ephemeral znodes are left out. The command reads one",
+            "znode after the other; for the state of one moment, take a backup.",
+            "",
+            "Examples:",
+            "  export /app"
+        })
+public final class ExportVerb implements Callable<Integer> {
+    private final VerbContext context;
+
+    @Parameters(paramLabel = "PATH", description = "The znode.")
+    private String path = "";
+
+    public ExportVerb(VerbContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String root = SubtreeUpdate.checkedRoot(path);
+        // A missing or closed root is an error here.
+        Client.await(context.client().send(Call.children(root, false)), Long.MAX_VALUE);
+        PresentTree tree = new PresentTree(context, root);
+        if (!tree.unreadable().isEmpty()) {
+            throw PresentTree.cannotRead(tree.unreadable().get(0));
+        }
+        Map<String, Stat> found = new TreeMap<>(tree.stats());
+        found.values().removeIf(stat -> stat.ephemeralOwner() != 0);
+        Map<String, List<AccessRule>> lists = new TreeMap<>();
+        tree.read(
+                context.client(),
+                found.keySet(),
+                Call::acl,
+                (each, reply) -> lists.put(each, complete(each, reply.acl())));
+        tree.read(context.client(), lists.keySet(), each -> Call.data(each, false), (each, reply) -> {
+            List<AccessRule> acl = Objects.requireNonNull(lists.get(each));
+            context.out().line(SubtreeText.line(each, reply.data(), acl, PresentTree.sequence(reply.stat())));
+        });
+        return 0;
+    }
+
+    /** Refuses a list with hidden password hashes, because its import would lock the owners out. */
+    private static List<AccessRule> complete(String path, List<AccessRule> acl) {
+        if (acl.stream()
+                .anyMatch(rule -> rule.scheme().equals("digest") && rule.id().endsWith(":x"))) {
+            throw new UsageException("the access list of " + path + " needs the permission admin: log in with --auth");
+        }
+        return acl;
+    }
+}

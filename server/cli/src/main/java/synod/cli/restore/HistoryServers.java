@@ -1,0 +1,121 @@
+package synod.cli.restore;
+
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import synod.cli.admin.AdminClient;
+import synod.cli.admin.AdminException;
+import synod.cli.admin.AdminLogin;
+import synod.cli.client.UsageException;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
+import synod.kernel.JsonPart;
+
+/** Asks the servers of an ensemble for their history. Each has its own, so another one can reach further back. */
+final class HistoryServers {
+    /** Help for the option {@code --admin}. */
+    static final String ADMIN = "HTTP port of any server. Default: that of the first server of --server that answers.";
+
+    private static final Set<String> CODES_OF_ONE_SERVER = Set.of("too_early", "too_large", "busy", "unavailable");
+
+    private final VerbContext context;
+    private final AdminClient client;
+    private final String route;
+    private final String path;
+
+    /**
+     * The answer of a server.
+     *
+     * @param member its number; null for the server that the command is connected to
+     */
+    record Answer(@Nullable String member, JsonPart fields) {
+        boolean isRefused() {
+            return fields.has("code");
+        }
+
+        long sinceMillis() {
+            return fields.at("sinceMillis").number(Long.MAX_VALUE);
+        }
+
+        /** Returns the sentence that says how far the history reaches. */
+        String reach() {
+            String whose = member == null ? "the history" : "the history of server " + member;
+            return sinceMillis() == Long.MAX_VALUE
+                    ? whose + " is empty"
+                    : whose + " reaches back to " + HumanText.time(sinceMillis(), ZoneId.systemDefault())
+                            + (fields.flag("isTooLarge")
+                                    ? "; an earlier tree is too large for the heap of the server"
+                                    : "");
+        }
+
+        /** Returns this answer unless it is a refusal. */
+        Answer accepted() {
+            if (isRefused()) {
+                throw new AdminException(
+                        fields.is("code", "bad_argument") ? AdminException.USAGE : AdminException.FAILED,
+                        fields.shown("error") + (fields.is("code", "too_early") ? ". At most, " + reach() : ""));
+            }
+            return this;
+        }
+    }
+
+    HistoryServers(VerbContext context, @Nullable String address, String route, String path) throws IOException {
+        if (!context.servers().chroot().isEmpty()) {
+            throw new UsageException(
+                    "the history has the paths of the whole ensemble: connect without the chroot, and name the full path");
+        }
+        this.context = context;
+        this.client = AdminLogin.client(context.options(), address);
+        this.route = route;
+        this.path = path;
+    }
+
+    /** Runs a verb, and reports a failure of the admin port. Returns the exit code. */
+    static int report(VerbContext context, Callable<Integer> verb) throws Exception {
+        try {
+            return verb.call();
+        } catch (AdminException e) {
+            context.out().flush();
+            context.err().line("synod: " + e.getMessage());
+            return e.exitCode();
+        }
+    }
+
+    Answer send(String method, @Nullable String member, Map<String, String> arguments) throws InterruptedException {
+        Map<String, String> all = new HashMap<>(arguments);
+        if (member != null) {
+            all.put("member", member);
+        }
+        return new Answer(member, client.slowApi(method, route, path, all));
+    }
+
+    /** Asks one server after the other until an answer is enough. Otherwise returns the one that reaches furthest. */
+    Answer best(Map<String, String> arguments, Predicate<JsonPart> isEnough) throws InterruptedException {
+        Answer best = send("GET", null, arguments);
+        if (isFinal(best, isEnough)) {
+            return best;
+        }
+        for (String member : best.fields.at("others").texts()) {
+            Answer other = send("GET", member, arguments);
+            if (other.isRefused() && !Set.of("too_early", "no_node").contains(other.fields.shown("code"))) {
+                context.err().line("synod: no history from server " + member + ": " + other.fields.shown("error"));
+            } else if (isFinal(other, isEnough)) {
+                return other;
+            } else if (other.sinceMillis() < best.sinceMillis()) {
+                best = other;
+            }
+        }
+        return best;
+    }
+
+    private static boolean isFinal(Answer answer, Predicate<JsonPart> isEnough) {
+        return answer.isRefused()
+                ? !CODES_OF_ONE_SERVER.contains(answer.fields.shown("code"))
+                : isEnough.test(answer.fields);
+    }
+}

@@ -1,0 +1,225 @@
+package synod.cli.restore;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.cli.admin.AdminException;
+import synod.cli.client.ShellPaths;
+import synod.cli.client.UsageException;
+import synod.cli.client.VerbContext;
+import synod.cli.output.HumanText;
+import synod.cli.znodes.Pipeline;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.client.Client;
+import synod.client.CreateOptions;
+import synod.client.ServerError;
+import synod.client.ServerErrorException;
+import synod.kernel.Bytes;
+import synod.service.zookeeper.restore.RestorePlan;
+import synod.service.zookeeper.restore.Restorer;
+import synod.service.zookeeper.restore.SavedZnode;
+import synod.service.zookeeper.tree.SequenceMark;
+import synod.tree.Acl;
+import synod.tree.Lifetime;
+import synod.tree.Stat;
+import synod.wire.zookeeper.ReplyDecoder;
+
+/** Makes a subtree of the ensemble equal to saved znodes, with the requests of a usual client. */
+final class SubtreeUpdate {
+    private final VerbContext context;
+    private @Nullable ServerErrorException firstRefusal;
+    private int done;
+
+    SubtreeUpdate(VerbContext context) {
+        this.context = context;
+    }
+
+    /** Returns the path if clients can replace its subtree. */
+    static String checkedRoot(String path) {
+        String root = ShellPaths.checked(path);
+        if (root.equals("/") || root.equals("/zookeeper") || root.startsWith("/zookeeper/")) {
+            throw new UsageException(root + " cannot be restored into a running ensemble: name a znode below the root");
+        }
+        return root;
+    }
+
+    static void warn(VerbContext context, String path, String reason) {
+        context.err().line("synod: " + HumanText.inline(path) + " stays: " + reason);
+    }
+
+    /**
+     * Prints the changes. Returns false if there is no difference.
+     *
+     * @param saved the znodes by path, each parent before its children
+     * @param deletes true to delete the persistent znodes that were not saved
+     * @param isApplied true to make the changes
+     */
+    boolean run(String root, Map<String, SavedZnode> saved, boolean deletes, boolean isApplied)
+            throws InterruptedException {
+        Client client = context.client();
+        // The server can be behind the one that took the last writes.
+        Client.await(client.send(Call.sync(root)), Long.MAX_VALUE);
+        PresentTree tree = new PresentTree(context, root);
+        Map<String, SavedZnode> present = tree.znodes(client, saved);
+        boolean areAllOpen = Stream.concat(saved.values().stream(), present.values().stream())
+                .allMatch(znode -> znode.acl().equals(Acl.OPEN));
+        SessionRights rights = SessionRights.of(client, areAllOpen);
+        RestorePlan plan = new RestorePlan(withoutClosed(saved, tree.unreadable(), rights), present, deletes, rights);
+        List<RestorePlan.Step> changes = plan.changes();
+        changes.forEach(step -> context.out()
+                .line(step.action().name().toLowerCase(Locale.ROOT) + " " + HumanText.inline(step.path())));
+        context.out().flush();
+        plan.kept().forEach(kept -> warn(context, kept.path(), kept.reason()));
+        if (!changes.isEmpty() && isApplied) {
+            apply(client, plan, changes.size());
+        } else if (!changes.isEmpty()) {
+            context.err().line("synod: nothing was changed; add --apply to do this");
+        }
+        return !changes.isEmpty()
+                || !plan.kept().isEmpty()
+                || !tree.unreadable().isEmpty();
+    }
+
+    /** Leaves out the subtrees that an earlier run can have completed, and then closed to this session. */
+    private Map<String, SavedZnode> withoutClosed(
+            Map<String, SavedZnode> saved, List<String> unreadable, Restorer rights) {
+        for (String path : unreadable) {
+            SavedZnode znode = saved.get(path);
+            if (znode == null || rights.may(Acl.READ, znode.acl())) {
+                throw PresentTree.cannotRead(path);
+            }
+            warn(context, path, "you may not read it, so it and the znodes below it were not compared");
+        }
+        Set<String> closed = new HashSet<>(unreadable);
+        Map<String, SavedZnode> rest = new LinkedHashMap<>();
+        saved.forEach((path, znode) -> {
+            if (closed.contains(path) || closed.contains(RestorePlan.parentOf(path))) {
+                closed.add(path);
+            } else {
+                rest.put(path, znode);
+            }
+        });
+        return rest;
+    }
+
+    private void apply(Client client, RestorePlan plan, int total) throws InterruptedException {
+        try {
+            for (List<RestorePlan.Step> phase : plan.phases()) {
+                if (!phase.isEmpty() && phase.get(0).action() == RestorePlan.Action.SEQUENCE) {
+                    raiseCounters(client, phase);
+                } else {
+                    write(client, phase);
+                }
+                if (firstRefusal != null) {
+                    throw firstRefusal;
+                }
+            }
+        } finally {
+            context.err()
+                    .line("synod: " + done + " of " + total + " changes were made"
+                            + (done < total ? "; repeat the command for the rest" : ""));
+        }
+    }
+
+    @SuppressWarnings("unchecked") // Only the errors of the replies are used.
+    private void write(Client client, List<RestorePlan.Step> steps) throws InterruptedException {
+        Pipeline<RestorePlan.Step, Object> pipeline = new Pipeline<>(client, (step, reply, refused) -> {
+            if (refused == null
+                    || (step.action() == RestorePlan.Action.DELETE && refused.code() == ServerError.NO_NODE)) {
+                done += step.action().isShown() ? 1 : 0;
+            } else if (firstRefusal == null) {
+                firstRefusal = refused;
+            }
+        });
+        for (RestorePlan.Step step : steps) {
+            pipeline.send(step, (Call<Object>) call(step), step.znode().length());
+        }
+        pipeline.finish();
+    }
+
+    private static Call<?> call(RestorePlan.Step step) {
+        SavedZnode znode = step.znode();
+        Bytes content = znode.data();
+        byte[] data = content == null ? null : content.toArray();
+        List<AccessRule> acl = znode.acl().stream().map(SubtreeText::rule).toList();
+        long ttl = Lifetime.hasTtl(znode.lifetime()) ? Lifetime.ttlMillis(znode.lifetime()) : 0;
+        return switch (step.action()) {
+            case DELETE -> Call.delete(step.path(), -1);
+            case SET -> Call.set(step.path(), data, -1);
+            case OPEN, ACL, CLOSE -> Call.setAcl(step.path(), acl, -1);
+            case CREATE ->
+                Call.create(
+                        step.path(),
+                        data,
+                        acl,
+                        new CreateOptions(false, false, Lifetime.isContainer(znode.lifetime()), ttl));
+            case SEQUENCE -> throw new IllegalStateException("a counter needs several requests");
+        };
+    }
+
+    /** Reads the counters and sends marks in rounds, until all counters are high enough. */
+    private void raiseCounters(Client client, List<RestorePlan.Step> steps) throws InterruptedException {
+        List<RestorePlan.Step> open = steps;
+        for (boolean isFirst = true; !open.isEmpty(); isFirst = false) {
+            Map<RestorePlan.Step, Integer> counters = new LinkedHashMap<>();
+            Pipeline<RestorePlan.Step, Stat> reads = new Pipeline<>(client, (step, stat, refused) -> {
+                if (stat == null) {
+                    throw Objects.requireNonNull(refused);
+                }
+                counters.put(step, PresentTree.sequence(stat));
+            });
+            for (RestorePlan.Step step : open) {
+                reads.send(step, Call.exists(step.path(), false));
+            }
+            reads.finish();
+            open = sendMarks(client, counters, isFirst);
+            done += counters.size() - open.size();
+        }
+    }
+
+    /** Returns the steps whose counter was too low. */
+    private static List<RestorePlan.Step> sendMarks(
+            Client client, Map<RestorePlan.Step, Integer> counters, boolean isFirst) throws InterruptedException {
+        List<RestorePlan.Step> marked = new ArrayList<>();
+        Pipeline<RestorePlan.Step, List<ReplyDecoder.PartResult>> multis =
+                new Pipeline<>(client, (step, results, refused) -> {
+                    if (results == null) {
+                        throw Objects.requireNonNull(refused);
+                    }
+                    if (results.stream().anyMatch(result -> result.error() != 0)) {
+                        throw new AdminException(
+                                AdminException.FAILED,
+                                "the server refused a child of " + step.path()
+                                        + ", which raises its counter for sequential names:"
+                                        + " check its access list and its quota");
+                    }
+                });
+        for (Map.Entry<RestorePlan.Step, Integer> counter : counters.entrySet()) {
+            RestorePlan.Step step = counter.getKey();
+            int count = RestorePlan.marks(step, counter.getValue(), isFirst);
+            if (count < 0) {
+                throw new AdminException(AdminException.FAILED, RestorePlan.tooFar(step));
+            }
+            String mark = SequenceMark.path(step.path(), step.znode().sequence());
+            List<Call<?>> parts = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                parts.add(Call.createWithoutStat(mark, null, AccessRule.OPEN));
+                parts.add(Call.delete(mark, -1));
+            }
+            if (count > 0) {
+                multis.send(step, Call.multi(parts), 2L * count * mark.length());
+                marked.add(step);
+            }
+        }
+        multis.finish();
+        return marked;
+    }
+}
