@@ -44,8 +44,9 @@ public final class AgroalTransactions implements TransactionIntegration {
     @Override
     public void associate(TransactionAware connection, @Nullable XAResource xa) throws SQLException {
         SynodTransaction transaction = working();
-        connection.transactionCheckCallback(() -> working() != null);
         if (transaction == null) {
+            // The pool then refuses new statements in a transaction. It has no way to let this connection join one.
+            connection.transactionCheckCallback(() -> working() != null);
             return;
         }
         if (xa == null) {
@@ -56,14 +57,11 @@ public final class AgroalTransactions implements TransactionIntegration {
             connection.transactionStart();
             return;
         }
-        try {
-            transaction.checkActive();
-        } catch (RollbackException | IllegalStateException e) {
-            throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
-        }
+        transaction.checkOpenForConnections();
         // The pool turns auto-commit off here, which PostgreSQL refuses after the start of a branch.
         connection.transactionStart();
         Pooled pooled = new Pooled(connection, transaction);
+        connection.transactionCheckCallback(pooled::isInTransaction);
         try {
             transaction.enlistResource(new NamedXaResource(resource, xa, pooled));
         } catch (RollbackException | SystemException | IllegalStateException e) {
@@ -89,10 +87,21 @@ public final class AgroalTransactions implements TransactionIntegration {
     private final class Pooled implements BranchConnection {
         private final TransactionAware connection;
         private final SynodTransaction transaction;
+        private volatile Thread lastUser = Thread.currentThread();
 
         Pooled(TransactionAware connection, SynodTransaction transaction) {
             this.connection = connection;
             this.transaction = transaction;
+        }
+
+        boolean isInTransaction() throws SQLException {
+            SynodTransaction ofThread = working();
+            if (ofThread == null) {
+                return false;
+            }
+            transaction.checkWorker(ofThread);
+            lastUser = Thread.currentThread();
+            return true;
         }
 
         @Override
@@ -106,13 +115,18 @@ public final class AgroalTransactions implements TransactionIntegration {
         }
 
         @Override
-        public void revoke() {
-            if (transaction.isReaped()) {
+        public void revoke(boolean isRollback) {
+            if (isRollback && !lastUser.equals(Thread.currentThread())) {
                 // The application may be in a call, and Agroal cannot wait for its end.
-                connection.setFlushOnly();
-                RecoverableResource.close(() -> physical().abort(Runnable::run));
+                abort();
             }
             connection.transactionBeforeCompletion(false);
+        }
+
+        @Override
+        public void abort() {
+            connection.setFlushOnly();
+            RecoverableResource.close(() -> physical().abort(Runnable::run));
         }
 
         @Override

@@ -1,13 +1,12 @@
 package synod.jta;
 
-import jakarta.transaction.RollbackException;
-import jakarta.transaction.SystemException;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 import javax.sql.CommonDataSource;
 import javax.sql.DataSource;
@@ -65,32 +64,36 @@ final class EnlistingDataSource implements DataSource {
     public Connection getConnection() throws SQLException {
         SynodTransaction transaction = transactions.transaction();
         if (transaction == null) {
-            return withoutTransaction();
+            return held(transactions::transaction);
         }
+        LentConnection.Branch branch = branchOf(transaction);
+        return new ConnectionHandle(this, branch.connection(), branch, transactions::transaction).proxy;
+    }
+
+    /** Returns the branch that the connections of a transaction share, and starts it if necessary. */
+    LentConnection.Branch branchOf(SynodTransaction transaction) throws SQLException {
         synchronized (transaction) {
-            if (transaction.isWorking() && transaction.values().get(this) instanceof LentConnection known) {
-                return known.handle();
+            if (transaction.isWorking() && transaction.values().get(this) instanceof LentConnection.Branch known) {
+                return known;
             }
-            LentConnection lent = null;
+            transaction.checkOpenForConnections();
+            LentConnection lent = new LentConnection(this, resource, take(), false);
             try {
-                transaction.checkActive();
-                Physical physical = take();
-                lent = new LentConnection(this, resource.kind(), physical, true);
-                transaction.enlistResource(new NamedXaResource(resource, physical.xa(), lent));
-            } catch (RollbackException | SystemException | IllegalStateException e) {
-                if (lent != null) {
-                    lent.release(false);
-                }
-                throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
+                return lent.join(transaction);
+            } catch (SQLException | RuntimeException e) {
+                lent.close();
+                throw e;
             }
-            transaction.values().put(this, lent);
-            return lent.handle();
         }
     }
 
     /** Returns a connection that commits each statement, also if this thread has a transaction. */
     Connection withoutTransaction() throws SQLException {
-        return new LentConnection(this, resource.kind(), take(), false).handle();
+        return held(() -> null);
+    }
+
+    private Connection held(Supplier<@Nullable SynodTransaction> context) throws SQLException {
+        return new ConnectionHandle(this, new LentConnection(this, resource, take(), true), null, context).proxy;
     }
 
     private Physical take() throws SQLException {

@@ -23,7 +23,7 @@ final class Enlistments {
     private static final class Enlisted {
         final NamedXaResource owner;
         final XaBranch branch;
-        Association association = Association.ACTIVE;
+        volatile Association association = Association.ACTIVE;
 
         Enlisted(NamedXaResource owner, XaBranch branch) {
             this.owner = owner;
@@ -45,9 +45,34 @@ final class Enlistments {
         return branches;
     }
 
-    /** Returns true if the manager can end the application's use of all connections. */
-    boolean areRevocable() {
-        return all.stream().noneMatch(each -> each.owner.connection().equals(BranchConnection.FOREIGN));
+    /** Returns true if the application has enlisted a connection itself. */
+    boolean haveForeign() {
+        return all.stream().anyMatch(each -> each.owner.connection() instanceof ForeignConnection);
+    }
+
+    /** Returns true if the application can go on using the connection, whatever the manager does. */
+    private static boolean isOutOfReach(Enlisted each) {
+        return each.association != Association.ENDED
+                && each.owner.connection() instanceof ForeignConnection foreign
+                && foreign.closer() == null;
+    }
+
+    /** Removes and returns the branches that can roll back while the application works. No branch can start afterwards. */
+    Enlistments removeReachable() {
+        List<XaBranch> kept = all.stream()
+                .filter(Enlistments::isOutOfReach)
+                .map(each -> each.branch)
+                .toList();
+        Enlistments removed = new Enlistments(realm, id);
+        all.stream().filter(each -> !kept.contains(each.branch)).forEach(removed.all::add);
+        branches.stream().filter(branch -> !kept.contains(branch)).forEach(removed.branches::add);
+        all.removeAll(removed.all);
+        branches.removeAll(removed.branches);
+        return removed;
+    }
+
+    boolean areReachable() {
+        return all.stream().noneMatch(Enlistments::isOutOfReach);
     }
 
     private @Nullable Enlisted find(XAResource driver) {
@@ -84,7 +109,7 @@ final class Enlistments {
             }
         }
         XaBranch branch = new XaBranch(
-                BranchXid.of(realm, id, owner.resource().name(), branches.size()), owner.resource(), owner.driver());
+                BranchXid.of(realm, id, owner.resource().name(), branches.size()), owner.resource(), owner);
         owner.start(branch.xid(), XAResource.TMNOFLAGS);
         branches.add(branch);
         all.add(new Enlisted(owner, branch));
@@ -118,8 +143,18 @@ final class Enlistments {
         return true;
     }
 
-    void revoke() {
-        all.forEach(each -> each.owner.connection().revoke());
+    void revoke(boolean isRollback) {
+        all.forEach(each -> each.owner.connection().revoke(isRollback));
+    }
+
+    /** Cuts the working connections that the application has enlisted itself, or all others. */
+    void abort(boolean areForeign) {
+        for (Enlisted each : all) {
+            boolean isForeign = each.owner.connection() instanceof ForeignConnection;
+            if (isForeign == areForeign && each.association != Association.ENDED) {
+                each.owner.connection().abort();
+            }
+        }
     }
 
     /** Ends the work of all connections for a commit. */

@@ -1,11 +1,11 @@
 package synod.jta;
 
-import java.lang.reflect.InvocationHandler;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.SystemException;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
@@ -16,67 +16,225 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** One use of a connection, by a transaction or by an application without one. No statement can run after the use has ended. */
-final class LentConnection implements BranchConnection {
+/**
+ * One use of a connection of the driver. It ends with its transaction, or when the application closes it if it began without one.
+ * It has at most one branch at a time. No statement can run after the use has ended, or while its branch ends.
+ *
+ * <p>A thread may take the lock of this object, or {@code inUse}, while it has that of a transaction, and never the other way round.
+ */
+final class LentConnection {
     /** The SQL state for an invalid state of a transaction. */
     static final String INVALID_STATE = "25000";
 
-    private static final Set<String> OF_THE_MANAGER = Set.of("commit", "rollback", "setSavepoint");
-
     private final EnlistingDataSource pool;
-    private final ResourceKind kind;
+    private final RecoverableResource resource;
     private final EnlistingDataSource.Physical physical;
-    private final boolean isEnlisted;
     private final ReentrantLock inUse = new ReentrantLock();
-    private final Set<Statement> statements = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean isReleased = new AtomicBoolean();
-    private volatile boolean isRevoked;
-    private volatile boolean isReusable = true;
 
-    /** The error with which the database has rolled back the work. Later statements may run in a new local transaction. */
-    private volatile @Nullable SQLException rollback;
+    /** The statements that stay open from one transaction to the next. */
+    private final Set<Statement> statements = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean isEnded = new AtomicBoolean();
+    private volatile @Nullable Branch branch;
+
+    /** True while the application has a connection that it has opened without a transaction. */
+    private boolean isHeld;
+
+    private volatile boolean isReusable = true;
+    private volatile boolean isBroken;
+    private volatile boolean isCustomized;
+    private volatile boolean isExposed;
+    private volatile boolean hasLocalWork;
 
     LentConnection(
-            EnlistingDataSource pool, ResourceKind kind, EnlistingDataSource.Physical physical, boolean isEnlisted) {
+            EnlistingDataSource pool,
+            RecoverableResource resource,
+            EnlistingDataSource.Physical physical,
+            boolean isHeld) {
         this.pool = pool;
-        this.kind = kind;
+        this.resource = resource;
         this.physical = physical;
-        this.isEnlisted = isEnlisted;
+        this.isHeld = isHeld;
     }
 
-    /** Returns a connection for the application. */
-    Connection handle() {
-        return proxy(Connection.class, new Handle());
+    static SQLException notAllowed(String call) {
+        return new SQLException(call + " is not allowed in a distributed transaction", INVALID_STATE);
     }
 
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(LentConnection.class.getClassLoader(), new Class<?>[] {type}, handler));
+    Connection sql() {
+        return physical.sql();
     }
 
-    @Override
-    public String mark() throws SQLException {
-        SQLException cause = rollback;
-        if (cause != null) {
+    ResourceKind kind() {
+        return resource.kind();
+    }
+
+    @Nullable
+    Branch branch() {
+        return branch;
+    }
+
+    /** Returns true if an object can no longer be used. Its scope is the branch with which it ends, or null. */
+    boolean isClosed(@Nullable Branch scope) {
+        return isEnded.get() || (scope != null && scope.isRevoked);
+    }
+
+    void checkOpen(@Nullable Branch scope) throws SQLException {
+        if (isClosed(scope)) {
             throw new SQLException(
-                    "the database has rolled back the work: " + cause.getMessage(), cause.getSQLState(), cause);
+                    "the connection is closed, or its transaction has ended or passed its timeout", INVALID_STATE);
         }
-        return kind.mark(physical.sql());
     }
 
-    @Override
-    public void revoke() {
-        isRevoked = true;
-        if (!inUse.tryLock()) {
-            isReusable = false;
-            statements.forEach(statement -> RecoverableResource.close(statement::cancel));
+    /** Returns the open statements that end with a scope. */
+    Set<Statement> statements(@Nullable Branch scope) {
+        return scope == null ? statements : scope.ownStatements;
+    }
+
+    /** Returns true if the connection may have a setting. No other user must inherit it, and no other connection has it. */
+    boolean isCustomized() {
+        return isCustomized || isExposed;
+    }
+
+    void onSetting() {
+        isCustomized = true;
+    }
+
+    /** Notes that the application has an object of the driver, whose calls the manager cannot stop. */
+    void onExposed() {
+        isExposed = true;
+    }
+
+    boolean hasLocalWork() {
+        return hasLocalWork;
+    }
+
+    void onLocalEnd() {
+        hasLocalWork = false;
+    }
+
+    /** Returns the branch for the work of a thread with this transaction, and starts it if necessary. Null means local work. */
+    @Nullable
+    Branch enter(@Nullable SynodTransaction ofThread) throws SQLException {
+        Branch now = branch;
+        if (now == null) {
+            return ofThread == null ? null : join(ofThread);
+        }
+        now.transaction.checkWorker(ofThread);
+        return now;
+    }
+
+    /** Returns the branch of this connection in a transaction, and starts it if necessary. */
+    Branch join(SynodTransaction transaction) throws SQLException {
+        synchronized (transaction) {
+            Branch begun;
+            synchronized (this) {
+                Branch now = branch;
+                if (now != null) {
+                    now.transaction.checkWorker(transaction);
+                    return now;
+                }
+                transaction.checkOpenForConnections();
+                begun = new Branch(transaction, leaveLocalMode());
+                branch = begun;
+            }
+            try {
+                transaction.enlistResource(new NamedXaResource(resource, physical.xa(), begun));
+            } catch (RollbackException | SystemException | IllegalStateException e) {
+                begun.release(false);
+                throw new SQLException(e.getMessage(), INVALID_STATE, e);
+            }
+            if (!isCustomized()) {
+                transaction.values().putIfAbsent(pool, begun);
+            }
+            return begun;
+        }
+    }
+
+    /** Returns true if auto-commit was off. Some drivers would make open local work a part of the branch. */
+    private boolean leaveLocalMode() throws SQLException {
+        checkOpen(null);
+        if (hasLocalWork) {
+            throw new SQLException(
+                    "the connection has a local transaction. Commit it or roll it back before begin", INVALID_STATE);
+        }
+        boolean isManual = !sql().getAutoCommit();
+        if (isManual) {
+            sql().setAutoCommit(true);
+        }
+        return isManual;
+    }
+
+    /** Makes a call that can change data, in a branch that {@link #enter} has returned. */
+    @Nullable
+    Object work(@Nullable Branch entered, Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        if (entered != null) {
+            entered.hasWork = true;
+        } else if (!isEnded.get() && !sql().getAutoCommit()) {
+            hasLocalWork = true;
+        }
+        return call(entered, target, method, arguments);
+    }
+
+    /** Calls an object of the driver, unless this branch or the present one has ended. */
+    @Nullable
+    Object call(@Nullable Branch scope, Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+        inUse.lock();
+        try {
+            checkOpen(scope);
+            checkOpen(branch);
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            Branch now = branch;
+            if (now == null) {
+                // Without a transaction, no later call shows whether the connection still works.
+                isReusable = false;
+            } else {
+                now.onFailure(cause);
+            }
+            throw cause;
+        } finally {
+            inUse.unlock();
+        }
+    }
+
+    private void cancel() {
+        isBroken = true;
+        statements.forEach(statement -> RecoverableResource.close(statement::cancel));
+        Branch now = branch;
+        if (now != null) {
+            now.ownStatements.forEach(statement -> RecoverableResource.close(statement::cancel));
+        }
+    }
+
+    /** Cuts the connection, so that the database rolls back and no object of the driver can reach it. */
+    void abort() {
+        cancel();
+        RecoverableResource.close(() -> sql().abort(Runnable::run));
+        RecoverableResource.close(() -> {
+            // H2 ignores abort.
+            if (!sql().isClosed()) {
+                physical.closer().close();
+            }
+        });
+    }
+
+    /** Closes statements when no call is running. The caller has made new calls impossible. */
+    private void closeAfterCall(Set<Statement> open, boolean cancels) {
+        if (!cancels) {
+            inUse.lock();
+        } else if (!inUse.tryLock()) {
+            cancel();
             if (!awaitEndOfCall()) {
-                RecoverableResource.close(() -> physical.sql().abort(Runnable::run));
+                abort();
                 inUse.lock();
             }
         }
         try {
-            statements.forEach(RecoverableResource::close);
-            statements.clear();
+            open.forEach(RecoverableResource::close);
+            open.clear();
         } finally {
             inUse.unlock();
         }
@@ -91,149 +249,120 @@ final class LentConnection implements BranchConnection {
         }
     }
 
-    @Override
-    public void release(boolean isClean) {
-        if (isReleased.compareAndSet(false, true)) {
-            revoke();
-            pool.giveBack(physical, isClean && isReusable);
+    /** Ends the use for the application. A branch keeps the connection until its own end. */
+    void close() {
+        synchronized (this) {
+            isHeld = false;
+            if (branch != null || isEnded.getAndSet(true)) {
+                return;
+            }
         }
+        giveBack();
     }
 
-    private @Nullable Object call(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
-        inUse.lock();
+    private void giveBack() {
+        closeAfterCall(statements, true);
+        boolean isClean = !isBroken && reset(false);
+        pool.giveBack(physical, isClean && isReusable && !isCustomized());
+    }
+
+    /** Rolls back open local work and sets auto-commit, which a failed commit can leave off. Returns false if that fails. */
+    private boolean reset(boolean isManual) {
         try {
-            if (isRevoked) {
-                throw new SQLException(
-                        "the connection is closed, or its transaction has ended or passed its timeout", INVALID_STATE);
+            LocalConnection.rollBack(sql());
+            if (isManual) {
+                sql().setAutoCommit(false);
             }
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            // Without a transaction, no later call shows whether the connection still works.
-            if (!isEnlisted) {
-                isReusable = false;
-            }
-            throw noted(e);
-        } finally {
-            inUse.unlock();
+            return true;
+        } catch (SQLException | RuntimeException e) {
+            TransactionRuntime.LOG.log(Level.DEBUG, "cannot reset a connection", e);
+            return false;
         }
     }
 
-    /** Returns the exception of the driver, and remembers it if it ends the work. */
-    private Throwable noted(InvocationTargetException failure) {
-        if (failure.getCause() instanceof SQLException cause && SqlStates.isRollback(cause)) {
-            rollback = cause;
+    /** The part of this use that belongs to one transaction. */
+    final class Branch implements BranchConnection {
+        final SynodTransaction transaction;
+        private final boolean wasManual;
+        private final Set<Statement> ownStatements = ConcurrentHashMap.newKeySet();
+        private final AtomicBoolean isReleased = new AtomicBoolean();
+        private volatile boolean isRevoked;
+        private volatile boolean hasWork;
+        private volatile boolean hasFailure;
+
+        /** The error with which the database has rolled back the work. Later statements may run in a new local transaction. */
+        private volatile @Nullable SQLException rollback;
+
+        private Branch(SynodTransaction transaction, boolean wasManual) {
+            this.transaction = transaction;
+            this.wasManual = wasManual;
         }
-        return Objects.requireNonNullElse(failure.getCause(), failure);
-    }
 
-    /** A database can also roll back while it reads rows. One with XA would then refuse to prepare. */
-    private ResultSet watched(ResultSet rows, Object statement) {
-        return proxy(ResultSet.class, (proxy, method, arguments) -> {
-            if (method.getDeclaringClass() == Object.class) {
-                return identity(proxy, method, arguments);
-            }
-            try {
-                return method.getName().equals("getStatement") ? statement : method.invoke(rows, arguments);
-            } catch (InvocationTargetException e) {
-                throw noted(e);
-            }
-        });
-    }
-
-    private static Object identity(Object proxy, Method method, Object @Nullable [] arguments) {
-        return switch (method.getName()) {
-            case "hashCode" -> System.identityHashCode(proxy);
-            case "equals" -> isSame(proxy, Objects.requireNonNull(arguments)[0]);
-            default -> "a JDBC object of SynodTransactions";
-        };
-    }
-
-    @SuppressWarnings("ReferenceEquality") // This implements equals for a proxy.
-    private static boolean isSame(Object proxy, @Nullable Object other) {
-        return proxy == other;
-    }
-
-    private final class Handle implements InvocationHandler {
-        private volatile boolean isClosed;
-
-        @Override
-        public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
-            String name = method.getName();
-            if (method.getDeclaringClass() == Object.class) {
-                return identity(proxy, method, arguments);
-            }
-            if (name.equals("close")) {
-                isClosed = true;
-                if (!isEnlisted) {
-                    release(true);
-                }
-                return null;
-            }
-            if (name.equals("isClosed") || (name.equals("isValid") && (isClosed || isRevoked))) {
-                return name.equals("isClosed") && (isClosed || isRevoked);
-            }
-            if (isClosed) {
-                throw new SQLException("the connection is closed", "08003");
-            }
-            if (isEnlisted && name.endsWith("AutoCommit") && (arguments == null || arguments[0].equals(false))) {
-                return arguments == null ? false : null;
-            }
-            if (isEnlisted && (OF_THE_MANAGER.contains(name) || name.equals("setAutoCommit"))) {
-                throw new SQLException(
-                        name + " is not allowed in a distributed transaction. Use the transaction manager",
-                        INVALID_STATE);
-            }
-            if (name.startsWith("set")) {
-                // The next user must not inherit a setting.
-                isReusable = false;
-            }
-            Object result = call(physical.sql(), method, arguments);
-            if (result instanceof Statement statement) {
-                statements.add(statement);
-                return proxy(method.getReturnType(), new StatementHandle(statement, proxy));
-            }
-            return result;
+        LentConnection connection() {
+            return LentConnection.this;
         }
-    }
 
-    private final class StatementHandle implements InvocationHandler {
-        private final Statement statement;
-        private final Object connection;
+        boolean hasWork() {
+            return hasWork;
+        }
 
-        StatementHandle(Statement statement, Object connection) {
-            this.statement = statement;
-            this.connection = connection;
+        private void onFailure(Throwable failure) {
+            hasFailure = true;
+            if (failure instanceof SQLException cause && SqlStates.isRollback(cause)) {
+                rollback = cause;
+            }
         }
 
         @Override
-        public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
-            if (method.getDeclaringClass() == Object.class) {
-                return identity(proxy, method, arguments);
+        public String mark() throws SQLException {
+            SQLException cause = rollback;
+            if (cause != null) {
+                throw new SQLException(
+                        "the database has rolled back the work: " + cause.getMessage(), cause.getSQLState(), cause);
             }
-            switch (method.getName()) {
-                case "getConnection" -> {
-                    return connection;
-                }
-                case "isClosed" -> {
-                    return isRevoked || statement.isClosed();
-                }
-                case "cancel" -> {
-                    if (!isRevoked) {
-                        statement.cancel();
-                    }
-                }
-                case "close" -> {
-                    if (statements.remove(statement)) {
-                        statement.close();
-                    }
-                }
-                default -> {
-                    Object result = call(statement, method, arguments);
-                    boolean hasNoXa = isEnlisted && physical.xa() instanceof LocalConnection;
-                    return hasNoXa && result instanceof ResultSet rows ? watched(rows, proxy) : result;
+            if (isBroken) {
+                throw new SQLException("the connection was aborted", INVALID_STATE);
+            }
+            if (kind() == ResourceKind.OTHER && (hasFailure || isExposed) && ResourceKind.isPostgres(sql())) {
+                // A wrapper hides the driver. The query fails if the commit would be a silent rollback.
+                ResourceKind.POSTGRESQL.mark(sql());
+            }
+            return kind().mark(sql());
+        }
+
+        @Override
+        public void revoke(boolean isRollback) {
+            isRevoked = true;
+            if (isRollback && isExposed) {
+                abort();
+            }
+            closeAfterCall(ownStatements, isRollback);
+        }
+
+        @Override
+        public void abort() {
+            LentConnection.this.abort();
+        }
+
+        @Override
+        public void release(boolean isClean) {
+            if (isReleased.getAndSet(true)) {
+                return;
+            }
+            if (!isRevoked) {
+                revoke(true);
+            }
+            isBroken = isBroken || !isClean || !reset(wasManual);
+            synchronized (LentConnection.this) {
+                // After a timeout, a thread that still works for the transaction must not reach auto-commit.
+                boolean goesOn = isHeld && !isBroken && !transaction.isReaped();
+                isEnded.set(!goesOn);
+                branch = null;
+                if (goesOn) {
+                    return;
                 }
             }
-            return null;
+            giveBack();
         }
     }
 }

@@ -17,6 +17,8 @@ final class LocalConnection implements XAResource {
         void run() throws SQLException;
     }
 
+    private static final int CHECK_SECONDS = 5;
+
     final Connection sql;
 
     private final MarkerTable markers;
@@ -119,10 +121,20 @@ final class LocalConnection implements XAResource {
         try {
             sql.commit();
         } catch (SQLException e) {
-            boolean isRefused = SqlStates.isRollback(e) || SqlStates.isViolation(e);
-            throw isOnePhase && isRefused ? rolledBack(xid, e) : RecoverableResource.unavailable(e);
+            throw isOnePhase && isRefused(e) ? rolledBack(xid, e) : RecoverableResource.unavailable(e);
         }
         call(() -> sql.setAutoCommit(true));
+    }
+
+    /** PostgreSQL ends the session if it cannot roll back after an error, so a session that goes on has not committed. */
+    private boolean isRefused(SQLException failure) {
+        try {
+            return SqlStates.isRefusal(failure)
+                    || (SqlStates.isAnswer(failure) && ResourceKind.isPostgres(sql) && sql.isValid(CHECK_SECONDS));
+        } catch (SQLException e) {
+            failure.addSuppressed(e);
+            return false;
+        }
     }
 
     private XAException rolledBack(Xid xid, SQLException cause) throws XAException {

@@ -4,6 +4,7 @@ import jakarta.transaction.Transaction;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
@@ -67,9 +68,25 @@ public final class RecoverableResource implements XaSource {
         return markers;
     }
 
-    /** Returns the XA interface of a connection to this resource in the form that {@link Transaction#enlistResource} takes. */
+    /**
+     * Returns the XA interface of a connection to this resource in the form that {@link Transaction#enlistResource} takes. After a
+     * timeout the manager closes a connection of PostgreSQL. Any other keeps its branch until the application ends the transaction,
+     * because its statements would otherwise commit one by one.
+     */
     public XAResource wrap(XAResource connection) {
-        return new NamedXaResource(this, connection, BranchConnection.FOREIGN);
+        AutoCloseable closer =
+                kind.isPostgres(connection) && connection instanceof XAConnection own ? own::close : null;
+        return new NamedXaResource(this, connection, new ForeignConnection(kind, connection, closer));
+    }
+
+    /**
+     * Does the same as {@link #wrap(XAResource)}, and lets a timeout release the locks of any resource.
+     *
+     * @param closer closes the connection without a commit. Another thread calls it 5 s after a timeout
+     */
+    public XAResource wrap(XAResource connection, AutoCloseable closer) {
+        return new NamedXaResource(
+                this, connection, new ForeignConnection(kind, connection, Objects.requireNonNull(closer)));
     }
 
     ResourceKind kind() {

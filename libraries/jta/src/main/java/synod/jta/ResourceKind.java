@@ -7,6 +7,8 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.XADataSource;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
 import synod.transactions.xa.XaLink;
 
 /** The known behaviour of a driver. The answers of drivers about themselves are not reliable enough. */
@@ -34,6 +36,20 @@ public enum ResourceKind {
                 .filter(kind -> source.getClass().getName().startsWith(kind.prefix))
                 .findFirst()
                 .orElse(OTHER);
+    }
+
+    /** Returns true for this kind, and for a connection that was registered as another one. */
+    boolean isPostgres(XAResource connection) {
+        return this == POSTGRESQL || connection.getClass().getName().startsWith(POSTGRESQL.prefix);
+    }
+
+    static boolean isPostgres(Connection connection) throws SQLException {
+        return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
+    }
+
+    /** Runs a query on a connection of PostgreSQL of which the manager has only the XA interface. */
+    static void query(XAResource connection) throws XAException {
+        connection.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
     }
 
     boolean joinsAndSuspends() {

@@ -12,6 +12,17 @@ final class SqlStates {
         return state.startsWith("40") && !state.equals("40003");
     }
 
+    /** Returns true if a commit that fails in this way has certainly not committed. */
+    static boolean isRefusal(SQLException failure) {
+        return isRollback(failure) || isViolation(failure);
+    }
+
+    /** Returns true for an error that is not about the connection, and does not say that the result is unknown. */
+    static boolean isAnswer(SQLException failure) {
+        String state = failure.getSQLState();
+        return state != null && !state.startsWith("08") && !state.equals("40003");
+    }
+
     /** Returns true if a constraint is violated. */
     static boolean isViolation(SQLException failure) {
         return String.valueOf(failure.getSQLState()).startsWith("23");

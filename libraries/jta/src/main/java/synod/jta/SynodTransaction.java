@@ -29,11 +29,12 @@ import synod.transactions.xa.XaCommit;
 import synod.transactions.xa.XaEvent;
 import synod.transactions.xa.XaResult;
 
-/** One transaction. Several threads may enlist resources. One thread ends it: the application's, or a reaper after a timeout. */
+/** One transaction. Several threads may enlist resources. One thread ends it: any of the application, or a reaper after a timeout. */
 final class SynodTransaction implements Transaction {
     /** The time for which an application may still use a connection that the manager cannot take away. */
     static final long GRACE_MILLIS = 5_000;
 
+    private static final String TIMEOUT = "its timeout has passed";
     private static final long ASK_AGAIN_MILLIS = 50;
     private static final int SYNCHRONIZATIONS = 100_000;
 
@@ -41,6 +42,8 @@ final class SynodTransaction implements Transaction {
         WORKING,
         SYNCHRONIZING,
         INTERPOSED,
+        /** The connections end their work. No branch is prepared yet. */
+        ENDING,
         COMPLETING,
         REAPED,
         OVER
@@ -58,6 +61,11 @@ final class SynodTransaction implements Transaction {
     private volatile @Nullable Future<?> timer;
     private volatile Stage stage = Stage.WORKING;
     private volatile int status = Status.STATUS_ACTIVE;
+    private volatile boolean isReaped;
+    private volatile boolean isSuspended;
+
+    /** The thread of the application that has the right to end the transaction. */
+    private @Nullable Thread ender;
 
     /** The first reason for a rollback. */
     private final AtomicReference<XaResult> doomed = new AtomicReference<>();
@@ -90,45 +98,84 @@ final class SynodTransaction implements Transaction {
         doomed.compareAndSet(null, new XaResult(XaResult.Kind.ROLLED_BACK, reason, cause));
     }
 
-    /** Marks the transaction, and rolls it back unless the application has begun to end it. */
+    /** Marks the transaction and rolls it back. If the application has begun to commit, it only ends blocked calls. */
     void expire() {
-        doom("its timeout has passed", null);
-        try {
-            synchronized (this) {
-                long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS);
-                while (stage == Stage.WORKING && !enlistments.areRevocable() && end - System.nanoTime() > 0) {
-                    TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+        doom(TIMEOUT, null);
+        Enlistments reachable;
+        synchronized (this) {
+            awaitApplication();
+            if (stage != Stage.WORKING) {
+                if (stage.compareTo(Stage.COMPLETING) < 0) {
+                    enlistments.abort(false);
                 }
-                if (stage != Stage.WORKING) {
-                    return;
-                }
+                return;
+            }
+            isReaped = true;
+            if (enlistments.areReachable()) {
+                reachable = enlistments;
                 stage = Stage.REAPED;
                 status = Status.STATUS_ROLLING_BACK;
+            } else {
+                reachable = enlistments.removeReachable();
             }
+            // The application must find them closed when it learns of the rollback.
+            reachable.abort(true);
+        }
+        if (reachable.equals(enlistments)) {
             runtime.note(XaEvent.TIMED_OUT, "transaction " + id + " rolls back");
-            complete(() -> rollBack("its timeout has passed", null));
+            owner.within(this, () -> complete(() -> rollBack(TIMEOUT, null)));
+            return;
+        }
+        runtime.note(
+                XaEvent.TIMED_OUT,
+                "transaction " + id
+                        + " rolls back. A connection that the manager cannot close keeps its locks until the"
+                        + " application calls commit or rollback");
+        try {
+            rollBack(reachable, TIMEOUT, null);
+        } finally {
+            reachable.release(recovery);
+        }
+    }
+
+    /** Gives the application time to end the transaction, so that its own connections stay open. */
+    private synchronized void awaitApplication() {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS);
+        try {
+            while (stage == Stage.WORKING && enlistments.haveForeign() && end - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Takes the right to end the transaction. Returns false if a reaper has it. */
+    /** Takes the right to end the transaction. Returns false if another thread has rolled it back for this one. */
     private synchronized boolean take(Stage next) {
-        if (stage == Stage.REAPED) {
+        if (next == Stage.COMPLETING && stage.compareTo(Stage.ENDING) < 0) {
+            doom("the application has called rollback", null);
+        }
+        if (stage == Stage.WORKING) {
+            stage = next;
+            ender = Thread.currentThread();
+            isSuspended = false;
+            notifyAll();
+            return true;
+        }
+        boolean isCallback = Thread.currentThread().equals(ender) && stage != Stage.OVER;
+        boolean hasLeft = !isCallback && owner.leave(this);
+        if (stage == Stage.REAPED
+                || (hasLeft && (status == Status.STATUS_ROLLING_BACK || status == Status.STATUS_ROLLEDBACK))) {
+            doom("another thread has ended it", null);
             return false;
         }
-        if (stage != Stage.WORKING) {
-            throw new IllegalStateException("transaction " + id + " is ending or has ended");
-        }
-        stage = next;
-        notifyAll();
-        return true;
+        throw new IllegalStateException("transaction " + id + " is ending or has ended");
     }
 
     @Override
     public void commit()
             throws RollbackException, HeuristicMixedException, HeuristicRollbackException, SystemException {
-        XaResult result = take(Stage.SYNCHRONIZING) ? completeForApplication(this::commitAll) : leaveReaped();
+        XaResult result = take(Stage.SYNCHRONIZING) ? completeForApplication(this::commitAll) : reasonForRollback();
         String text = "transaction " + id;
         String repair = ". Check the data, then run: synod tx forget " + runtime.realm() + " " + id;
         switch (result.kind()) {
@@ -148,20 +195,21 @@ final class SynodTransaction implements Transaction {
 
     @Override
     public void rollback() throws SystemException {
-        XaResult result = take(Stage.COMPLETING) ? completeForApplication(() -> rollBack("", null)) : leaveReaped();
+        XaResult result =
+                take(Stage.COMPLETING) ? completeForApplication(() -> rollBack("", null)) : reasonForRollback();
         if (result.kind() != XaResult.Kind.ROLLED_BACK) {
             throw failure("transaction " + id + " did not roll back everywhere: " + result.reason(), result.cause());
         }
     }
 
-    private XaResult leaveReaped() {
-        owner.leave(this);
+    private XaResult reasonForRollback() {
         return Objects.requireNonNull(doomed.get());
     }
 
     private XaResult completeForApplication(Supplier<XaResult> ending) {
         try {
-            return complete(ending);
+            // Any thread may call commit, and the work of the synchronizations belongs to this transaction.
+            return owner.within(this, () -> complete(ending));
         } finally {
             stage = Stage.OVER;
             owner.leave(this);
@@ -200,28 +248,32 @@ final class SynodTransaction implements Transaction {
             beforeCompletion(registered);
             stage = Stage.INTERPOSED;
             beforeCompletion(interposed);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
+            // Other languages also throw checked exceptions here.
             doom("a synchronization has failed: " + e, e);
         } catch (Error e) {
             rollBack("", null);
             throw e;
         }
-        XaResult reason = beginCompletion();
+        XaResult reason = advance(Stage.ENDING);
         if (reason != null) {
             return rollBack(reason.reason(), reason.cause());
         }
         try {
+            enlistments.revoke(false);
             enlistments.endForCommit();
         } catch (XAException | SQLException | RuntimeException e) {
-            return rollBack("a resource cannot end its work: " + e, e);
+            doom("a resource cannot end its work: " + e, e);
         }
-        enlistments.revoke();
-        return new XaCommit(runtime, id, enlistments.branches()).commit(new CommitTimers());
+        reason = advance(Stage.COMPLETING);
+        return reason == null
+                ? new XaCommit(runtime, id, enlistments.branches()).commit(new CommitTimers())
+                : rollBack(reason.reason(), reason.cause());
     }
 
     /** Returns the reason for a rollback, or null. */
-    private synchronized @Nullable XaResult beginCompletion() {
-        stage = Stage.COMPLETING;
+    private synchronized @Nullable XaResult advance(Stage next) {
+        stage = next;
         XaResult reason = doomed.get();
         status = reason == null ? Status.STATUS_PREPARING : Status.STATUS_ROLLING_BACK;
         return reason;
@@ -232,9 +284,13 @@ final class SynodTransaction implements Transaction {
             stage = stage == Stage.REAPED ? stage : Stage.COMPLETING;
             status = Status.STATUS_ROLLING_BACK;
         }
-        enlistments.revoke();
-        enlistments.endForRollback();
-        return new XaCommit(runtime, id, enlistments.branches()).rollBack(reason, cause);
+        return rollBack(enlistments, reason, cause);
+    }
+
+    private XaResult rollBack(Enlistments connections, String reason, @Nullable Exception cause) {
+        connections.revoke(true);
+        connections.endForRollback();
+        return new XaCommit(runtime, id, connections.branches()).rollBack(reason, cause);
     }
 
     /** The list can grow meanwhile. */
@@ -248,7 +304,7 @@ final class SynodTransaction implements Transaction {
         for (Synchronization each : all) {
             try {
                 each.afterCompletion(status);
-            } catch (RuntimeException e) {
+            } catch (Exception e) {
                 TransactionRuntime.LOG.log(
                         Level.WARNING, "afterCompletion of transaction " + id + " has failed. The outcome stays", e);
             }
@@ -279,16 +335,16 @@ final class SynodTransaction implements Transaction {
     }
 
     private void checkWorking() {
-        if (stage.compareTo(Stage.COMPLETING) >= 0) {
+        if (stage.compareTo(Stage.ENDING) >= 0) {
             throw new IllegalStateException("transaction " + id
                     + (stage == Stage.REAPED ? " has passed its timeout" : " is ending or has ended"));
         }
     }
 
     /** Throws unless the transaction can still commit. */
-    void checkActive() throws RollbackException {
+    private void checkActive() throws RollbackException {
         XaResult reason = doomed.get();
-        if (reason != null && stage != Stage.COMPLETING && stage != Stage.OVER) {
+        if (reason != null && (stage.compareTo(Stage.ENDING) < 0 || stage == Stage.REAPED)) {
             throw caused(
                     new RollbackException("transaction " + id + " can only roll back: " + reason.reason()),
                     reason.cause());
@@ -296,13 +352,41 @@ final class SynodTransaction implements Transaction {
         checkWorking();
     }
 
-    /** Returns true if the connections of the transaction can be used. That includes a transaction that must roll back. */
-    boolean isWorking() {
-        return stage.compareTo(Stage.COMPLETING) < 0;
+    /** Throws unless another connection can take part. */
+    void checkOpenForConnections() throws SQLException {
+        try {
+            checkActive();
+        } catch (RollbackException | IllegalStateException e) {
+            throw new SQLException(e.getMessage(), LentConnection.INVALID_STATE, e);
+        }
     }
 
+    /**
+     * Throws unless a thread may change data on a connection of this transaction. A thread without a transaction may, because
+     * applications pass connections to workers.
+     */
+    void checkWorker(@Nullable SynodTransaction ofThread) throws SQLException {
+        if (ofThread == null ? isSuspended : !equals(ofThread)) {
+            throw new SQLException(
+                    "the connection belongs to transaction " + id
+                            + (ofThread == null ? ", which is suspended" : ", and this thread has " + ofThread)
+                            + ". Get another connection",
+                    LentConnection.INVALID_STATE);
+        }
+    }
+
+    void onSuspended(boolean value) {
+        isSuspended = value;
+    }
+
+    /** Returns true if the connections of the transaction can be used. That includes a transaction that must roll back. */
+    boolean isWorking() {
+        return stage.compareTo(Stage.ENDING) < 0 && !isReaped;
+    }
+
+    /** Returns true if a timeout has taken the connections away. */
     boolean isReaped() {
-        return stage == Stage.REAPED;
+        return isReaped;
     }
 
     boolean isOver() {

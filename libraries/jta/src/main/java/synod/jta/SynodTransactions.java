@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
@@ -76,8 +77,8 @@ public final class SynodTransactions
     }
 
     /**
-     * Registers a database, and returns a data source whose connections take part in the transaction of their thread. Outside
-     * a transaction they commit each statement.
+     * Registers a database, and returns a data source whose connections take part in the transaction of their thread, also if
+     * they are older than it. Outside a transaction they commit each statement.
      *
      * @param name the same for all managers of the realm, and never used for another database
      */
@@ -133,7 +134,7 @@ public final class SynodTransactions
 
     @Override
     public void begin() throws NotSupportedException, SystemException {
-        if (transaction() != null) {
+        if (hasOpenTransaction()) {
             throw new NotSupportedException(
                     "this thread has transaction " + transaction() + " already. End or suspend it first");
         }
@@ -151,15 +152,33 @@ public final class SynodTransactions
         current.set(begun);
     }
 
+    /**
+     * Returns the transaction of this thread. One that another thread has ended stays until this thread ends it too, or begins
+     * the next. Otherwise the rest of its statements would commit one by one.
+     */
     @Nullable
     SynodTransaction transaction() {
-        SynodTransaction own = current.get();
-        if (own != null && own.isOver()) {
-            // Another thread has ended it.
-            current.remove();
-            return null;
+        return current.get();
+    }
+
+    private boolean hasOpenTransaction() {
+        SynodTransaction own = transaction();
+        return own != null && !own.isOver();
+    }
+
+    /** Runs an action with a transaction as that of this thread, and then restores the former one. */
+    <T> T within(SynodTransaction transaction, Supplier<T> action) {
+        SynodTransaction former = current.get();
+        current.set(transaction);
+        try {
+            return action.get();
+        } finally {
+            if (former == null) {
+                current.remove();
+            } else {
+                current.set(former);
+            }
         }
-        return own;
     }
 
     private SynodTransaction required() {
@@ -170,10 +189,13 @@ public final class SynodTransactions
         return own;
     }
 
-    void leave(SynodTransaction ended) {
-        if (ended.equals(current.get())) {
+    /** Returns true if this thread had the transaction. */
+    boolean leave(SynodTransaction ended) {
+        boolean isOwn = ended.equals(current.get());
+        if (isOwn) {
             current.remove();
         }
+        return isOwn;
     }
 
     /**
@@ -220,20 +242,24 @@ public final class SynodTransactions
         }
     }
 
-    /** Separates the transaction from this thread. It keeps its connections, so no driver has to suspend a branch. */
+    /** Separates the transaction from this thread. It keeps its connections, which change no data until it is resumed. */
     @Override
     public @Nullable Transaction suspend() {
         SynodTransaction own = transaction();
         current.remove();
+        if (own != null) {
+            own.onSuspended(true);
+        }
         return own;
     }
 
     @Override
     public void resume(@Nullable Transaction suspended) throws InvalidTransactionException {
-        if (transaction() != null) {
+        if (hasOpenTransaction()) {
             throw new IllegalStateException("this thread has transaction " + transaction() + " already");
         }
         if (suspended instanceof SynodTransaction own && own.owner.equals(this) && !own.isOver()) {
+            own.onSuspended(false);
             current.set(own);
         } else if (suspended != null) {
             throw new InvalidTransactionException(

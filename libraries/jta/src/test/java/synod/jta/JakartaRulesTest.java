@@ -164,6 +164,61 @@ final class JakartaRulesTest {
     }
 
     @Test
+    void c86_rollbackInACallbackPreventsTheCommit() throws Exception {
+        SynodTransaction transaction = begin();
+        transaction.registerSynchronization(listener("s", () -> {
+            assertThatThrownBy(manager::rollback).isInstanceOf(IllegalStateException.class);
+            return assertThat(manager.getTransaction()).isSameAs(transaction);
+        }));
+        assertThatThrownBy(manager::commit).isInstanceOf(RollbackException.class);
+    }
+
+    @Test
+    void c88_callbacksHaveTheTransactionThatCommits() throws Exception {
+        SynodTransaction outer = begin();
+        outer.registerSynchronization(
+                listener("s", () -> assertThat(manager.getTransaction()).isSameAs(outer)));
+        manager.suspend();
+        manager.begin();
+        Transaction inner = manager.getTransaction();
+        outer.commit();
+        assertThat(calls).contains("before s");
+        assertThat(manager.getTransaction()).isSameAs(inner);
+    }
+
+    @Test
+    void c88_threadLearnsThatAnotherHasEndedItsTransaction() throws Exception {
+        for (boolean beginsAtOnce : new boolean[] {true, false}) {
+            SynodTransaction transaction = begin();
+            inOtherThread(() -> {
+                transaction.commit();
+                return 0;
+            });
+            assertThat(manager.getStatus()).isEqualTo(Status.STATUS_COMMITTED);
+            if (!beginsAtOnce) {
+                assertThatThrownBy(manager::rollback).isInstanceOf(IllegalStateException.class);
+            }
+        }
+        assertThat(manager.getStatus()).isEqualTo(Status.STATUS_NO_TRANSACTION);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40001, true", "23505, true", "40003, false", "08006, false", "HY000, false"})
+    void c91_stateOfTheErrorTellsIfASingleBranchHasRolledBack(String state, boolean isRolledBack) throws Exception {
+        ScriptedResource other = new ScriptedResource("c", calls);
+        other.kind = ResourceKind.OTHER;
+        other.register(manager);
+        other.once.put("onePhase", () -> {
+            throw RecoverableResource.unavailable(new SQLException("refused", state));
+        });
+        manager.begin();
+        other.enlist(manager);
+        assertThatThrownBy(manager::commit)
+                .isInstanceOf(isRolledBack ? RollbackException.class : OutcomeUnknownException.class);
+        assertThat(calls).endsWith("rollback c");
+    }
+
+    @Test
     void c87_failedAfterCompletionChangesNothing() throws Exception {
         SynodTransaction transaction = begin();
         transaction.registerSynchronization(listener("failing", () -> 0));

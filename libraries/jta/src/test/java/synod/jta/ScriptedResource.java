@@ -99,7 +99,8 @@ final class ScriptedResource implements XAResource {
 
     @Override
     public Xid[] recover(int flags) throws XAException {
-        XaAnswer.Order action = once.remove(flags == TMSTARTRSCAN ? "scan" : "next page");
+        boolean isCheck = flags == (TMSTARTRSCAN | TMENDRSCAN);
+        XaAnswer.Order action = once.remove(isCheck ? "check" : flags == TMSTARTRSCAN ? "scan" : "next page");
         if (action != null) {
             action.send();
         }

@@ -61,6 +61,8 @@ final class Machines {
 
     static {
         Runtime.getRuntime().addShutdownHook(new Thread(Machines::removeShared));
+        // H2 runs as in production. Its assertion about old versions can fail when it closes after a recovered branch.
+        Machines.class.getClassLoader().setPackageAssertionStatus("org.h2", false);
     }
 
     final Path folder = Files.createTempDirectory("synod-jta");

@@ -40,12 +40,6 @@ import synod.transactions.xa.XaEvent;
 @Tag("full")
 @ExtendWith(Machines.Removal.class)
 final class RealResourcesIT {
-    static {
-        // H2 runs as in production. Its own assertion about old versions can fail when it closes after a recovered
-        // branch.
-        RealResourcesIT.class.getClassLoader().setPackageAssertionStatus("org.h2", false);
-    }
-
     private final Machines machines;
     private final String table;
     private final SynodTransactions transactions;
