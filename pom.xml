@@ -100,7 +100,8 @@
     <mariadb.version>3.5.11</mariadb.version>
     <narayana.version>7.3.4.Final</narayana.version>
     <postgresql.version>42.7.14</postgresql.version>
-    <spring.version>6.2.12</spring.version>
+    <spring.version>6.2.19</spring.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
     <!-- Short tests end before the optimizing compiler pays off. Modules with long computations set 4. -->
     <test.compilerLevel>1</test.compilerLevel>
     <!-- The two test levels: see CONTRIBUTING.md. The profile "full" changes these values. -->

@@ -310,6 +310,12 @@
       <version>${spring.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- A message broker that uses no Netty, so that its version cannot conflict with that of the servers. -->
     <dependency>
       <groupId>org.apache.activemq</groupId>
