@@ -14,7 +14,9 @@ public final class Overview {
         /** The highest lag of the mirrors on this server. */
         MIRROR_LAG_MILLIS,
         /** The presence of a lock port. */
-        HAS_LOCKS
+        HAS_LOCKS,
+        /** The state of a move from Apache ZooKeeper. */
+        MIGRATION
     }
 
     private final Map<Fact, Supplier<@Nullable Object>> sources = new ConcurrentHashMap<>();

@@ -101,12 +101,13 @@ public final class Server implements AutoCloseable {
                 configuration, folder, choices(configuration, mode(logins)), tls.peers(), environment);
         this.lifecycle = new NodeLifecycle(sockets, settings, fatalExit);
         this.node = lifecycle.view();
-        ServerFourLetterData data = new ServerFourLetterData(configuration, folder, node, background);
+        Overview overview = new Overview();
+        ServerFourLetterData data = new ServerFourLetterData(configuration, folder, node, background, overview);
         this.gateway = new ClientGateway(
                 sockets, configuration.gateway(), tls.clients(), this.logins, node.clientEvents(), data);
         gateway.use(connections.quota(Port.CLIENT));
         this.upkeep = new Upkeep(folder, node, sockets, background);
-        FeatureContext context = context(environment, data, connections, logins);
+        FeatureContext context = context(environment, data, overview, connections, logins);
         list.all().forEach(feature -> features.add(feature.open(context)));
         this.http = configuration.admin() == null && configuration.metrics() == null
                 ? null
@@ -137,6 +138,7 @@ public final class Server implements AutoCloseable {
     private FeatureContext context(
             HostEnvironment environment,
             FourLetterData words,
+            Overview overview,
             ConnectionBudget connections,
             @Nullable SaslLogins sasl) {
         return new FeatureContext(
@@ -151,7 +153,7 @@ public final class Server implements AutoCloseable {
                 gateway,
                 words,
                 new StatePublisher(sockets, node, gateway.report(words), configuration.rules()),
-                new Overview(),
+                overview,
                 connections,
                 new FeatureContext.Security(tls.clients(), sasl, tls.ofServers()));
     }
@@ -174,15 +176,31 @@ public final class Server implements AutoCloseable {
             ServerConfiguration configuration, Features features, FatalExit fatalExit, HostEnvironment environment)
             throws IOException {
         // Check the configuration first, so that a wrong one does not leave a data folder behind.
+        checkSettings(configuration);
+        TlsContexts tls = TlsContexts.open(configuration);
+        SaslLogins logins = logins(configuration.sasl());
+        DataFolder folder = MigrationFeature.openFolder(configuration);
+        return new Server(configuration, features, tls, logins, folder, fatalExit, environment);
+    }
+
+    /**
+     * Takes the steps of {@link #start} that need no port and no data folder, and fails as they do. It loads the key stores, and
+     * logs in with Kerberos.
+     *
+     * @return true if clients could log in with SASL
+     */
+    public static boolean rehearse(ServerConfiguration configuration) {
+        checkSettings(configuration);
+        TlsContexts.open(configuration).close();
+        return logins(configuration.sasl()) != null;
+    }
+
+    private static void checkSettings(ServerConfiguration configuration) {
         Ensemble ensemble = configuration.ensemble();
         if (ensemble != null) {
             checkMembership(ensemble);
         }
         MemoryKeys.checkFrames(configuration.memory(), configuration.gateway().maxFrameBytes());
-        TlsContexts tls = TlsContexts.open(configuration);
-        SaslLogins logins = logins(configuration.sasl());
-        DataFolder folder = MigrationFeature.openFolder(configuration);
-        return new Server(configuration, features, tls, logins, folder, fatalExit, environment);
     }
 
     // Ignore the future: the task ends with the event loop.

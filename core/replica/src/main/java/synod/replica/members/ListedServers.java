@@ -13,13 +13,11 @@ import synod.replica.members.list.ServerList;
  * The servers in the configuration files of the connected servers. A server may list itself with the address 0.0.0.0, which
  * says only that it listens everywhere. Its address is then the one that the others list.
  */
-final class ListedServers {
-    private static final List<String> EVERYWHERE = List.of("0.0.0.0", "::");
-
+public final class ListedServers {
     private final SortedMap<NodeId, ServerList> lists = new TreeMap<>();
 
     /** Records the list of a server. */
-    void put(NodeId from, ServerList servers) {
+    public void put(NodeId from, ServerList servers) {
         lists.put(from, servers);
     }
 
@@ -35,7 +33,7 @@ final class ListedServers {
     }
 
     /** Returns the list with the addresses that other servers have for a server that listens everywhere. */
-    ServerList named(ServerList list) {
+    public ServerList named(ServerList list) {
         List<ServerLine> lines = new ArrayList<>();
         for (ServerLine line : list.servers()) {
             lines.add(isNamed(line) ? line : addressed(line));
@@ -45,8 +43,7 @@ final class ListedServers {
 
     /** Returns false for a server whose line says only that it listens everywhere. */
     private static boolean isNamed(ServerLine line) {
-        String host = line.peerAddress().host();
-        return !host.isEmpty() && !EVERYWHERE.contains(host);
+        return !ServerLine.isEverywhere(line.peerAddress().host());
     }
 
     private ServerLine addressed(ServerLine line) {

@@ -139,6 +139,7 @@ public final class ZabReplica implements Node {
             switcher.onSwitched(
                     from, switched.change(), transaction -> effects.deliver(transaction.zxid(), transaction));
         } else if (message instanceof ElectionMessage.Vote vote && switcher.admitsVote(from, vote.tag())) {
+            switcher.onVote(from, vote.notification().members());
             onVote(from, vote.notification());
         }
     }

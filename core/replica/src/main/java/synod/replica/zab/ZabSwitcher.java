@@ -2,8 +2,10 @@ package synod.replica.zab;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +14,11 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.InvariantViolationException;
 import synod.kernel.LevelRange;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.NodeNumbers;
+import synod.replica.members.ListedServers;
+import synod.replica.members.list.ServerList;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.migration.SwitchPort;
 import synod.replica.migration.SwitchRule;
@@ -26,6 +31,7 @@ import synod.replica.wire.quorum.ZabTransactions;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.zab.Transaction;
 import synod.zab.Zab;
+import synod.zab.ZabMembers;
 import synod.zab.Zxid;
 
 /** Switches from ZAB to Multi-Paxos. After a switch in the other direction, it keeps out servers that have missed it. */
@@ -37,6 +43,10 @@ final class ZabSwitcher implements Switcher {
     private final SwitchPort port;
     private final Supplier<Zab> core;
     private final LearnerConnections learners;
+
+    /** The members as the votes of each other member list them. */
+    private final Map<NodeId, Membership> listedInVotes = new TreeMap<>();
+
     private long repeatAt = Long.MIN_VALUE / 2;
     private boolean isRequested;
     private boolean isProposed;
@@ -158,7 +168,28 @@ final class ZabSwitcher implements Switcher {
             diskIds = diskIds.with(member, Objects.requireNonNull(tagOf(member)).diskId());
         }
         isProposed = true;
-        return new ProtocolSwitch(zab.nextZxid(), ServerProtocol.PAXOS, zab.members(), diskIds, nextLevel());
+        return new ProtocolSwitch(zab.nextZxid(), ServerProtocol.PAXOS, named(zab.members()), diskIds, nextLevel());
+    }
+
+    /** A vote has arrived. */
+    void onVote(NodeId from, @Nullable ZabMembers listed) {
+        if (listed != null && core.get().members().membership().contains(from)) {
+            listedInVotes.put(from, listed.membership());
+        }
+    }
+
+    /** Replaces this server's 0.0.0.0 by the address that the others use. After the switch, all servers dial the same list. */
+    private ZabMembers named(ZabMembers own) {
+        ListedServers others = new ListedServers();
+        listedInVotes.forEach((server, listed) -> others.put(server, ServerList.of(listed)));
+        Membership members = own.membership();
+        ServerList list = ServerList.of(members);
+        ServerList named = others.named(list);
+        return named.equals(list)
+                ? own
+                : new ZabMembers(
+                        own.version(),
+                        new Membership(members.voters(), members.observers(), members.quorums(), named.addresses()));
     }
 
     /** Returns false for a server that has missed the last switch, and tells it. Its epoch may be the highest one. */

@@ -18,6 +18,7 @@ import synod.cli.client.ServerOption;
 import synod.cli.client.TlsOptions;
 import synod.cli.client.UsageException;
 import synod.client.Servers;
+import synod.client.Transport;
 import synod.client.text.TypedText;
 
 /** Options for the HTTP ports of any number of servers: the client ports from which to find them, the login and TLS. */
@@ -79,6 +80,16 @@ public final class AdminLogin {
     /** Returns the option {@code --server}. */
     public ServerOption ensemble() {
         return ensemble;
+    }
+
+    /** Returns true if the option or the environment names a login. */
+    public boolean hasLogin() {
+        return authFile != null || ConnectionOptions.defaultAuthFile() != null;
+    }
+
+    /** Returns the transport to the client ports. */
+    public Transport transport() {
+        return tls.transport();
     }
 
     /** Returns these options as the end of a command line. */

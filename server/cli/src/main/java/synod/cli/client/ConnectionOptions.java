@@ -82,6 +82,16 @@ public final class ConnectionOptions {
         return authFile != null || !auths.isEmpty();
     }
 
+    /** Returns true if any TLS option is given. */
+    public boolean usesTls() {
+        return tls.isUsed();
+    }
+
+    /** Returns true if the option or the environment names servers. */
+    public boolean namesServers() {
+        return ensemble.isNamed();
+    }
+
     /** Returns the servers of the option or of the environment. */
     public Servers servers() {
         return ensemble.servers();

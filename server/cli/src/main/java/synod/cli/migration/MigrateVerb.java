@@ -1,10 +1,14 @@
 package synod.cli.migration;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -13,16 +17,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import synod.cli.admin.AdminClient;
 import synod.cli.admin.AdminException;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.Durations;
 import synod.cli.client.UsageException;
+import synod.cli.output.TerminalStream;
 import synod.client.LoginFailedException;
 import synod.client.NotConnectedException;
 import synod.client.ServerErrorException;
+import synod.feature.migration.ReplacementStep;
 import synod.feature.migration.RollingReplacement;
 import synod.feature.migration.ServerReplacement;
+import synod.feature.migration.StoppedException;
+import synod.kernel.Json;
 import synod.server.Features;
 import synod.server.files.TransferException;
 
@@ -40,19 +47,23 @@ import synod.server.files.TransferException;
             "3 a server does not answer.",
             "",
             "Examples, in this order:",
-            "  export SYNOD_SERVER=a:2181,b:2181,c:2181",
-            "  synod migrate check --config zoo.cfg",
-            "  synod migrate replace --config zoo.cfg",
-            "  synod migrate switch --auth-file admin.auth",
-            "  synod migrate finish --auth-file admin.auth",
+            "  synod migrate check         on one machine",
+            "  synod migrate takeover      on each machine",
+            "  synod migrate switch        on the machine of the leader",
+            "  synod migrate finish        on one machine",
             "",
             "The way back, until finish:",
-            "  synod migrate switch --to zab --auth-file FILE",
-            "  synod migrate replace --back"
+            "  synod migrate switch --to zab",
+            "  synod migrate takeover --back"
         })
 public final class MigrateVerb {
     private static final String CONFIG = "The zoo.cfg of a server. Repeat it for files that differ.";
-    private static final String NEEDS_ADMIN = "You need a login with the role admin, see synod token --help.";
+    private static final String NEEDS_ADMIN =
+            "From another machine, you need a login with the role admin, see synod token.";
+    private static final int TAKEOVER_SECONDS = 600;
+    private static final String EFFECTS_OF_FINISH = """
+            After this step, Apache ZooKeeper can get the data back only with a stop, and all sessions end then.
+            New sessions get random passwords, and mirrors become available.""";
     private static final String PAXOS = "paxos";
     private static final String ZAB = "zab";
 
@@ -70,10 +81,7 @@ public final class MigrateVerb {
     }
 
     private RollingReplacement replacement(ConnectionOptions servers) {
-        return new RollingReplacement(
-                new OptionsAccess(servers),
-                (config, id) -> ServerReplacement.check(Features.ALL.parser(), config, id),
-                out());
+        return new RollingReplacement(new OptionsAccess(servers, servers.servers()), Features.ALL.parser(), out());
     }
 
     private int run(Action action) throws InterruptedException {
@@ -86,10 +94,7 @@ public final class MigrateVerb {
             return fail(e, AdminException.NOT_CONNECTED);
         } catch (UsageException | IOException e) {
             return fail(e, AdminException.USAGE);
-        } catch (TransferException
-                | RollingReplacement.StoppedException
-                | ServerErrorException
-                | LoginFailedException e) {
+        } catch (TransferException | StoppedException | ServerErrorException | LoginFailedException e) {
             return fail(e, AdminException.FAILED);
         }
     }
@@ -103,12 +108,77 @@ public final class MigrateVerb {
             name = "check",
             description = "Lists what would not work, and prints the plan. Changes nothing.",
             mixinStandardHelpOptions = true,
-            abbreviateSynopsis = true)
+            abbreviateSynopsis = true,
+            footer = {
+                "",
+                "Without --config, it runs the checks of takeover on this machine.",
+                "With --config, it checks the servers of --server from any machine."
+            })
     int check(
             @Mixin ConnectionOptions servers,
-            @Option(names = "--config", required = true, paramLabel = "FILE", description = CONFIG) List<Path> files)
+            @Option(names = "--config", paramLabel = "FILE", description = CONFIG) @Nullable List<Path> files,
+            @Mixin MachineOptions machine)
             throws InterruptedException {
-        return run(() -> replacement(servers).check(files, false));
+        return run(() -> {
+            if (files == null) {
+                new Takeover(machine, servers, new ReplacementStep.Limits(TAKEOVER_SECONDS, 0, 0), out()).forward(true);
+            } else {
+                replacement(servers).check(files, false);
+            }
+        });
+    }
+
+    @Command(
+            name = "takeover",
+            description = "Replaces the running Apache ZooKeeper on this machine, with its files and options.",
+            mixinStandardHelpOptions = true,
+            abbreviateSynopsis = true,
+            footer = {
+                "",
+                "It checks everything first. Then it starts Synod, compares all servers, and",
+                "watches the clients. If a step fails, Apache ZooKeeper gets its folder back.",
+                "Run it as root. Without --server, it takes the members from zoo.cfg.",
+                "",
+                "Examples:",
+                "  synod migrate takeover",
+                "  synod migrate takeover --stop-apache ./stop.sh --start-apache ./start.sh",
+                "  synod migrate takeover --back"
+            })
+    int takeover(
+            @Mixin ConnectionOptions servers,
+            @Mixin MachineOptions machine,
+            @Mixin StepOptions step,
+            @Option(names = "--back", description = "Returns to Apache ZooKeeper.") boolean isBack,
+            @Option(names = "--dry-run", description = "Only runs the checks.") boolean isDryRun,
+            @Option(
+                            names = "--wait",
+                            paramLabel = Durations.LABEL,
+                            converter = Durations.WholeSeconds.class,
+                            defaultValue = TAKEOVER_SECONDS + "s",
+                            description = "Maximum time for a stop, a start, or the turn of this machine"
+                                    + " (${DEFAULT-VALUE})." + Durations.BARE_SECONDS)
+                    int seconds)
+            throws InterruptedException {
+        return run(() -> {
+            Takeover takeover = new Takeover(machine, servers, step.limits(seconds), out());
+            if (isBack) {
+                takeover.back(isDryRun);
+            } else {
+                takeover.forward(isDryRun);
+            }
+        });
+    }
+
+    @Command(
+            name = "prepare",
+            hidden = true,
+            description = "The step of takeover that runs as the user of the server.",
+            mixinStandardHelpOptions = true)
+    int prepare(
+            @Option(names = "--dry-run", description = "Does not mark the data folder.") boolean isDryRun,
+            @Parameters(paramLabel = "FILE", description = "The zoo.cfg of the server.") Path file)
+            throws InterruptedException {
+        return run(() -> out().println(Json.line(Preparation.run(file, isDryRun))));
     }
 
     @Command(
@@ -133,6 +203,7 @@ public final class MigrateVerb {
                             description = "Shell command that replaces one server. It gets SYNOD_HOST and SYNOD_ID.")
                     @Nullable
                     String command,
+            @Mixin StepOptions step,
             @Option(
                             names = "--wait",
                             paramLabel = Durations.LABEL,
@@ -149,7 +220,7 @@ public final class MigrateVerb {
             }
             RollingReplacement replacement = replacement(servers);
             replacement.check(files == null ? List.of() : files, isBack);
-            replacement.run(isBack, command, seconds);
+            replacement.run(isBack, command, step.limits(seconds));
         });
     }
 
@@ -173,7 +244,9 @@ public final class MigrateVerb {
             code = Math.max(code, run(() -> {
                 SwitchOptions.Report report = servers.ask(address);
                 String state = report.fields().flag("is_serving") ? "serves" : "does not serve";
-                if (report.isLeader()) {
+                if (report.isLeader() && report.commands() == null) {
+                    state = "leads";
+                } else if (report.isLeader()) {
                     String obstacle = report.fields().textOrNull("obstacle");
                     state = obstacle == null ? "leads, and can switch" : "leads, and cannot switch: " + obstacle;
                 }
@@ -231,8 +304,8 @@ public final class MigrateVerb {
             servers.awaitAll(report -> report.servesWith(to), "migration_switch", request);
             out().println(
                             to.equals(ZAB)
-                                    ? "All servers use ZAB. To return to Apache ZooKeeper: synod migrate replace --back"
-                                    : "All servers use Multi-Paxos. Keep synod.protocol=zab in their files until you run synod migrate finish.");
+                                    ? "All servers use ZAB. To return to Apache ZooKeeper, on each machine: synod migrate takeover --back"
+                                    : "All servers use Multi-Paxos. The way back stays open until: synod migrate finish");
         });
     }
 
@@ -241,7 +314,12 @@ public final class MigrateVerb {
             description = "Gives up the way back. Apache ZooKeeper cannot continue later sessions.",
             mixinStandardHelpOptions = true,
             footer = {"", NEEDS_ADMIN})
-    int finish(@Mixin SwitchOptions servers) throws InterruptedException {
+    int finish(
+            @Mixin SwitchOptions servers,
+            @Option(names = "--yes", description = "Does not ask for confirmation.") boolean isSure,
+            @Option(names = "--dry-run", description = "Only checks the servers, and prints the effects.")
+                    boolean isDryRun)
+            throws InterruptedException {
         return run(() -> {
             List<SwitchOptions.Report> all = servers.askAll();
             for (SwitchOptions.Report report : all) {
@@ -251,11 +329,37 @@ public final class MigrateVerb {
                             report.address() + " does not serve with Multi-Paxos: run synod migrate switch first");
                 }
             }
-
+            if (all.stream().noneMatch(report -> report.fields().flag("is_finished"))) {
+                if (servers.isLocal() && all.stream().noneMatch(SwitchOptions.Report::isLocal)) {
+                    throw new AdminException(
+                            AdminException.USAGE, "the server on this machine takes no part in this move");
+                }
+                out().println(EFFECTS_OF_FINISH);
+                if (isDryRun) {
+                    out().println("All " + all.size() + " servers are ready. Nothing was changed.");
+                    return;
+                }
+                if (!isSure && !isConfirmed(servers)) {
+                    throw new AdminException(AdminException.FAILED, "nothing was changed");
+                }
+            }
             servers.awaitAll(report -> report.fields().flag("is_finished"), "migration_finish", Map.of());
-            out().println(
-                            "The migration is finished. Remove synod.protocol=zab from the files; it takes effect at the next restart.");
+            out().println("The migration is finished. If you have added synod.protocol=zab to any file, remove it.");
         });
+    }
+
+    private boolean isConfirmed(SwitchOptions servers) throws IOException {
+        if (!TerminalStream.isTerminal('i')) {
+            if (servers.isLocal()) {
+                throw new AdminException(
+                        AdminException.USAGE, "there is no terminal to ask for confirmation: add --yes");
+            }
+            // Scripts for earlier releases run this command with a login, and without --yes.
+            return true;
+        }
+        spec.commandLine().getErr().append("Go on? [y/N] ").flush();
+        String answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+        return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
     }
 
     @Command(
@@ -268,10 +372,9 @@ public final class MigrateVerb {
                 + ". Start Apache ZooKeeper now."));
     }
 
-    private static AdminClient leaderOf(List<SwitchOptions.Report> all) {
+    private static SwitchOptions.Report leaderOf(List<SwitchOptions.Report> all) {
         return all.stream()
                 .filter(SwitchOptions.Report::isLeader)
-                .map(SwitchOptions.Report::client)
                 .findFirst()
                 .orElseThrow(() ->
                         new AdminException(AdminException.FAILED, "no server leads: see synod status, and try again"));

@@ -2,18 +2,44 @@ package synod.cli.migration;
 
 import java.io.IOException;
 import synod.cli.client.ConnectionOptions;
+import synod.cli.output.JsonText;
 import synod.cli.status.ServerStatus;
 import synod.client.Client;
+import synod.client.FourLetterCommand;
 import synod.client.NotConnectedException;
 import synod.client.Servers;
+import synod.client.Transport;
 import synod.feature.migration.LiveEnsemble;
 import synod.feature.migration.LiveServer;
+import synod.kernel.JsonPart;
 
-/** Reaches the servers that the options of a command name. */
-record OptionsAccess(ConnectionOptions options) implements LiveEnsemble.Access {
+/** Reaches servers with the TLS settings and the logins of a command. */
+record OptionsAccess(ConnectionOptions options, Servers servers) implements LiveEnsemble.Access {
     @Override
-    public Servers servers() {
-        return options.servers();
+    public Transport transport() {
+        return options.transport();
+    }
+
+    @Override
+    public JsonPart report(Servers.Address address) {
+        try {
+            // Apache ZooKeeper would log each unknown command as an error.
+            String state = FourLetterCommand.send(address, transport(), "srvr", options.replyTimeoutMillis());
+            return state.startsWith("Zookeeper version") && !state.contains("-synod-")
+                    ? new JsonPart(null)
+                    : report(address, transport(), options.replyTimeoutMillis());
+        } catch (IOException e) {
+            return new JsonPart(null);
+        }
+    }
+
+    /** Returns the reply of a Synod server to {@code migr}. */
+    static JsonPart report(Servers.Address address, Transport transport, int timeoutMillis) throws IOException {
+        try {
+            return new JsonPart(JsonText.parse(FourLetterCommand.send(address, transport, "migr", timeoutMillis)));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("its reply is not that of Synod", e);
+        }
     }
 
     @Override

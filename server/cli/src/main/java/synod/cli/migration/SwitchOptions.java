@@ -1,5 +1,7 @@
 package synod.cli.migration;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import synod.cli.admin.AdminClient;
@@ -15,7 +18,7 @@ import synod.cli.admin.AdminLogin;
 import synod.cli.client.Durations;
 import synod.kernel.JsonPart;
 
-/** Options that name the HTTP ports of all servers, and the questions to those ports about a migration. */
+/** Options that name the HTTP ports of all servers or a {@link LocalServer}, and the questions to them about a migration. */
 final class SwitchOptions {
     private static final long POLL_MILLIS = 100;
 
@@ -25,6 +28,16 @@ final class SwitchOptions {
             paramLabel = "HOST:PORT",
             description = "HTTP ports of all servers. Default: those of --server.")
     private List<String> addresses = new ArrayList<>();
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "dataDir of the server on this machine, in place of HTTP ports and a login. Default without a"
+                    + " login: that of synod migrate takeover.")
+    private @Nullable Path dataDirectory;
+
+    @Option(names = "--state-dir", paramLabel = "DIR", description = TakeoverFolder.DESCRIPTION)
+    private @Nullable Path stateDirectory;
 
     @Mixin
     private AdminLogin login = new AdminLogin();
@@ -39,8 +52,37 @@ final class SwitchOptions {
 
     private final Map<String, AdminClient> clients = new LinkedHashMap<>();
 
-    /** The answer of one server. */
-    record Report(String address, AdminClient client, JsonPart fields) {
+    private @Nullable LocalServer local;
+
+    /** Runs a command on one server, and returns its answer. */
+    interface Commands {
+        JsonPart run(String command, Map<String, String> arguments) throws InterruptedException;
+    }
+
+    /**
+     * The answer of one server.
+     *
+     * @param commands null for a server on another machine that has only reported at its client port
+     * @param isLocal true for the server on this machine
+     */
+    record Report(String address, @Nullable Commands commands, JsonPart fields, boolean isLocal) {
+        JsonPart run(String command, Map<String, String> arguments) throws InterruptedException {
+            if (commands == null) {
+                throw new AdminException(
+                        AdminException.FAILED,
+                        fields.flag("is_finished")
+                                ? "the migration is finished. To return to Apache ZooKeeper, use synod snapshot export"
+                                : "server " + fields.shown("id") + " leads: run this command on the machine of "
+                                        + address);
+            }
+            return commands.run(command, arguments);
+        }
+
+        /** Returns true for the one server to which this program sends its request. */
+        boolean takesRequest() {
+            return isLocal || (commands != null && isLeader());
+        }
+
         void requireRoom() {
             if (fields.has("shortage")) {
                 throw new AdminException(
@@ -58,20 +100,53 @@ final class SwitchOptions {
         }
     }
 
-    List<String> addresses() {
+    /** Returns true if the commands go through the data folder. It is known after {@link #addresses}. */
+    boolean isLocal() {
+        return local != null;
+    }
+
+    private @Nullable LocalServer findLocal() throws IOException {
+        boolean isNamed = dataDirectory != null || stateDirectory != null;
+        if (isNamed && !addresses.isEmpty()) {
+            throw new AdminException(AdminException.USAGE, "--admin contradicts --data-dir and --state-dir");
+        }
+        if (dataDirectory != null) {
+            return new LocalServer(dataDirectory, login.ensemble().servers(), login.transport());
+        }
+        TakeoverFolder folder = TakeoverFolder.of(stateDirectory);
+        TakeoverRecord record = isNamed || (addresses.isEmpty() && !login.hasLogin()) ? folder.read() : null;
+        if (record == null && isNamed) {
+            throw new AdminException(AdminException.USAGE, folder.path() + " has no takeover");
+        }
+        return record == null
+                ? null
+                : new LocalServer(
+                        record.dataDirectory(),
+                        login.ensemble().isNamed() ? login.ensemble().servers() : record.servers(),
+                        login.transport());
+    }
+
+    List<String> addresses() throws IOException {
+        local = findLocal();
+        if (local != null) {
+            return local.servers().all().stream().map(Object::toString).toList();
+        }
         return List.copyOf(login.clients(addresses).keySet());
     }
 
     Report ask(String address) throws InterruptedException {
+        if (local != null) {
+            return local.ask(address);
+        }
         AdminClient client = clients.computeIfAbsent(
                 address,
                 name -> Objects.requireNonNull(login.clients(addresses).get(name))
                         .get());
-        return new Report(address, client, client.run("migration"));
+        return new Report(address, client::run, client.run("migration"), false);
     }
 
     /** Asks all members, and fails if one is missing. */
-    List<Report> askAll() throws InterruptedException {
+    List<Report> askAll() throws IOException, InterruptedException {
         List<Report> all = new ArrayList<>();
         for (String address : addresses()) {
             all.add(ask(address));
@@ -90,9 +165,10 @@ final class SwitchOptions {
     /**
      * Waits until each server passes a test. A server may restart meanwhile.
      *
-     * @param command is repeated for a leader that does not pass, because a request ends with its leadership
+     * @param command is repeated for a leader or a local server that does not pass, because a request ends with its leadership
      */
-    void awaitAll(Predicate<Report> isDone, String command, Map<String, String> arguments) throws InterruptedException {
+    void awaitAll(Predicate<Report> isDone, String command, Map<String, String> arguments)
+            throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         List<String> open = new ArrayList<>(addresses());
         while (!open.isEmpty()) {
@@ -108,8 +184,8 @@ final class SwitchOptions {
                     Report report = ask(address);
                     if (isDone.test(report)) {
                         open.remove(address);
-                    } else if (report.isLeader()) {
-                        report.client.run(command, arguments);
+                    } else if (report.takesRequest()) {
+                        report.run(command, arguments);
                     }
                 } catch (AdminException e) {
                     if (e.exitCode() != AdminException.NOT_CONNECTED) {

@@ -1,5 +1,6 @@
 package synod.feature.migration;
 
+import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -7,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import synod.client.Call;
 import synod.client.Client;
@@ -22,6 +25,8 @@ import synod.kernel.Bytes;
 final class LiveComparison {
     private static final int WINDOW = 64;
     private static final int ATTEMPTS = 5;
+    private static final int SHOWN_DIFFERENCES = 20;
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The members have another text on each server of Apache ZooKeeper. */
     private static final String CONFIG = "/zookeeper/config";
@@ -63,7 +68,33 @@ final class LiveComparison {
         this.sources = sources;
     }
 
-    static LiveComparison of(LiveEnsemble ensemble) {
+    /**
+     * Compares all servers, and prints the result.
+     *
+     * @param meanwhile runs often during the comparison
+     * @throws StoppedException if they differ
+     */
+    static void requireEqual(LiveEnsemble ensemble, PrintWriter out, Runnable meanwhile) throws InterruptedException {
+        LiveComparison comparison = of(ensemble);
+        AtomicLong printedAt = new AtomicLong(System.nanoTime());
+        comparison.run(count -> {
+            if (System.nanoTime() - printedAt.get() > PROGRESS_NANOS) {
+                printedAt.set(System.nanoTime());
+                out.println("  " + count + " znodes compared");
+            }
+            meanwhile.run();
+        });
+        out.println(comparison.summary());
+        List<String> differences = comparison.differences();
+        if (!differences.isEmpty()) {
+            differences.stream().limit(SHOWN_DIFFERENCES).forEach(out::println);
+            throw new StoppedException(
+                    differences.size() + " znodes differ. Look at them with synod get and synod stat."
+                            + " To repair a server, stop it and start it with an empty data folder while all others run");
+        }
+    }
+
+    private static LiveComparison of(LiveEnsemble ensemble) {
         Map<String, Source> sources = new LinkedHashMap<>();
         ensemble.clients().forEach((address, client) -> sources.put(address, new ClientSource(client)));
         return new LiveComparison(sources);

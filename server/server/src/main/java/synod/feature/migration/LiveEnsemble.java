@@ -13,6 +13,8 @@ import synod.client.NotConnectedException;
 import synod.client.ServerError;
 import synod.client.ServerErrorException;
 import synod.client.Servers;
+import synod.client.Transport;
+import synod.kernel.JsonPart;
 
 /** A session with each server of an ensemble, which may run Apache ZooKeeper or Synod. */
 public final class LiveEnsemble implements AutoCloseable {
@@ -27,11 +29,18 @@ public final class LiveEnsemble implements AutoCloseable {
          */
         LiveServer ask(Servers.Address address);
 
+        /** Returns the reply of a server to {@code migr}. It is empty for Apache ZooKeeper, and if there is no reply. */
+        JsonPart report(Servers.Address address);
+
+        Transport transport();
+
         Client connect(Servers.Address address, Client.Listener listener) throws IOException, InterruptedException;
     }
 
     private static final int SERVER_SHIFT = 56;
-    private static final Client.Listener NO_EVENTS = new Client.Listener() {
+
+    /** The listener of a session without watches. */
+    public static final Client.Listener NO_EVENTS = new Client.Listener() {
         @Override
         public void onEvent(Event event) {
             // These sessions set no watches.

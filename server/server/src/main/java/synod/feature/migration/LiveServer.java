@@ -1,5 +1,6 @@
 package synod.feature.migration;
 
+import java.util.List;
 import synod.client.Servers;
 
 /**
@@ -16,12 +17,18 @@ public record LiveServer(Servers.Address address, int id, String role, String ve
         return new LiveServer(address, otherId, role, version);
     }
 
-    boolean isSynod() {
+    /** Returns true if it serves as a member of an ensemble, and not alone or read-only. */
+    public boolean isMember() {
+        return List.of("leader", "follower", "observer").contains(role);
+    }
+
+    /** Returns true if it runs Synod. */
+    public boolean isSynod() {
         return version.contains(SYNOD);
     }
 
     /** Returns the product and its release. */
-    String product() {
+    public String product() {
         return isSynod()
                 ? "Synod " + version.replaceFirst(".*" + SYNOD, "").replaceFirst(",.*", "")
                 : "Apache ZooKeeper " + version.replaceFirst("[-,].*", "");

@@ -7,14 +7,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
 import synod.kernel.NodeId;
 import synod.replica.Node;
 import synod.replica.Status;
+import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.ServerConfiguration;
 import synod.server.http.AdminAnswer;
 import synod.server.http.AdminRequest;
@@ -23,8 +27,10 @@ import synod.server.http.RouteRole;
 import synod.server.loop.NodeView;
 import synod.service.zookeeper.session.Sessions;
 
-/** HTTP commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
+/** Commands that switch the protocol of the ensemble. {@code bin/synod migrate} uses them. */
 final class MigrationCommands {
+    private static final Logger log = LoggerFactory.getLogger("synod");
+    private static final List<String> PROTOCOLS = List.of("paxos", "zab");
     private static final long MIB = 1 << 20;
 
     /** The size of a znode without its path and data, in memory or in a snapshot. */
@@ -32,6 +38,9 @@ final class MigrationCommands {
 
     private final ServerConfiguration configuration;
     private final NodeView node;
+
+    /** Shows a command that a data folder and a client port lead to the same process. */
+    private final String incarnation = UUID.randomUUID().toString();
 
     MigrationCommands(ServerConfiguration configuration, NodeView node) {
         this.configuration = configuration;
@@ -61,6 +70,17 @@ final class MigrationCommands {
     }
 
     private void status(AdminRequest request, Consumer<AdminAnswer> then) {
+        then.accept(AdminAnswer.of(status(dropped(request.arguments().get("drop")))));
+    }
+
+    private Map<String, @Nullable Object> status(Set<String> dropped) {
+        Map<String, @Nullable Object> fields = state();
+        fields.put("shortage", shortage());
+        node.migrate(switcher -> fields.put("obstacle", switcher.obstacle(dropped)));
+        return fields;
+    }
+
+    private Map<String, @Nullable Object> state() {
         Status status = node.status();
         NodeId leader = status == null ? null : status.leader();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
@@ -70,36 +90,80 @@ final class MigrationCommands {
         fields.put("leader", leader == null ? null : leader.value());
         fields.put(
                 "members", node.membership().all().stream().map(NodeId::value).toList());
-        fields.put("shortage", shortage());
-        node.migrate(switcher -> {
-            fields.put("is_finished", node.isServing() && !switcher.isMigrating());
-            fields.put("obstacle", switcher.obstacle(dropped(request)));
-        });
-        then.accept(AdminAnswer.of(fields));
+        fields.put("is_finished", isFinished());
+        return fields;
+    }
+
+    /** Returns true if the ensemble cannot go back to ZAB. */
+    boolean isFinished() {
+        Node replica = node.replica();
+        return replica != null && node.isServing() && !replica.switcher().isMigrating();
+    }
+
+    /** Returns the reply to {@code migr}. Every client may ask for it, so it names no path, and has figures only during a move. */
+    Map<String, @Nullable Object> report(boolean hasSasl, long failedLogins) {
+        Map<String, @Nullable Object> fields = state();
+        boolean isMoving = configuration.protocol() == ServerProtocol.ZAB && !isFinished();
+        fields.put("is_moving", isMoving);
+        if (isMoving) {
+            fields.put(
+                    "shortage",
+                    shortage() == null
+                            ? null
+                            : "lacks heap or disk space for a second copy of the data, which the switch needs");
+            fields.put("incarnation", incarnation);
+            fields.put("has_sasl", hasSasl);
+            fields.put("failed_logins", failedLogins);
+            fields.put("expired_sessions", node.stats().expiriesSinceStart());
+        }
+        return fields;
+    }
+
+    /** Runs a command that has come through the data folder, and returns its answer. */
+    Map<String, @Nullable Object> run(FolderRequests.Request request) {
+        Set<String> dropped = dropped(request.drop());
+        if (request.command().equals("migration_switch") && PROTOCOLS.contains(request.to())) {
+            log.info("synod migrate asks through the data folder for a switch to {}", request.to());
+            begin(request.to(), dropped);
+        } else if (request.command().equals("migration_finish")) {
+            log.info("synod migrate asks through the data folder to finish the migration");
+            finish();
+        }
+        Map<String, @Nullable Object> fields = status(dropped);
+        fields.put("incarnation", incarnation);
+        return fields;
     }
 
     /** Asks the leader for a switch. The argument {@code to} names the protocol, so a repeated request does not switch back. */
     private void begin(AdminRequest request, Consumer<AdminAnswer> then) {
-        String to = request.arguments().get("to");
-        if (!"zab".equals(to) && !"paxos".equals(to)) {
+        String to = request.arguments().getOrDefault("to", "");
+        if (!PROTOCOLS.contains(to)) {
             then.accept(AdminAnswer.failed("the argument \"to\" must be paxos or zab"));
             return;
         }
-        node.migrate(switcher -> {
-            if (!protocol().equals(to) && switcher.obstacle(dropped(request)) == null) {
-                switcher.begin(dropped(request));
-            }
-        });
+        begin(to, dropped(request.arguments().get("drop")));
         status(request, then);
     }
 
+    private void begin(String to, Set<String> dropped) {
+        node.migrate(switcher -> {
+            if (!protocol().equals(to) && switcher.obstacle(dropped) == null) {
+                switcher.begin(dropped);
+            }
+        });
+    }
+
     private void finish(AdminRequest request, Consumer<AdminAnswer> then) {
+        finish();
+        status(request, then);
+    }
+
+    private void finish() {
         if (node.isServing()) {
             byte[] key = new byte[Sessions.PASSWORD_SIZE];
             new SecureRandom().nextBytes(key);
             node.migrate(switcher -> switcher.finish(Bytes.wrap(key)));
         }
-        status(request, then);
     }
 
     /** Returns the resource that this server lacks for a switch, or null. A committed switch cannot be taken back. */
@@ -135,8 +199,7 @@ final class MigrationCommands {
         return node.protocol().name().toLowerCase(Locale.ROOT);
     }
 
-    private static Set<String> dropped(AdminRequest request) {
-        String service = request.arguments().get("drop");
+    private static Set<String> dropped(@Nullable String service) {
         return service == null ? Set.of() : Set.of(service);
     }
 }

@@ -5,6 +5,7 @@ import synod.feature.AdminPort;
 import synod.feature.Feature;
 import synod.feature.FeatureContext;
 import synod.feature.OpenFeature;
+import synod.feature.Overview;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.Ensemble;
 import synod.server.config.KeyGroup;
@@ -42,10 +43,23 @@ public final class MigrationFeature implements Feature {
 
     @Override
     public OpenFeature open(FeatureContext context) {
+        MigrationCommands commands = new MigrationCommands(context.configuration(), context.node());
+        boolean hasSasl = context.security().logins() != null;
+        context.overview()
+                .offer(
+                        Overview.Fact.MIGRATION,
+                        () -> commands.report(hasSasl, context.report().failedLogins()));
         return new OpenFeature() {
             @Override
+            public void onStarted() {
+                if (context.configuration().protocol() == ServerProtocol.ZAB) {
+                    new MigrationFolder(context, commands).start();
+                }
+            }
+
+            @Override
             public List<Route> routes(AdminPort port) {
-                return new MigrationCommands(context.configuration(), context.node()).all();
+                return commands.all();
             }
         };
     }

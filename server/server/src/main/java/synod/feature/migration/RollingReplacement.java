@@ -3,12 +3,13 @@ package synod.feature.migration;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import synod.client.NotConnectedException;
 import synod.kernel.NodeId;
+import synod.server.config.ServerConfiguration;
+import synod.server.config.ZooConfig;
 import synod.server.files.TransferException;
 
 /** Replaces the servers of an ensemble one at a time. It keeps no state, so a second run continues an interrupted one. */
@@ -23,44 +24,31 @@ public final class RollingReplacement {
         List<String> warnings(Path file, NodeId server) throws TransferException;
     }
 
-    /** The replacement must not continue. The message is for the user. */
-    public static final class StoppedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        StoppedException(String message) {
-            super(message);
-        }
-    }
-
-    private static final long POLL_MILLIS = 200;
-    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final int SHOWN_DIFFERENCES = 20;
+    /**
+     * The findings about one member, before it is replaced.
+     *
+     * @param others the other members
+     */
+    public record Member(LiveServer server, boolean offersSasl, List<LiveServer> others) {}
 
     private final LiveEnsemble.Access access;
-    private final FileCheck check;
+    private final ZooConfig parser;
     private final PrintWriter out;
-    private long progressAt;
 
-    public RollingReplacement(LiveEnsemble.Access access, FileCheck check, PrintWriter out) {
+    /** @param parser knows the keys of all features */
+    public RollingReplacement(LiveEnsemble.Access access, ZooConfig parser, PrintWriter out) {
         this.access = access;
-        this.check = check;
+        this.parser = parser;
         this.out = out;
     }
 
     /** Prints the servers, the findings and the steps. Fails if the ensemble cannot be moved. */
     public void check(List<Path> files, boolean isBack) throws IOException, InterruptedException {
         try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
-            String row = "%-"
-                    + ensemble.clients().keySet().stream()
-                            .mapToInt(String::length)
-                            .max()
-                            .orElse(1) + "s  %-10s  %s%n";
-            out.printf(row, "SERVER", "ROLE", "PRODUCT");
-            ensemble.servers().forEach(server -> out.printf(row, server.address(), server.role(), server.product()));
-            out.println();
-            MigrationPlan plan = plan(ensemble, files);
-            plan.warnings().forEach(warning -> out.println("Warning: " + warning));
+            MigrationPlan plan = show(ensemble, files);
             if (!isBack) {
+                out.println("Warning: this check does not see the Java options of the servers. Run synod migrate check"
+                        + " without --config on each machine");
                 out.println("Take a backup now: Synod takes none while it uses ZAB.");
             }
             String steps = plan.steps(isBack).stream()
@@ -70,8 +58,41 @@ public final class RollingReplacement {
         }
     }
 
+    /** Prints the servers and the findings, and returns one member. Fails if the ensemble cannot be moved. */
+    public Member checkMember(int number) throws IOException, InterruptedException {
+        try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
+            MigrationPlan plan = show(ensemble, List.of());
+            LiveServer own = ensemble.servers().stream()
+                    .filter(server -> plan.numberOf(server) == number)
+                    .findFirst()
+                    .orElseThrow(() -> new StoppedException("server " + number + " is no member of this ensemble"));
+            return new Member(
+                    own,
+                    offersSasl(own),
+                    ensemble.servers().stream()
+                            .filter(server -> !server.equals(own))
+                            .toList());
+        }
+    }
+
+    private MigrationPlan show(LiveEnsemble ensemble, List<Path> files) throws InterruptedException {
+        String row = "%-"
+                + ensemble.clients().keySet().stream()
+                        .mapToInt(String::length)
+                        .max()
+                        .orElse(1) + "s  %-10s  %s%n";
+        out.printf(row, "SERVER", "ROLE", "PRODUCT");
+        ensemble.servers().forEach(server -> out.printf(row, server.address(), server.role(), server.product()));
+        out.println();
+        MigrationPlan plan = plan(ensemble, files);
+        plan.warnings().forEach(warning -> out.println("Warning: " + warning));
+        return plan;
+    }
+
     private MigrationPlan plan(LiveEnsemble ensemble, List<Path> files) throws InterruptedException {
-        MigrationPlan plan = new MigrationPlan(ensemble.servers(), ensemble.members(), files, check);
+        boolean needsSasl = !files.isEmpty() && ensemble.servers().stream().anyMatch(this::offersSasl);
+        MigrationPlan plan = new MigrationPlan(
+                ensemble.servers(), ensemble.members(), files, (file, id) -> checkFile(file, id, needsSasl));
         if (!plan.problems().isEmpty()) {
             plan.problems().forEach(problem -> out.println("Problem: " + problem));
             throw new StoppedException("solve the problems above, and run this command again");
@@ -79,24 +100,31 @@ public final class RollingReplacement {
         return plan;
     }
 
+    private List<String> checkFile(Path file, NodeId id, boolean needsSasl) throws TransferException {
+        ServerConfiguration configuration = ServerReplacement.read(parser, file, Integer.toString(id.value()));
+        if (needsSasl && configuration.sasl() == null) {
+            throw new TransferException(
+                    "the servers offer SASL, and Synod would not: clients that log in would lose"
+                            + " their sessions. Put -Djava.security.auth.login.config into SYNOD_OPTS, here and for the new servers");
+        }
+        List<String> warnings = new ArrayList<>(ServerReplacement.check(parser, file, id));
+        if (configuration.admin() == null) {
+            warnings.add("the servers have no admin port. Run synod migrate switch and finish on the machine of the"
+                    + " leader, with --data-dir " + configuration.dataDirectory());
+        }
+        return warnings;
+    }
+
+    private boolean offersSasl(LiveServer server) {
+        return server.isSynod()
+                ? access.report(server.address()).flag("has_sasl")
+                : server.isMember() && SaslProbe.isOffered(server.address(), access.transport());
+    }
+
     /** Compares all servers, and fails if they differ. */
     public void compare() throws IOException, InterruptedException {
         try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
-            compare(ensemble);
-        }
-    }
-
-    private void compare(LiveEnsemble ensemble) throws InterruptedException {
-        LiveComparison comparison = LiveComparison.of(ensemble);
-        progressAt = System.nanoTime();
-        comparison.run(count -> progress(count + " znodes compared"));
-        out.println(comparison.summary());
-        List<String> differences = comparison.differences();
-        if (!differences.isEmpty()) {
-            differences.stream().limit(SHOWN_DIFFERENCES).forEach(out::println);
-            throw new StoppedException(
-                    differences.size() + " znodes differ. Look at them with synod get and synod stat."
-                            + " To repair a server, stop it and start it with an empty data folder while all others run");
+            LiveComparison.requireEqual(ensemble, out, () -> {});
         }
     }
 
@@ -104,24 +132,14 @@ public final class RollingReplacement {
      * Replaces all servers.
      *
      * @param command a shell command that replaces one server; null to ask the operator
-     * @param waitSeconds the maximum time until all servers serve again after a step
      */
-    public void run(boolean isBack, @Nullable String command, int waitSeconds)
+    public void run(boolean isBack, @Nullable String command, ReplacementStep.Limits limits)
             throws IOException, InterruptedException {
-        LiveServer replaced = null;
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        compare();
         while (true) {
             MigrationPlan plan;
-            try {
-                plan = verify(replaced);
-            } catch (NotConnectedException e) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new NotConnectedException("after " + waitSeconds + " s: " + e.getMessage()
-                            + ". See the log of that server, and run this command again");
-                }
-                progress("waiting: " + e.getMessage());
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-                continue;
+            try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
+                plan = plan(ensemble, List.of());
             }
             if (plan.steps(isBack).isEmpty()) {
                 out.println(
@@ -130,27 +148,16 @@ public final class RollingReplacement {
                                 : "All servers run Synod with ZAB. Next: synod migrate switch");
                 return;
             }
-            replaced = plan.steps(isBack).get(0);
-            out.printf(
-                    "%nReplacing server %d (%s, %s)%n", plan.numberOf(replaced), replaced.address(), replaced.role());
+            LiveServer next = plan.steps(isBack).get(0);
+            ReplacementStep.Goal goal = new ReplacementStep.Goal(next.address(), !isBack, offersSasl(next));
+            ReplacementStep step = new ReplacementStep(access, out, limits);
+            out.printf("%nReplacing server %d (%s, %s)%n", plan.numberOf(next), next.address(), next.role());
             if (command == null) {
-                instruct(replaced, isBack);
+                instruct(next, isBack);
             } else {
-                execute(command, replaced, plan.numberOf(replaced));
+                execute(command, next, plan.numberOf(next));
             }
-            progressAt = System.nanoTime();
-            deadline = progressAt + TimeUnit.SECONDS.toNanos(waitSeconds);
-        }
-    }
-
-    /** Checks that the last step is done, and that all servers serve the same znodes. */
-    private MigrationPlan verify(@Nullable LiveServer replaced) throws IOException, InterruptedException {
-        if (replaced != null && access.ask(replaced.address()).isSynod() == replaced.isSynod()) {
-            throw new NotConnectedException(replaced.address() + " still runs " + replaced.product());
-        }
-        try (LiveEnsemble ensemble = LiveEnsemble.open(access)) {
-            compare(ensemble);
-            return plan(ensemble, List.of());
+            step.await(goal, () -> {});
         }
     }
 
@@ -163,7 +170,7 @@ public final class RollingReplacement {
         } else {
             out.println("  1. Stop Apache ZooKeeper, and disable its service.");
             out.println(
-                    "  2. Add the line synod.protocol=zab to its zoo.cfg. Put its -Dzookeeper.* options into SYNOD_OPTS.");
+                    "  2. Add the line synod.protocol=zab to its zoo.cfg. Put its -Xmx and all its -D options into SYNOD_OPTS.");
             out.println("  3. As the owner of the data folder, start: synod server zoo.cfg");
         }
     }
@@ -177,13 +184,6 @@ public final class RollingReplacement {
         if (code != 0) {
             throw new StoppedException("the command for server " + number + " ended with code " + code
                     + ". Start that server, and run this command again");
-        }
-    }
-
-    private void progress(String line) {
-        if (System.nanoTime() - progressAt > PROGRESS_NANOS) {
-            progressAt = System.nanoTime();
-            out.println("  " + line);
         }
     }
 }

@@ -31,6 +31,7 @@ import synod.server.config.ZooConfig;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
 import synod.server.disk.FileDisk;
+import synod.server.files.MigrationMark;
 import synod.server.files.TransferException;
 import synod.server.loop.settings.NodeConfiguration;
 import synod.server.loop.settings.ZabConfiguration;
@@ -63,7 +64,12 @@ public final class ServerReplacement {
         return warnings;
     }
 
-    private static ServerConfiguration read(ZooConfig parser, Path file, @Nullable String assumedId)
+    /**
+     * Reads a configuration of Apache ZooKeeper as if it had {@code synod.protocol=zab}.
+     *
+     * @param assumedId the number of the server if there is no file {@code myid}; null to require the file
+     */
+    public static ServerConfiguration read(ZooConfig parser, Path file, @Nullable String assumedId)
             throws TransferException {
         try {
             String text = PropertiesText.read(file);
@@ -144,6 +150,7 @@ public final class ServerReplacement {
             ZabData data = apache.read();
             return open(configuration, ensemble, folder -> {
                 write(data, folder, configuration);
+                MigrationMark.write(configuration.dataDirectory());
                 apache.block();
                 log.info(
                         "took over the data of Apache ZooKeeper: {}. It cannot start on this folder any more",
@@ -189,6 +196,7 @@ public final class ServerReplacement {
             ZabData data = data(folder, configuration, ensemble);
             folder.markExchange(true);
             apache.write(data);
+            MigrationMark.delete(configuration.dataDirectory());
             folder.setAside();
             folder.markExchange(false);
             return summary(data);

@@ -15,8 +15,10 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.feature.Overview;
 import synod.kernel.Bytes;
 import synod.kernel.HostPort;
+import synod.kernel.Json;
 import synod.kernel.NodeId;
 import synod.replica.Capability;
 import synod.replica.Node;
@@ -69,16 +71,22 @@ public final class ServerFourLetterData implements FourLetterData {
     private final DataFolder folder;
     private final NodeView node;
     private final Background background;
+    private final Overview overview;
     private final Release release = Release.current();
     private final long startedNanos = System.nanoTime();
     private volatile OtherPorts otherPorts = OtherPorts.NONE;
 
     public ServerFourLetterData(
-            ServerConfiguration configuration, DataFolder folder, NodeView node, Background background) {
+            ServerConfiguration configuration,
+            DataFolder folder,
+            NodeView node,
+            Background background,
+            Overview overview) {
         this.configuration = configuration;
         this.folder = folder;
         this.node = node;
         this.background = background;
+        this.overview = overview;
     }
 
     @Override
@@ -400,6 +408,11 @@ public final class ServerFourLetterData implements FourLetterData {
     @Override
     public String keeperCommand(String word) {
         return new KeeperCommands(node, configuration.rules()).answer(word);
+    }
+
+    @Override
+    public String migration() {
+        return Json.compact(overview.valueOf(Overview.Fact.MIGRATION)) + "\n";
     }
 
     @Override

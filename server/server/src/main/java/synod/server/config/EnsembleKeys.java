@@ -18,6 +18,7 @@ import synod.replica.members.list.ServerList;
 import synod.replica.wire.quorum.ServerProtocol;
 import synod.server.config.PropertiesText.Entry;
 import synod.server.config.ZooConfig.MyIdFile;
+import synod.server.files.MigrationMark;
 import synod.service.zookeeper.ReconfigRules;
 
 /** The configuration keys that describe the ensemble and the protocol between its servers. */
@@ -28,7 +29,8 @@ final class EnsembleKeys {
             "synod.protocol",
             ServerProtocol.DEFAULT,
             "protocol between the servers. `zab`: the one of Apache ZooKeeper, for ensembles with servers of"
-                    + " both products. A new ensemble with ZAB starts when all its voters are connected and none has data");
+                    + " both products. A new ensemble with ZAB starts when all its voters are connected and none has data."
+                    + " A directory that Synod has taken over selects `zab` by itself until `synod migrate finish`");
     static final Key<Integer> INIT_LIMIT = Key.number(
                     "initLimit",
                     10,
@@ -124,12 +126,12 @@ final class EnsembleKeys {
         }
     }
 
-    ServerProtocol protocol() {
+    ServerProtocol protocol(Path dataDirectory) {
         int electionAlgorithm = values.get(ELECTION_ALGORITHM);
         if (electionAlgorithm != 3) {
             values.problem("electionAlg=" + electionAlgorithm + " is refused, as in ZooKeeper; remove the line");
         }
-        return values.get(PROTOCOL);
+        return values.get(PROTOCOL, MigrationMark.isIn(dataDirectory) ? ServerProtocol.ZAB : PROTOCOL.fallback());
     }
 
     ReconfigRules reconfig() {

@@ -111,7 +111,7 @@ public final class ZooConfig {
     private ServerConfiguration build(ConfigurationValues values, MyIdFile myid) {
         StorageKeys.Folders folders = new StorageKeys(values).folders();
         EnsembleKeys peers = new EnsembleKeys(values);
-        ServerProtocol protocol = peers.protocol();
+        ServerProtocol protocol = peers.protocol(folders.data());
         ServerLines lines = new ServerLines(values);
         Ensemble ensemble = peers.ensemble(lines, folders.data(), myid);
         boolean isAlone = ensemble == null;

@@ -104,6 +104,9 @@ public interface FourLetterData {
     /** Executes one of the commands of ClickHouse Keeper, and returns its answer. */
     String keeperCommand(String word);
 
+    /** Returns the text of {@code migr}. */
+    String migration();
+
     /** Resets the statistics about proposals. */
     void resetStats();
 

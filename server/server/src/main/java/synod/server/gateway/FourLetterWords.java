@@ -32,10 +32,13 @@ final class FourLetterWords {
      */
     private static final String PORTS = "port";
 
+    /** The state of a move from Apache ZooKeeper. The whitelist does not apply, because a move must need no edit of it. */
+    private static final String MIGRATION = "migr";
+
     /** These and Keeper's are all four-letter commands. Any other first four bytes are the length of a frame. */
     private static final List<String> KNOWN = List.of(
             "ruok", "srvr", "stat", "mntr", "isro", "conf", "cons", "crst", "srst", "dirs", "envi", "dump", "wchs",
-            "wchc", "wchp", "hash", "gtmk", "stmk", SESSION, PORTS);
+            "wchc", "wchp", "hash", "gtmk", "stmk", SESSION, PORTS, MIGRATION);
 
     /** The commands of ClickHouse Keeper. */
     private static final List<String> OF_KEEPER = List.of("apiv", "ftfl", "lgif", "csnp", "rqld", "ydld");
@@ -72,7 +75,9 @@ final class FourLetterWords {
         }
         connection.stats().onWord();
         gateway.counters().onWord();
-        if (!PORTS.equals(word) && !gateway.settings().allows(word)) {
+        if (!PORTS.equals(word)
+                && !MIGRATION.equals(word)
+                && !gateway.settings().allows(word)) {
             refusedNanos.put(word, gateway.events().now());
             connection.stopReading();
             send(connection, word + " is not executed because it is not in the whitelist.\n");
@@ -86,6 +91,7 @@ final class FourLetterWords {
         switch (word) {
             case "ruok" -> send(connection, "imok");
             case PORTS -> send(connection, ports(connection.socket().localAddress()));
+            case MIGRATION -> send(connection, data.migration());
             case "isro" -> send(connection, service());
             case "gtmk" -> send(connection, Long.toString(traceMask));
             case "envi" -> sendLater(connection, this::environment);

@@ -79,6 +79,11 @@ public final class GatewayReport {
         return fields;
     }
 
+    /** Returns the number of clients that this server has disconnected after a wrong login. */
+    public long failedLogins() {
+        return gateway.counters().authenticationFailures();
+    }
+
     private Map<String, Object> stats(FourLetterData.Node node) {
         Latencies latencies = gateway.latencies();
         GatewayStats counters = gateway.counters();

@@ -189,6 +189,11 @@ final class EchoNode implements ClientEvents, FourLetterData {
     }
 
     @Override
+    public String migration() {
+        return "{}\n";
+    }
+
+    @Override
     public List<String> otherPorts(InetAddress reached) {
         return List.of();
     }

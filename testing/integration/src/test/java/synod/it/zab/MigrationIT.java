@@ -180,8 +180,8 @@ class MigrationIT {
     }
 
     private void replaceAll(SteadyWriters writers, String option) throws Exception {
-        Process command =
-                commands.start("migrate", "replace", option, "--wait=120", "--exec=echo " + REQUEST + "$SYNOD_ID");
+        Process command = commands.start(
+                "migrate", "replace", option, "--wait=120", "--watch=0", "--exec=echo " + REQUEST + "$SYNOD_ID");
         try (BufferedReader lines = command.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(REQUEST)) {

@@ -109,9 +109,12 @@ public record ServerLine(
     public boolean mayBeAt(HostPort election) {
         String host = peerAddress.host();
         return electionPort == election.port()
-                && (host.equals(election.host())
-                        || host.equals("0.0.0.0")
-                        || election.host().equals("0.0.0.0"));
+                && (host.equals(election.host()) || isEverywhere(host) || isEverywhere(election.host()));
+    }
+
+    /** Returns true if a host stands for all addresses of a machine. */
+    public static boolean isEverywhere(String host) {
+        return List.of("", "0.0.0.0", "::", "0:0:0:0:0:0:0:0").contains(host);
     }
 
     /** Returns true if a list has this server with other ports for servers. */

@@ -55,6 +55,8 @@ public final class NodeStats {
     private final PeerProgress peers = new PeerProgress();
     private long snapshotSince = NOT_NOW;
     private long expiredSessions;
+    private final long startedMillis = System.currentTimeMillis();
+    private long expiriesSinceStart;
     private long digestMismatches;
     private long ensembleNamesRight;
     private long ensembleNamesWrong;
@@ -76,6 +78,8 @@ public final class NodeStats {
         } else if (note instanceof ClientNote.SessionSilent) {
             expiredSessions++;
             sessionEnds.add(SILENT);
+        } else if (note instanceof ClientNote.SessionExpired expired && expired.atMillis() >= startedMillis) {
+            expiriesSinceStart++;
         } else if (note instanceof ClientNote.ConnectionEnded ended) {
             CloseReason reason = ended.reason();
             connectionEnds.add(reason == null ? BY_CLIENT : reason.name());
@@ -86,6 +90,11 @@ public final class NodeStats {
         } else if (note instanceof ClientNote.EnsembleNamed named) {
             countEnsembleName(named.outcome());
         }
+    }
+
+    /** Returns the number of sessions that have expired in the whole ensemble since the start of this server. */
+    public long expiriesSinceStart() {
+        return expiriesSinceStart;
     }
 
     public ClientCounts clients() {

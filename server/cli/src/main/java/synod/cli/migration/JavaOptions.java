@@ -1,0 +1,131 @@
+package synod.cli.migration;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The Java options of a server of Apache ZooKeeper, sorted by their use for Synod. All system properties are kept, except
+ * those that are known to be useless or harmful: Java itself reads many of them, for logins, TLS and name lookups.
+ *
+ * @param memory the limits of the heap and of the direct memory
+ * @param properties the options {@code -D}; they can contain passwords
+ * @param dropped the names of the other options, without their values
+ */
+record JavaOptions(List<String> memory, List<String> properties, List<String> dropped) {
+    private static final Pattern HEAP = Pattern.compile(
+            "(-Xmx|-XX:(MaxHeapSize|MaxRAM|MaxRAMPercentage|MinRAMPercentage|MaxRAMFraction)=)[0-9.]+[kKmMgGtT]?");
+    private static final Pattern DIRECT = Pattern.compile("-XX:MaxDirectMemorySize=[0-9]+[kKmMgGtT]?");
+
+    /** The properties of the log, of JMX, and of the libraries and the installation of Apache ZooKeeper. */
+    private static final Pattern OF_APACHE = Pattern.compile(
+            "-D(log4j2?|logback|java\\.util\\.logging|com\\.sun\\.management"
+                    + "|java\\.rmi|io\\.netty|synod|kafka\\.logs|zookeeper\\.(log|jmx|root|console|tracelog|auditlog))\\..*"
+                    + "|-Djava\\.(class\\.path|library\\.path|ext\\.dirs|endorsed\\.dirs|home)|-Dlog4j.*|-Dcom\\.sun\\.management.*");
+
+    /** Java's own limit. Synod's default would be smaller on a large machine. */
+    private static final String DEFAULT_HEAP = "-XX:MaxRAMPercentage=25";
+
+    /** @param words the options in the order in which Java reads them; a later one replaces an earlier one */
+    static JavaOptions of(List<String> words) {
+        List<String> memory = new ArrayList<>();
+        Map<String, String> properties = new LinkedHashMap<>();
+        List<String> dropped = new ArrayList<>();
+        for (String word : words) {
+            String name = word.replaceFirst("(?s)=.*", "");
+            if (HEAP.matcher(word).matches() || DIRECT.matcher(word).matches()) {
+                memory.add(word);
+            } else if (word.startsWith("-D") && !OF_APACHE.matcher(name).matches()) {
+                properties.put(name, word);
+            } else if (word.startsWith("-") && !name.matches("-cp|-classpath|--class-path|-server")) {
+                dropped.add(name);
+            }
+        }
+        if (memory.stream().noneMatch(HEAP.asMatchPredicate())) {
+            memory.add(DEFAULT_HEAP);
+        }
+        return new JavaOptions(memory, List.copyOf(properties.values()), dropped);
+    }
+
+    /** Returns these options with another heap, such as {@code 4g}. */
+    JavaOptions withHeap(String size) {
+        return new JavaOptions(List.of("-Xmx" + size), properties, dropped);
+    }
+
+    /** Returns the options that Synod gets, without the values of the properties. */
+    String keptNames() {
+        List<String> names = new ArrayList<>(memory);
+        properties.forEach(property -> names.add(property.replaceFirst("(?s)=.*", "")));
+        return String.join(" ", names);
+    }
+
+    /** Returns true if a monitor or another agent is attached to Apache ZooKeeper. */
+    boolean hasAgents() {
+        return dropped.stream()
+                .anyMatch(name -> name.matches("-(javaagent|agent|Dcom.sun.management.jmxremote.port).*"));
+    }
+
+    /** Returns the properties as an argument file of Java. */
+    String argumentFile() {
+        return properties.stream()
+                .map(word -> word.replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                        .replace("\n", "\\n")
+                        .replace("\r", "\\r"))
+                .map(word -> '"' + word + "\"\n")
+                .collect(Collectors.joining());
+    }
+
+    /**
+     * Splits a text at white space outside of quotes, as Java does.
+     *
+     * @param isArgumentFile true if the text can also have comments, and escape sequences in quotes
+     */
+    static List<String> split(String text, boolean isArgumentFile) {
+        List<String> words = new ArrayList<>();
+        StringBuilder word = new StringBuilder();
+        char quote = 0;
+        int next = 0;
+        while (next < text.length()) {
+            char c = text.charAt(next++);
+            if (quote != 0 && c == '\\' && isArgumentFile && next < text.length()) {
+                next = unescape(text, next, word);
+            } else if (quote != 0 && c == quote) {
+                quote = 0;
+            } else if (quote != 0) {
+                word.append(c);
+            } else if (c == '"' || c == '\'') {
+                quote = c;
+            } else if (c == '#' && isArgumentFile) {
+                int end = text.indexOf('\n', next);
+                next = end < 0 ? text.length() : end;
+            } else if (Character.isWhitespace(c)) {
+                words.add(word.toString());
+                word.setLength(0);
+            } else {
+                word.append(c);
+            }
+        }
+        words.add(word.toString());
+        words.removeIf(String::isEmpty);
+        return words;
+    }
+
+    /** Appends the character after a backslash, and returns the next position. At the end of a line, it joins two lines. */
+    private static int unescape(String text, int at, StringBuilder word) {
+        char c = text.charAt(at);
+        if (c != '\n' && c != '\r') {
+            int known = "nrtf".indexOf(c);
+            word.append(known < 0 ? c : "\n\r\t\f".charAt(known));
+            return at + 1;
+        }
+        int next = at;
+        while (next < text.length() && Character.isWhitespace(text.charAt(next))) {
+            next++;
+        }
+        return next;
+    }
+}

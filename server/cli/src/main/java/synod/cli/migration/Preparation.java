@@ -1,0 +1,156 @@
+package synod.cli.migration;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import synod.cli.output.JsonText;
+import synod.client.Servers;
+import synod.client.tls.TlsConfigurationException;
+import synod.feature.migration.ServerReplacement;
+import synod.feature.migration.StoppedException;
+import synod.feature.migration.VoterFolder;
+import synod.kernel.HostPort;
+import synod.kernel.JsonPart;
+import synod.replica.members.list.ServerLine;
+import synod.server.Features;
+import synod.server.Server;
+import synod.server.config.ConfigurationException;
+import synod.server.config.Ensemble;
+import synod.server.config.PropertiesText;
+import synod.server.config.ServerConfiguration;
+import synod.server.files.MigrationMark;
+import synod.server.files.TransferException;
+import synod.server.security.ClientPortTls;
+import synod.server.security.SaslConfigurationException;
+
+/**
+ * The part of a takeover that runs in a process of its own, with the user, the working directory and the Java options of the
+ * future server. Only there do relative paths, the rights of files, key stores and logins behave as they will for the server.
+ */
+final class Preparation {
+    private Preparation() {}
+
+    /** Runs {@link #run} in such a process, and returns its result. */
+    static JsonPart through(TakeoverFolder folder, Path config, boolean isDryRun, int seconds)
+            throws IOException, InterruptedException {
+        List<String> command = folder.command("migrate", "prepare", "--dry-run=" + isDryRun, config.toString());
+        return ProgramRun.output("the trial start of Synod", new ProcessBuilder(command), seconds)
+                .lines()
+                .filter(line -> line.startsWith("{"))
+                .map(line -> new JsonPart(JsonText.parse(line)))
+                .findFirst()
+                .orElseThrow(() -> new StoppedException("the trial start of Synod has printed no result"));
+    }
+
+    /**
+     * Checks that Synod can start in place of Apache ZooKeeper, and returns the facts about the server.
+     *
+     * @param isDryRun false to also mark the folder, so that the next start of Synod takes it over
+     */
+    static Map<String, @Nullable Object> run(Path config, boolean isDryRun) throws IOException, TransferException {
+        ServerConfiguration configuration = ServerReplacement.read(Features.ALL.parser(), config, null);
+        if (PropertiesText.parse(PropertiesText.read(config)).stream()
+                .anyMatch(entry ->
+                        entry.key().equals("synod.protocol") && !entry.value().equalsIgnoreCase("zab"))) {
+            throw new TransferException(config + " sets synod.protocol: remove that line");
+        }
+        Map<String, @Nullable Object> facts = new LinkedHashMap<>();
+        try {
+            facts.put("has_sasl", Server.rehearse(configuration));
+        } catch (ConfigurationException | TlsConfigurationException | SaslConfigurationException e) {
+            throw new TransferException(String.valueOf(e.getMessage()));
+        }
+        Path data = configuration.dataDirectory();
+        Path journal = configuration.journalDirectory();
+        checkFolders(data, journal);
+        Ensemble ensemble = Objects.requireNonNull(configuration.ensemble());
+        ClientPortTls tls = configuration.clientTls();
+        HostPort plain = configuration.gateway().address();
+        facts.put("id", ensemble.self().value());
+        facts.put("data_dir", data.toString());
+        facts.put("servers", servers(ensemble, plain, true));
+        boolean hasSecurePort = tls != null && tls.address() != null;
+        facts.put(
+                "tls_servers",
+                tls == null ? null : servers(ensemble, hasSecurePort ? tls.address() : plain, !hasSecurePort));
+        facts.put("heap_bytes", Runtime.getRuntime().maxMemory());
+        facts.put(
+                "free_bytes",
+                Math.min(data.toFile().getUsableSpace(), journal.toFile().getUsableSpace()));
+        facts.put("snapshot_bytes", newestSnapshotBytes(data));
+        facts.put("warnings", ServerReplacement.check(Features.ALL.parser(), config, ensemble.self()));
+        if (!isDryRun) {
+            MigrationMark.write(data);
+        }
+        return facts;
+    }
+
+    private static void checkFolders(Path data, Path journal) throws IOException, TransferException {
+        if (!new VoterFolder(data, journal).belongsToApache()) {
+            throw new TransferException(data + " has no data of a member of Apache ZooKeeper");
+        }
+        for (Path folder : List.of(data, journal)) {
+            for (Path each : List.of(folder, folder.resolve("version-2"), folder.resolve("synod"))) {
+                if (Files.exists(each) && !Files.isWritable(each)) {
+                    throw new TransferException(
+                            "the user " + System.getProperty("user.name") + " cannot write to " + each);
+                }
+            }
+        }
+        boolean hasData = !files(data.resolve("synod/snapshots")).isEmpty()
+                || !files(journal.resolve("synod/journal")).isEmpty();
+        // An interrupted takeover or export has left that file, and data that the next start replaces.
+        if (hasData && !Files.exists(data.resolve("synod/exchange"))) {
+            throw new TransferException(
+                    data.resolve("synod") + " has data of an earlier Synod: move it away, also in dataLogDir");
+        }
+    }
+
+    private static List<File> files(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(Path::toFile).toList();
+        }
+    }
+
+    private static long newestSnapshotBytes(Path data) throws IOException {
+        return files(data.resolve("version-2")).stream()
+                .filter(file -> file.getName().startsWith("snapshot."))
+                .max(Comparator.comparingLong(File::lastModified))
+                .map(File::length)
+                .orElse(0L);
+    }
+
+    /**
+     * Returns the likely client ports of all members; null without a port. A member has the port of this server unless its line
+     * names one.
+     *
+     * @param usesLines false for the port with TLS, which no line names
+     */
+    static @Nullable String servers(Ensemble ensemble, @Nullable HostPort own, boolean usesLines) {
+        if (own == null) {
+            return null;
+        }
+        return ensemble.list().servers().stream()
+                .map(line -> {
+                    HostPort listed = line.id().equals(ensemble.self()) ? own : line.clientAddress();
+                    String host = listed == null || ServerLine.isEverywhere(listed.host())
+                            ? line.peerAddress().host()
+                            : listed.host();
+                    int port = listed != null && usesLines ? listed.port() : own.port();
+                    return new Servers.Address(ServerLine.isEverywhere(host) ? "127.0.0.1" : host, port).toString();
+                })
+                .collect(Collectors.joining(","));
+    }
+}

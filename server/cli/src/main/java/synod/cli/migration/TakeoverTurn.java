@@ -1,0 +1,101 @@
+package synod.cli.migration;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import synod.cli.client.ConnectionOptions;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.client.Client;
+import synod.client.CreateOptions;
+import synod.client.NotConnectedException;
+import synod.client.ServerError;
+import synod.client.ServerErrorException;
+import synod.client.Servers;
+import synod.feature.migration.LiveEnsemble;
+import synod.feature.migration.StoppedException;
+import synod.tree.Stat;
+
+/**
+ * The right to stop one server, held with an ephemeral znode. Without it, a tool that runs the command on all machines at once
+ * would stop the whole ensemble.
+ */
+final class TakeoverTurn implements AutoCloseable {
+    private static final String PATH = "/zookeeper/takeover";
+    private static final long POLL_MILLIS = 500;
+
+    private final @Nullable Client holder;
+
+    private TakeoverTurn(@Nullable Client holder) {
+        this.holder = holder;
+    }
+
+    /** Waits until no other machine of the ensemble takes a step. */
+    static TakeoverTurn await(ConnectionOptions connection, Servers servers, int seconds, PrintWriter out)
+            throws IOException, InterruptedException {
+        // A smaller ensemble stops during each step, and the session could not outlast that.
+        if (servers.all().size() < 3) {
+            return new TakeoverTurn(null);
+        }
+        Client client = connection.connect(servers, LiveEnsemble.NO_EVENTS);
+        try {
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+            for (int attempt = 0; !take(client, out); attempt++) {
+                if (attempt == 0) {
+                    out.println("Waiting for the takeover on another machine.");
+                }
+                if (System.nanoTime() - deadline > 0) {
+                    throw new StoppedException("another takeover still holds " + PATH + " after " + seconds + " s");
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+            return new TakeoverTurn(client);
+        } catch (InterruptedException | RuntimeException e) {
+            client.close();
+            throw e;
+        }
+    }
+
+    private static boolean take(Client client, PrintWriter out) throws InterruptedException {
+        try {
+            // An earlier attempt may have lost only its reply.
+            Stat held = owner(client);
+            if (held != null) {
+                return held.ephemeralOwner() == client.sessionId();
+            }
+            client.call(Call.create(PATH, null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
+            return true;
+        } catch (NotConnectedException e) {
+            // The other takeover has stopped the server of this session.
+            return false;
+        } catch (ServerErrorException e) {
+            if (e.code() == ServerError.NO_AUTH) {
+                out.println("Warning: no permission to create " + PATH + ". Run this command on one machine at a time");
+                return true;
+            }
+            if (e.code() == ServerError.NODE_EXISTS) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static @Nullable Stat owner(Client client) throws InterruptedException {
+        try {
+            return client.call(Call.exists(PATH, false));
+        } catch (ServerErrorException e) {
+            if (e.code() == ServerError.NO_NODE) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (holder != null) {
+            holder.close();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package synod.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the search for a server and its options, in a mock of {@code /proc}. */
+class ApacheProcessTest {
+    private static final String MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
+
+    @TempDir
+    private Path root;
+
+    private void process(int pid, String cgroup, String environment, String... command) throws IOException {
+        Path folder = Files.createDirectory(root.resolve(Integer.toString(pid)));
+        Files.writeString(folder.resolve("cmdline"), String.join("\0", command) + "\0");
+        Files.writeString(folder.resolve("environ"), environment);
+        Files.writeString(folder.resolve("cgroup"), "0::" + cgroup + "\n");
+        Files.writeString(
+                folder.resolve("status"), "Umask:\t0022\nUid:\t7\t7\t7\t7\nGid:\t8\t8\t8\t8\nGroups:\t8 9 \n");
+        Files.writeString(folder.resolve("limits"), "Max open files            1024     4096     files\n");
+        Files.createSymbolicLink(folder.resolve("cwd"), root);
+        Files.createSymbolicLink(folder.resolve("root"), Path.of("/"));
+    }
+
+    @Test
+    void readsOptionsFromAllPlaces() throws IOException {
+        Files.writeString(root.resolve("more"), "# -Dno=1\n\"-Dfile=a \\\"b\\\"\"\n");
+        process(1, "/", "", "sudo", "java", MAIN, "zoo.cfg");
+        process(
+                2,
+                "/system.slice/zookeeper.service",
+                "JAVA_TOOL_OPTIONS=-Dtool=1 -Dlater=1\0_JAVA_OPTIONS=-Dlater=2\0KRB5_CONFIG=/k\0HOME=/h\0",
+                "/usr/bin/java",
+                "-Xmx2g",
+                "@more",
+                "-javaagent:x.jar=secret",
+                "-Dlog4j.configuration=l",
+                "-cp",
+                "z.jar",
+                MAIN,
+                "zoo.cfg");
+        ProcessTable processes = new ProcessTable(root);
+
+        ApacheProcess apache = ApacheProcess.read(processes, 2);
+
+        assertThat(ApacheProcess.search(processes)).containsExactly(2L);
+        assertThat(apache.config()).isEqualTo(root.resolve("zoo.cfg"));
+        assertThat(apache.unit()).isEqualTo("zookeeper.service");
+        assertThat(apache.environment()).containsOnlyKeys("KRB5_CONFIG");
+        assertThat(apache.account()).isEqualTo(new ApacheProcess.Account(7, 8, List.of("8", "9"), "0022", "4096"));
+        assertThat(apache.options())
+                .isEqualTo(new JavaOptions(
+                        List.of("-Xmx2g"),
+                        List.of("-Dtool=1", "-Dlater=2", "-Dfile=a \"b\""),
+                        List.of("-javaagent:x.jar", "-Dlog4j.configuration")));
+        assertThat(JavaOptions.split(apache.options().argumentFile(), true))
+                .isEqualTo(apache.options().properties());
+    }
+
+    @Test
+    void sessionOfAUserIsNoServiceAndTheDefaultHeapStays() throws IOException {
+        process(3, "/user.slice/user-7.slice/user@7.service/app.scope", "", "java", MAIN, "zoo.cfg");
+
+        ApacheProcess apache = ApacheProcess.read(new ProcessTable(root), 3);
+
+        assertThat(apache.unit()).isNull();
+        assertThat(apache.options().memory()).containsExactly("-XX:MaxRAMPercentage=25");
+    }
+
+    @Test
+    void standaloneServerIsRefusedWithTheWayThatWorks() throws IOException {
+        process(4, "/", "", "java", MAIN, "2181", "/data");
+
+        assertThatThrownBy(() -> ApacheProcess.read(new ProcessTable(root), 4))
+                .hasMessageContaining("synod.import=auto");
+    }
+}
