@@ -1,0 +1,219 @@
+package synod.it.zab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryUntilElapsed;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import synod.it.Commands;
+import synod.it.cluster.CertificateAuthority;
+import synod.it.cluster.Clients;
+import synod.it.cluster.Logins;
+import synod.it.thirdparty.SteadyWriters;
+import synod.testkit.Cluster;
+import synod.testkit.ClusterLogs;
+import synod.testkit.Product;
+import synod.testkit.ServerProcess;
+import synod.testkit.Shape;
+
+/**
+ * Moves ensembles of Apache ZooKeeper 3.8 with {@code synod migrate takeover}. They have no admin port, and each server lists
+ * itself as 0.0.0.0. The test prints the longest pause of each client. {@code -Dsynod.it.znodes} sets the size of the tree.
+ */
+@Tag("full")
+@SuppressWarnings("try") // The library's close may be interrupted.
+@ExtendWith(ClusterLogs.class)
+class TakeoverIT {
+    private static final int ZNODES = Integer.getInteger("synod.it.znodes", 1_000);
+    private static final int CHILDREN = 500;
+    private static final int SESSION_MILLIS = 60_000;
+
+    private final Cluster cluster =
+            Cluster.prepare(new Shape(Product.APACHE, 3), List.of(MigrationSteps.LONG_SESSIONS));
+    private final ServerProcess first = cluster.servers().get(0);
+    private final List<String> options = new ArrayList<>(Logins.serverOptions());
+
+    @Test
+    void thereAndBackWithSaslAndTls() throws Exception {
+        Logins.install();
+        try (CertificateAuthority authority = new CertificateAuthority("CN=authority");
+                Machines machines = start(authority)) {
+            awaitServing();
+            fill();
+            String file = Files.readString(MigrationSteps.fileOf(first));
+            ZKClientConfig secure = authority.clientConfig(first.folder(), authority.issue("CN=bob"));
+            secure.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "Bob");
+            secure.setProperty("zookeeper.fips-mode", "false");
+            // The servers of 3.8 have no other version by default.
+            secure.setProperty("zookeeper.ssl.protocol", "TLSv1.2");
+            secure.setProperty("zookeeper.ssl.enabledProtocols", "TLSv1.2");
+            try (SteadyWriters writers = new SteadyWriters(cluster);
+                    CuratorFramework curator = CuratorFrameworkFactory.builder()
+                            .connectString(cluster.connectString())
+                            .sessionTimeoutMs(SESSION_MILLIS)
+                            .zkClientConfig(secure)
+                            .ensembleTracker(false)
+                            .retryPolicy(new RetryUntilElapsed(2 * SESSION_MILLIS, 100))
+                            .build()) {
+                curator.start();
+                curator.create()
+                        .withMode(CreateMode.EPHEMERAL)
+                        .withACL(Ids.CREATOR_ALL_ACL)
+                        .forPath("/bob");
+                for (ServerProcess server : cluster.servers()) {
+                    done(machines.replace(server, "takeover", "--watch=0"), writers);
+                }
+                done(machines.migrate(leader(), "switch"), writers);
+                // As in ZooKeeper, a server can show its own line as its file has it.
+                assertThat(new String(curator.getConfig().forEnsemble(), StandardCharsets.UTF_8).lines())
+                        .filteredOn(line -> line.contains("=127.0.0.1:"))
+                        .hasSizeGreaterThanOrEqualTo(2);
+                assertThat(machines.migrate(first, "takeover", "--back").err()).contains("switch --to zab first");
+                done(machines.migrate(leader(), "switch", "--to=zab"), writers);
+                for (ServerProcess server : cluster.servers()) {
+                    done(machines.migrate(server, "takeover", "--back", "--watch=0"), writers);
+                    assertThat(server.ask("srvr").orElseThrow()).contains("version: 3.8.4");
+                }
+
+                writers.audit();
+                assertThat(curator.setData().forPath("/bob").getEphemeralOwner())
+                        .isEqualTo(curator.getZookeeperClient().getZooKeeper().getSessionId());
+            }
+            assertThat(MigrationSteps.fileOf(first)).hasContent(file);
+            assertThat(first.folder().resolve("units/zookeeper.service.d")).isEmptyDirectory();
+        } finally {
+            Logins.uninstall();
+        }
+    }
+
+    @Test
+    void checksStopItBeforeAndAfterAStepAndFinishAsks() throws Exception {
+        options.add("-Xmx256m");
+        try (Machines machines = new Machines(cluster, options)) {
+            awaitServing();
+            ServerProcess second = cluster.servers().get(1);
+            Commands remote = new Commands(first.folder(), cluster.connectString());
+            assertThat(remote.run("", "migrate", "check", "--config=" + MigrationSteps.fileOf(first))
+                            .out())
+                    .contains("Problem: the servers offer SASL, and Synod would not");
+            assertThat(machines.replace(second, "check").out())
+                    .contains("-Xmx256m -Djava.security.auth.login.config ", "Synod can take over server 2");
+            assertThat(second.folder().resolve("data/synod")).doesNotExist();
+
+            failsWithWrongLogins(machines, second);
+
+            for (ServerProcess server : cluster.servers()) {
+                // The session of the wrong login expires meanwhile.
+                done(machines.replace(server, "takeover", "--watch=0", "--tolerate=1"));
+            }
+            done(machines.migrate(leader(), "switch"));
+            ServerProcess follower = cluster.servers().get(leader().id() % 3);
+            assertThat(machines.migrate(follower, "finish").err()).contains("add --yes");
+            assertThat(machines.migrate(follower, "finish", "--dry-run").out()).contains("Nothing was changed");
+            assertThat(follower.folder().resolve("data/synod/migration")).exists();
+            done(machines.migrate(follower, "finish", "--yes"));
+            Awaitility.await("no folder selects ZAB")
+                    .atMost(Cluster.MAX_WAIT)
+                    .until(() -> cluster.servers().stream()
+                            .noneMatch(server -> Files.exists(server.folder().resolve("data/synod/migration"))));
+        }
+    }
+
+    private void failsWithWrongLogins(Machines machines, ServerProcess server) throws Exception {
+        FutureTask<Commands.Outcome> takeover =
+                new FutureTask<>(() -> machines.replace(server, "takeover", "--watch=120"));
+        new Thread(takeover, "takeover").start();
+        Awaitility.await("Synod serves")
+                .atMost(Cluster.MAX_WAIT)
+                .until(() -> takeover.isDone() || server.ask("srvr").orElse("").contains("-synod-"));
+        Logins.install();
+        try (ZooKeeper wrong = Logins.connect("Wrong", server, new LinkedBlockingQueue<>())) {
+            assertThat(takeover.get().err())
+                    .contains("logins have failed", "1 at " + server.address(), "Apache ZooKeeper serves again");
+        } finally {
+            Logins.uninstall();
+        }
+        assertThat(server.ask("srvr").orElseThrow()).contains("version: 3.8.4");
+    }
+
+    private Machines start(CertificateAuthority authority) throws Exception {
+        Path key = authority.issue("CN=server").write(first.folder().resolve("server key.p12"));
+        Path trust = authority.writeTrust(first.folder().resolve("trust.p12"));
+        for (String prefix : List.of("-Dzookeeper.ssl.", "-Dzookeeper.ssl.quorum.")) {
+            options.addAll(List.of(
+                    prefix + "keyStore.location=" + key,
+                    prefix + "keyStore.password=" + CertificateAuthority.SECRET,
+                    prefix + "trustStore.location=" + trust,
+                    prefix + "trustStore.password=" + CertificateAuthority.SECRET));
+        }
+        options.add("-Xmx" + (256 + ZNODES / 1_000) + "m");
+        options.add("-Dzookeeper.fips-mode=false");
+        options.add("-Dzookeeper.authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider");
+        options.add("-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory");
+        for (ServerProcess server : cluster.servers()) {
+            server.configure("sslQuorum=true");
+            server.configure("client.portUnification=true");
+            Path file = MigrationSteps.fileOf(server);
+            String own = "server." + server.id() + "=";
+            Files.writeString(file, Files.readString(file).replace(own + "127.0.0.1", own + "0.0.0.0"));
+        }
+        return new Machines(cluster, options);
+    }
+
+    private void awaitServing() {
+        Awaitility.await("all servers serve")
+                .atMost(Cluster.MAX_WAIT)
+                .until(() -> cluster.servers().stream()
+                        .noneMatch(server -> server.mode().isEmpty()));
+    }
+
+    private ServerProcess leader() {
+        return Awaitility.await("a leader")
+                .atMost(Cluster.MAX_WAIT)
+                .until(
+                        () -> cluster.servers().stream()
+                                .filter(server -> server.mode().equals("leader"))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private void fill() throws Exception {
+        try (ZooKeeper client = Clients.connect(cluster.connectString(), SESSION_MILLIS, event -> {})) {
+            for (int parent = 0; parent < ZNODES / CHILDREN; parent++) {
+                List<Op> creates = new ArrayList<>();
+                for (int i = 0; i < CHILDREN; i++) {
+                    String path = "/p" + parent + (i == 0 ? "" : "/" + i);
+                    creates.add(Op.create(path, new byte[100], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+                }
+                client.multi(creates);
+            }
+        }
+    }
+
+    private static void done(Commands.Outcome outcome) {
+        assertThat(outcome.code()).as(outcome.out() + outcome.err()).isZero();
+    }
+
+    private static void done(Commands.Outcome outcome, SteadyWriters writers) {
+        done(outcome);
+        System.out.println(outcome.out() + "longest pauses in ms: " + writers.awaitWrites());
+    }
+}
