@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +21,7 @@ import synod.client.ServerErrorException;
 import synod.client.Servers;
 import synod.client.Transport;
 import synod.server.gateway.Wire;
+import synod.testkit.Ports;
 import synod.tree.Stat;
 
 /** The extensions of ClickHouse Keeper in whole servers: the four-letter commands, the zone, and the calls of the Java client. */
@@ -95,6 +98,28 @@ final class KeeperExtensionsTest extends ServersTestCase {
                         .replaceAll("(?s).*last_snapshot_idx\t", "")
                         .strip())
                 >= position);
+    }
+
+    @Test
+    @Tag("full")
+    void zabAnnouncesOnlyTheReads() throws IOException, InterruptedException {
+        StringBuilder lines = new StringBuilder(ALL_WORDS + "synod.protocol=zab\n");
+        for (int id = 1; id <= 2; id++) {
+            lines.append("server." + id + "=127.0.0.1:" + Ports.free() + ":" + Ports.free() + "\n");
+        }
+        for (int id = 1; id <= 2; id++) {
+            Path home = Files.createDirectories(folder.resolve("zab" + id));
+            Files.writeString(home.resolve("myid"), Integer.toString(id));
+            start("dataDir=" + home + "\n" + lines);
+        }
+        await(() -> servers.stream().allMatch(Server::isServing));
+        assertThat(ask(servers.get(0), "ftfl").lines()).contains("multi_read\t1", "remove_recursive\t0");
+        try (Client client = connect(servers.get(0), "")) {
+            assertThat(client.supports(create("/a"))).isFalse();
+            assertThat(client.call(Call.descendants("/", 1))).containsExactly("/zookeeper");
+            assertThatThrownBy(() -> client.call(Call.multi(List.of(create("/a")))))
+                    .isInstanceOf(ServerErrorException.class);
+        }
     }
 
     @Test

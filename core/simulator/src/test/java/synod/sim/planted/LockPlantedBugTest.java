@@ -67,8 +67,9 @@ final class LockPlantedBugTest {
                 PlantedBug.of(
                                 "a fence is tested on arrival",
                                 "EarlyAclCheck",
-                                "case CHECK, MULTI -> ErrorCode.OK;",
-                                "case CHECK -> ErrorCode.OK; case MULTI -> ((Request.Multi) request).parts().get(0)"
+                                "case CHECK, CHECK_MISSING, CHECK_STAT, MULTI -> ErrorCode.OK;",
+                                "case CHECK, CHECK_MISSING, CHECK_STAT -> ErrorCode.OK;"
+                                        + " case MULTI -> ((Request.Multi) request).parts().get(0)"
                                         + " instanceof Request.Check check && tree.find(check.path(), znode)"
                                         + " && znode.version() != check.version() ? ErrorCode.NO_AUTH : ErrorCode.OK;")
                         .and("TxnBuilder", "rules.check(check, caller, pending)", "ErrorCode.OK")

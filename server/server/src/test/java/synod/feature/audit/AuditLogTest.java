@@ -49,6 +49,21 @@ final class AuditLogTest {
         return new Reply.Created(bytes(path), null);
     }
 
+    @Test
+    void writesOfKeeperShowIfTheyChangedSomething() {
+        Request optional = new Request.CreateIfMissing(
+                new Request.Create(bytes("/a"), null, Acl.OPEN, CreateMode.PERSISTENT, false));
+        Request multi = new Request.Multi(
+                List.of(optional, new Request.TryDelete(bytes("/b"), -1), new Request.DeleteRecursive(bytes("/c"), 9)));
+        Reply results = new Reply.Multi(
+                List.of(new Reply.Unchanged(created("/a")), Reply.Deleted.INSTANCE, Reply.Deleted.INSTANCE));
+        assertThat(lines(multi, results))
+                .containsExactly(
+                        WHO + "operation=create\tznode=/a\tznode_type=persistent\tresult=unchanged",
+                        WHO + "operation=delete\tznode=/b\tresult=success",
+                        WHO + "operation=deleteRecursive\tznode=/c\tresult=success");
+    }
+
     /** Item 59. */
     @Test
     void writesAreLoggedInZooKeepersFormat() {
