@@ -3,9 +3,8 @@ package synod.service.zookeeper.restore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,9 +59,9 @@ public final class RestorePlan {
     private final List<String> surplus = new ArrayList<>();
 
     /** The permissions that the writes need, by the path of the access list. */
-    private final Map<String, Integer> needs = new HashMap<>();
+    private final Map<String, Integer> needs = new LinkedHashMap<>();
 
-    private final Map<String, Integer> newChildren = new HashMap<>();
+    private final Map<String, Integer> newChildren = new LinkedHashMap<>();
     private final List<Step> opens = new ArrayList<>();
     private final List<Step> writes = new ArrayList<>();
     private final List<Step> sequences = new ArrayList<>();
@@ -124,7 +123,7 @@ public final class RestorePlan {
     private void findSurplus() {
         List<String> childrenFirst = new ArrayList<>(present.keySet());
         Collections.reverse(childrenFirst);
-        Set<String> occupied = new HashSet<>();
+        Set<String> occupied = new LinkedHashSet<>();
         for (String path : childrenFirst) {
             if (wanted.containsKey(path)) {
                 continue;

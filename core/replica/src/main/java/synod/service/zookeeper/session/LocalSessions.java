@@ -51,7 +51,7 @@ public final class LocalSessions {
      * @param intervalNanos deadlines are rounded up to multiples of this
      */
     public LocalSessions(int server, long wallMillis, long coin, long intervalNanos) {
-        this(new Counter(server, wallMillis, coin), intervalNanos);
+        this(new Counter(server, wallMillis, coin)::next, intervalNanos);
     }
 
     /**
@@ -64,7 +64,7 @@ public final class LocalSessions {
         this.ids = ids;
     }
 
-    private static final class Counter implements LongSupplier {
+    private static final class Counter {
         private final long prefix;
         private long lastNumber;
 
@@ -75,8 +75,7 @@ public final class LocalSessions {
             this.lastNumber = (seconds << SECONDS_SHIFT | (coin & 0xffff)) & BELOW_SERVER;
         }
 
-        @Override
-        public long getAsLong() {
+        long next() {
             lastNumber = (lastNumber + 1) & BELOW_SERVER;
             return prefix | lastNumber;
         }
