@@ -87,6 +87,7 @@ public final class AgroalTransactions implements TransactionIntegration {
     private final class Pooled implements BranchConnection {
         private final TransactionAware connection;
         private final SynodTransaction transaction;
+        private final RunningCall running = new RunningCall();
         private volatile Thread lastUser = Thread.currentThread();
 
         Pooled(TransactionAware connection, SynodTransaction transaction) {
@@ -106,7 +107,12 @@ public final class AgroalTransactions implements TransactionIntegration {
 
         @Override
         public String mark() throws SQLException {
-            return resource.kind().mark(physical());
+            running.begin();
+            try {
+                return resource.kind().mark(physical());
+            } finally {
+                running.end();
+            }
         }
 
         /** The wrapper of the pool refuses calls when the work of the transaction has ended. */
@@ -127,6 +133,9 @@ public final class AgroalTransactions implements TransactionIntegration {
         public void abort() {
             connection.setFlushOnly();
             RecoverableResource.close(() -> physical().abort(Runnable::run));
+            if (resource.kind() == ResourceKind.POSTGRESQL) {
+                running.interrupt();
+            }
         }
 
         @Override

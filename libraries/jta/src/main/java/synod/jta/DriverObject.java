@@ -76,13 +76,13 @@ final class DriverObject implements InvocationHandler {
                     ? type
                     : method.getReturnType();
             if (method.getName().equals("unwrap")) {
-                lent.onExposed();
+                lent.onExposed(result);
                 return result instanceof Connection && wanted.isInterface()
                         ? proxy(new DriverObject(this, result, "", null), wanted)
                         : result;
             }
             if (result instanceof OutputStream || result instanceof Writer) {
-                lent.onExposed();
+                lent.onExposed(result);
             }
             Class<?>[] types = TYPES_OF.get(result.getClass());
             if (types.length == 0 || (lent.kind() == ResourceKind.MARIADB && isLargeObject(result))) {
@@ -96,7 +96,7 @@ final class DriverObject implements InvocationHandler {
                 lent.statements(scope).add(opened);
             }
             if (!wanted.isInstance(proxy)) {
-                lent.onExposed();
+                lent.onExposed(result);
                 return result;
             }
             return proxy;

@@ -30,6 +30,7 @@ final class LentConnection {
     private final RecoverableResource resource;
     private final EnlistingDataSource.Physical physical;
     private final ReentrantLock inUse = new ReentrantLock();
+    private final RunningCall running = new RunningCall();
 
     /** The statements that stay open from one transaction to the next. */
     private final Set<Statement> statements = ConcurrentHashMap.newKeySet();
@@ -44,6 +45,7 @@ final class LentConnection {
     private volatile boolean isBroken;
     private volatile boolean isCustomized;
     private volatile boolean isExposed;
+    private volatile boolean mayCopy;
     private volatile boolean hasLocalWork;
 
     LentConnection(
@@ -101,8 +103,11 @@ final class LentConnection {
     }
 
     /** Notes that the application has an object of the driver, whose calls the manager cannot stop. */
-    void onExposed() {
+    void onExposed(Object object) {
         isExposed = true;
+        if (ResourceKind.isOfPostgresDriver(object)) {
+            mayCopy = true;
+        }
     }
 
     boolean hasLocalWork() {
@@ -181,6 +186,7 @@ final class LentConnection {
     @Nullable
     Object call(@Nullable Branch scope, Object target, Method method, Object @Nullable [] arguments) throws Throwable {
         inUse.lock();
+        running.begin();
         try {
             checkOpen(scope);
             checkOpen(branch);
@@ -196,6 +202,7 @@ final class LentConnection {
             }
             throw cause;
         } finally {
+            running.end();
             inUse.unlock();
         }
     }
@@ -219,6 +226,9 @@ final class LentConnection {
                 physical.closer().close();
             }
         });
+        if (mayCopy) {
+            running.interrupt();
+        }
     }
 
     /** Closes statements when no call is running. The caller has made new calls impossible. */
@@ -323,11 +333,16 @@ final class LentConnection {
             if (isBroken) {
                 throw new SQLException("the connection was aborted", INVALID_STATE);
             }
-            if (kind() == ResourceKind.OTHER && (hasFailure || isExposed) && ResourceKind.isPostgres(sql())) {
-                // A wrapper hides the driver. The query fails if the commit would be a silent rollback.
-                ResourceKind.POSTGRESQL.mark(sql());
+            running.begin();
+            try {
+                if (kind() == ResourceKind.OTHER && (hasFailure || isExposed) && ResourceKind.isPostgres(sql())) {
+                    // A wrapper hides the driver. The query fails if the commit would be a silent rollback.
+                    ResourceKind.POSTGRESQL.mark(sql());
+                }
+                return kind().mark(sql());
+            } finally {
+                running.end();
             }
-            return kind().mark(sql());
         }
 
         @Override

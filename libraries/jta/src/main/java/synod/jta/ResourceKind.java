@@ -40,7 +40,11 @@ public enum ResourceKind {
 
     /** Returns true for this kind, and for a connection that was registered as another one. */
     boolean isPostgres(XAResource connection) {
-        return this == POSTGRESQL || connection.getClass().getName().startsWith(POSTGRESQL.prefix);
+        return this == POSTGRESQL || isOfPostgresDriver(connection);
+    }
+
+    static boolean isOfPostgresDriver(Object object) {
+        return object.getClass().getName().startsWith(POSTGRESQL.prefix);
     }
 
     static boolean isPostgres(Connection connection) throws SQLException {

@@ -342,6 +342,52 @@ final class EscapesIT {
         assertThat(rows("pg")).isEmpty();
     }
 
+    private void startCopy(Connection connection) throws SQLException {
+        CopyIn copy = connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY " + table + " FROM STDIN");
+        copy.writeToCopy("1\n".getBytes(StandardCharsets.UTF_8), 0, 2);
+    }
+
+    private void assertCommitTimesOut() throws SQLException {
+        assertThatThrownBy(transactions::commit)
+                .isInstanceOf(RollbackException.class)
+                .hasMessageContaining("timeout");
+        assertThat(Thread.interrupted()).isFalse();
+        assertThat(rows("pg")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pg, false", "withoutXa, false", "pg, true"})
+    void timeoutEndsTheWaitForAnUnfinishedCopy(String database, boolean waitsInStatement) throws Exception {
+        DataSource source = source(database);
+        DataSource maria = source("maria");
+        open(source).close();
+        open(maria).close();
+        transactions.setTransactionTimeout(TIMEOUT_SECONDS);
+        begin();
+        Connection connection = open(source);
+        Statement statement = connection.createStatement();
+        Machines.update(maria, insert(1));
+        startCopy(connection);
+        if (waitsInStatement) {
+            assertThatThrownBy(() -> statement.execute(insert(2))).isInstanceOf(SQLException.class);
+        }
+        assertCommitTimesOut();
+        // This would wait for the lock of a branch that is still open.
+        Machines.update(maria, insert(1));
+    }
+
+    @Test
+    void timeoutEndsTheWaitForAnUnfinishedCopyWithAgroal() throws Exception {
+        driver("pg");
+        try (AgroalDataSource pool = Pools.agroal(transactions, "pg", machines.postgres, step -> {})) {
+            pool.getConnection().close();
+            transactions.setTransactionTimeout(TIMEOUT_SECONDS);
+            begin();
+            startCopy(pool.getConnection());
+            assertCommitTimesOut();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"pg, true", "pg, false", "maria, false", "derby, false", "h2, false", "withoutXa, false"})
     void connectionOfTheDriverEndsWithItsTransaction(String database, boolean commits) throws Exception {
