@@ -44,6 +44,8 @@ final class DriverObject implements InvocationHandler {
         }
     };
 
+    private static final String COPY_MANAGER = "org.postgresql.copy.CopyManager";
+
     private static final Set<String> CHANGE_ROWS = Set.of("insertRow", "updateRow", "deleteRow");
 
     /**
@@ -181,15 +183,30 @@ final class DriverObject implements InvocationHandler {
                         : !isClosed;
                 yield isOpen ? direct(method, arguments) : null;
             }
-            default ->
-                name.equals("getStatement") && statement != null
-                        ? statement
-                        : origin.wrap(
-                                call(method, unwrapped(arguments), first),
-                                method,
-                                arguments,
-                                target instanceof Statement ? proxy : null);
+            default -> {
+                if (name.equals("getStatement") && statement != null) {
+                    yield statement;
+                }
+                Object result = call(method, unwrapped(arguments), first);
+                yield method.getReturnType().getName().equals(COPY_MANAGER) && target instanceof Connection connection
+                        ? copyManager(method.getReturnType(), connection)
+                        : origin.wrap(result, method, arguments, target instanceof Statement ? proxy : null);
+            }
         };
+    }
+
+    /**
+     * Creates a {@code CopyManager} of PostgreSQL on top of a proxy. It asks its connection for the auto-commit mode before each copy,
+     * so each copy enters the transaction of its thread as a statement does.
+     */
+    private Object copyManager(Class<?> type, Connection connection) throws Throwable {
+        Class<?> base = Class.forName("org.postgresql.core.BaseConnection", false, type.getClassLoader());
+        try {
+            return type.getConstructor(base)
+                    .newInstance(proxy(new DriverObject(origin, connection.unwrap(base), "", null), base));
+        } catch (InvocationTargetException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+        }
     }
 
     private @Nullable Object call(Method method, Object @Nullable [] arguments, @Nullable Object first)

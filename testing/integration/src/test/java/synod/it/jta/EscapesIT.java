@@ -331,6 +331,27 @@ final class EscapesIT {
         assertThat(open(source).unwrap(PGConnection.class).getBackendPID()).isNotEqualTo(backend);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"pg", "hidden", "withoutXa"})
+    void copyManagerFromBeforeBeginJoinsEachTransactionThatUsesIt(String database) throws Exception {
+        CopyManager copies = open(source(database)).unwrap(PGConnection.class).getCopyAPI();
+        String copy = "COPY " + table + " FROM STDIN";
+        begin();
+        transactions.rollback();
+        begin();
+        copies.copyIn(copy, new StringReader("1\n"));
+        assertThat(rows(database)).isEmpty();
+        Transaction suspended = transactions.suspend();
+        assertThatThrownBy(() -> copies.copyIn(copy, new StringReader("2\n"))).hasMessageContaining("suspended");
+        transactions.resume(suspended);
+        transactions.commit();
+        copies.copyIn(copy, new StringReader("3\n"));
+        begin();
+        copies.copyIn(copy, new StringReader("4\n"));
+        transactions.rollback();
+        assertThat(rows(database)).containsExactly(1, 3);
+    }
+
     @Test
     void unfinishedCopyDoesNotBlockTheRollback() throws Exception {
         PGConnection early = open(source("pg")).unwrap(PGConnection.class);
