@@ -131,7 +131,8 @@ final class EnsembleKeys {
         if (electionAlgorithm != 3) {
             values.problem("electionAlg=" + electionAlgorithm + " is refused, as in ZooKeeper; remove the line");
         }
-        return values.get(PROTOCOL, MigrationMark.isIn(dataDirectory) ? ServerProtocol.ZAB : PROTOCOL.fallback());
+        return values.get(
+                PROTOCOL, MigrationMark.isIn(dataDirectory) ? ServerProtocol.AFTER_TAKEOVER : PROTOCOL.fallback());
     }
 
     ReconfigRules reconfig() {

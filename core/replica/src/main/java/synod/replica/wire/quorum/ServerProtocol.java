@@ -10,6 +10,9 @@ public enum ServerProtocol {
     /** The protocol of a server whose configuration names none. */
     public static final ServerProtocol DEFAULT = PAXOS;
 
+    /** The default for a directory that was taken over from Apache ZooKeeper, until the migration is finished. */
+    public static final ServerProtocol AFTER_TAKEOVER = ZAB;
+
     private final String title;
 
     ServerProtocol(String title) {
