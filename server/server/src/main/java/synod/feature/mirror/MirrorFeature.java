@@ -41,8 +41,10 @@ public final class MirrorFeature implements Feature {
 
     @Override
     public OpenFeature open(FeatureContext context) {
+        MirrorHostSettings settings = context.configuration().get(MirrorKeys.GROUP);
+        context.upkeep().disks().leaveFree(settings.limits().reserveBytes());
         MirrorHost host = new MirrorHost(
-                context.configuration().get(MirrorKeys.GROUP),
+                settings,
                 context.folder().journal().resolve("..").normalize(),
                 context.configuration().transport(),
                 context.security().servers(),

@@ -31,6 +31,7 @@ public final class DiskSpace {
     /** The approximate length of a snapshot of the present state. */
     private volatile long dataBytes;
 
+    private volatile long floorBytes;
     private long askedNanos = System.nanoTime() - INTERVAL_NANOS;
 
     /** Takes the first measurement, so that the limits apply to the first write. Not for the event loop. */
@@ -72,14 +73,15 @@ public final class DiskSpace {
         return volumes.journal();
     }
 
-    /** Returns the free bytes beyond the reserve on the fullest disk. Any thread may call it. */
+    /** Returns the space that only the history needs, on the fullest disk. Any thread may call it. */
     public long spareBytes() {
         Volume.Pair now = volumes;
-        return Stream.of(now.snapshots(), now.journal())
-                .filter(Volume::isKnown)
-                .mapToLong(volume -> volume.free() - volume.reserveBytes(dataBytes))
-                .min()
-                .orElse(Long.MAX_VALUE);
+        return Math.min(now.snapshots().spareBytes(dataBytes, 0), now.journal().spareBytes(dataBytes, floorBytes));
+    }
+
+    /** Sets the free space that other logs need on the disk of the journal. It is not spare. */
+    public void leaveFree(long bytes) {
+        floorBytes = bytes;
     }
 
     /** Returns the state of the fullest disk. */

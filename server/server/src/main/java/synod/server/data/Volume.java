@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import synod.journal.JournalSettings;
 import synod.server.config.ServerConfiguration;
+import synod.server.disk.HistoryFiles;
 
 /**
  * The space of one file system, and its division between the files of a server.
@@ -19,7 +20,7 @@ import synod.server.config.ServerConfiguration;
  * about a quarter of it. The rest must hold four snapshots: two are kept, one is being written, and one is fetched or held for a backup.
  *
  * @param size the size in bytes; 0 if it is unknown
- * @param free the free bytes
+ * @param free the free bytes, with those of the history, which gives its space back within seconds
  * @param own the bytes of the journal and the snapshots on this file system
  */
 public record Volume(long size, long free, long own, boolean hasJournal, boolean hasSnapshots) {
@@ -69,7 +70,7 @@ public record Volume(long size, long free, long own, boolean hasJournal, boolean
             throws IOException {
         // The files change meanwhile. Too little capacity would refuse writes, so the higher of two counts is used.
         long before = bytesIn(folders);
-        long free = store.getUsableSpace();
+        long free = HistoryFiles.bytesNextTo(folders) + store.getUsableSpace();
         return new Volume(store.getTotalSpace(), free, Math.max(before, bytesIn(folders)), hasJournal, hasSnapshots);
     }
 
@@ -147,6 +148,15 @@ public record Volume(long size, long free, long own, boolean hasJournal, boolean
     /** Returns the free space that the journal and the snapshots may still take. With less, the data must not grow. */
     public long reserveBytes(long snapshot) {
         return Math.max(0, neededBytes(snapshot) - own);
+    }
+
+    /**
+     * Returns the free space beyond the reserve and a backup. The history may take a part of it.
+     *
+     * @param floor the free space below which other files on this volume cannot grow
+     */
+    long spareBytes(long snapshot, long floor) {
+        return isKnown() ? free - Math.max(floor, reserveBytes(snapshot) + snapshot) : Long.MAX_VALUE;
     }
 
     /** Returns the free space below which the operator is warned: a fifth of the disk, or room for a quarter more data. */

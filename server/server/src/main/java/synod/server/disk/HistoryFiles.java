@@ -1,5 +1,6 @@
 package synod.server.disk;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -44,6 +45,10 @@ public final class HistoryFiles implements FileDisk.Keeper {
             return JournalScan.isSegment(name);
         }
 
+        long slot() {
+            return SnapshotFile.slotOf(name);
+        }
+
         long position() {
             return isSegment() ? JournalScan.positionOf(name) : SnapshotFile.positionOf(name);
         }
@@ -58,13 +63,43 @@ public final class HistoryFiles implements FileDisk.Keeper {
     /** The folder for the files of the open journal; null if there is no history. */
     private volatile @Nullable String identity;
 
-    /** @param spareBytes returns the free space that the journal and the snapshots do not need */
+    /** @param spareBytes returns the space that the other files of the server do not need, including that of the kept files */
     public HistoryFiles(Path journal, Path snapshots, long keepMillis, long maxBytes, LongSupplier spareBytes) {
         this.journal = new Part(journal, JournalScan::isSegment);
         this.snapshots = new Part(snapshots, name -> SnapshotFile.slotOf(name) >= 0);
         this.keepMillis = keepMillis;
         this.maxBytes = keepMillis == 0 ? 0 : maxBytes;
         this.spareBytes = spareBytes;
+    }
+
+    /** Returns the bytes of the kept files next to these folders of journals or snapshots. It reads the disk. */
+    public static long bytesNextTo(List<Path> folders) {
+        return folders.stream()
+                .map(HistoryFiles::rootOf)
+                .filter(Files::isDirectory)
+                .map(HistoryFiles::realPath)
+                .distinct()
+                .flatMap(root -> filesIn(root.toFile()))
+                .flatMap(HistoryFiles::filesIn)
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    private static Path rootOf(Path folder) {
+        return folder.resolveSibling("history");
+    }
+
+    private static Path realPath(Path folder) {
+        try {
+            return folder.toRealPath();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A folder that cannot be listed counts as empty, because the server cannot free its space either. */
+    private static Stream<File> filesIn(File folder) {
+        return Stream.ofNullable(folder.listFiles()).flatMap(Stream::of);
     }
 
     /** The files of one kind, both those in use and the kept ones. */
@@ -78,11 +113,19 @@ public final class HistoryFiles implements FileDisk.Keeper {
         }
 
         private Path root() {
-            return folder.resolveSibling("history");
+            return rootOf(folder);
         }
 
         private Path kept() {
             return root().resolve(String.valueOf(identity));
+        }
+
+        private List<String> namesIn(Path place) {
+            return list(place).stream()
+                    .map(file -> String.valueOf(file.getFileName()))
+                    .filter(isOfKind)
+                    .sorted()
+                    .toList();
         }
 
         /** Lists the folder in use first, so that it misses no file that moves meanwhile. */
@@ -141,16 +184,17 @@ public final class HistoryFiles implements FileDisk.Keeper {
     }
 
     /**
-     * Deletes the files of earlier journals, whose positions mean nothing in this one.
+     * Deletes the files of earlier journals, whose positions mean nothing in this one, and those that do not lead to the files in use.
      *
      * @param journalIdentity the identity of the open journal; null if its protocol has no history
      */
     public void begin(@Nullable Long journalIdentity) {
         identity = journalIdentity == null ? null : Long.toHexString(journalIdentity);
         try {
+            boolean isStale = isAhead();
             for (Part part : List.of(journal, snapshots)) {
                 for (Path earlier : list(part.root())) {
-                    if (!earlier.equals(part.kept())) {
+                    if (isStale || !earlier.equals(part.kept())) {
                         list(earlier).forEach(HistoryFiles::delete);
                         delete(earlier);
                     }
@@ -159,6 +203,16 @@ public final class HistoryFiles implements FileDisk.Keeper {
         } catch (DiskFailureException e) {
             log.warn("cannot delete an earlier history: {}", e.getMessage());
         }
+    }
+
+    /** Returns true if an operator has put an older copy of the files back, or if the server has discarded wrong snapshots. */
+    private boolean isAhead() {
+        List<String> segments = journal.namesIn(journal.folder);
+        List<String> bases = snapshots.namesIn(snapshots.folder);
+        String firstSegment = segments.isEmpty() ? "" : segments.get(0);
+        String lastBase = bases.isEmpty() ? "" : bases.get(bases.size() - 1);
+        return journal.namesIn(journal.kept()).stream().anyMatch(name -> name.compareTo(firstSegment) >= 0)
+                || snapshots.namesIn(snapshots.kept()).stream().anyMatch(name -> name.compareTo(lastBase) >= 0);
     }
 
     @Override
@@ -224,12 +278,16 @@ public final class HistoryFiles implements FileDisk.Keeper {
             log.debug("cannot prune the history", e);
             return List.of();
         }
+        // A snapshot that is held for a transfer can be older than kept ones, and must not protect them.
+        long lastKept =
+                bases.stream().filter(Item::isKept).mapToLong(Item::slot).max().orElse(-1);
+        bases.removeIf(base -> !base.isKept && base.slot() <= lastKept);
         long bytes = Stream.concat(bases.stream(), segments.stream())
                 .filter(Item::isKept)
                 .mapToLong(Item::bytes)
                 .sum();
         // The data has priority: as it grows, the history gives all its room back.
-        long limit = Math.min(maxBytes, spareBytes.getAsLong() / 4 + bytes / 4);
+        long limit = Math.min(maxBytes, spareBytes.getAsLong() / 4);
         long oldestMillis = System.currentTimeMillis() - keepMillis;
         List<Item> surplus = new ArrayList<>();
         for (int first = 0; ; ) {

@@ -2,7 +2,12 @@ package synod.server.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class DiskStateTest {
     private static final long MEBIBYTE = 1L << 20;
@@ -39,6 +44,29 @@ final class DiskStateTest {
         assertThat(DiskState.OK.next(empty, 10 * MEBIBYTE)).isEqualTo(DiskState.LOW);
         assertThat(DiskState.LOW.next(empty, 12 * MEBIBYTE)).isEqualTo(DiskState.RESERVE);
         assertThat(DiskState.RESERVE.next(volume(64, 20, 44), MEBIBYTE)).isEqualTo(DiskState.OK);
+    }
+
+    @Test
+    void spareSpaceLeavesRoomForTheDataABackupAndOtherLogs() {
+        Volume empty = volume(64, 64, 0);
+        assertThat(empty.spareBytes(0, 0)).isEqualTo(46 * MEBIBYTE);
+        assertThat(empty.spareBytes(2 * MEBIBYTE, 0)).isEqualTo(36 * MEBIBYTE);
+        assertThat(empty.spareBytes(0, 60 * MEBIBYTE)).isEqualTo(4 * MEBIBYTE);
+        assertThat(empty.spareBytes(SNAPSHOT, 0)).isNegative();
+        assertThat(DiskState.OK.next(empty, SNAPSHOT)).isLessThan(DiskState.RESERVE);
+    }
+
+    @Test
+    void historyCountsAsFreeSpace(@TempDir Path folder) throws IOException {
+        long size = Volume.storeOf(folder).getTotalSpace();
+        Path kept = Files.createDirectories(folder.resolve("history/7")).resolve("segment");
+        try (RandomAccessFile sparse = new RandomAccessFile(kept.toFile(), "rw")) {
+            sparse.setLength(size);
+        }
+        Volume volume = Volume.Pair.measure(folder.resolve("snapshots"), folder.resolve("journal"))
+                .journal();
+        assertThat(volume.free()).isBetween(size, 2 * size);
+        assertThat(volume.own()).isZero();
     }
 
     @Test
