@@ -32,8 +32,8 @@ import synod.tree.Paths;
         footer = {
             "",
             "Without --apply, the command only prints what would change. Afterwards data and",
-            "access lists are as they were, later znodes are deleted, and no sequential name",
-            "is used twice. Ephemeral znodes and their parents stay. Other clients see each",
+            "access lists are as they were, later znodes are deleted, and sequential names",
+            "continue. Ephemeral znodes and their parents stay. Other clients see each",
             "step. After an interruption, repeat the command. The history needs a token for",
             "the admin port. To restore a whole ensemble, see synod seed.",
             "",

@@ -1,0 +1,299 @@
+package synod.cli.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import synod.cli.backup.SeedVerb;
+import synod.cli.client.ConnectionOptions;
+import synod.cli.client.SingleCommand;
+import synod.cli.client.VerbContext;
+import synod.client.AccessRule;
+import synod.client.Call;
+import synod.client.Client;
+import synod.client.CreateOptions;
+import synod.client.ServerErrorException;
+import synod.server.Features;
+import synod.server.Server;
+import synod.server.data.DataFolder;
+import synod.server.process.HostEnvironment;
+import synod.testkit.Http;
+import synod.testkit.Ports;
+
+/** Runs {@code history}, {@code restore} and {@code seed} against servers in this process. */
+@Tag("full")
+@Timeout(300)
+final class UndoVerbsTest {
+    private static final String SUPER = "digest:super:test";
+    private static final List<AccessRule> READ_ONLY = List.of(new AccessRule(1, "world", "anyone"));
+    private static final long POLL_NANOS = 5_000_000;
+
+    @TempDir
+    Path folder;
+
+    private final List<Server> servers = new ArrayList<>();
+    private final List<SingleCommand> contexts = new ArrayList<>();
+    private final List<String> fatalErrors = new CopyOnWriteArrayList<>();
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+    @AfterEach
+    void stop() {
+        contexts.forEach(SingleCommand::close);
+        servers.forEach(Server::close);
+        assertThat(fatalErrors).isEmpty();
+    }
+
+    private Server start(String home, int adminPort, String more) throws IOException {
+        String text = """
+                clientPort=0
+                clientPortAddress=127.0.0.1
+                admin.serverAddress=127.0.0.1
+                DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=
+                admin.serverPort=%d
+                dataDir=%s
+                """.formatted(adminPort, folder.resolve(home)) + more;
+        Server server = Server.start(
+                Features.ALL.parser().parse(text, "test", new TreeMap<>(), DataFolder::readMyId),
+                Features.ALL,
+                (code, line, cause) -> fatalErrors.add(line),
+                HostEnvironment.real());
+        servers.add(server);
+        return server;
+    }
+
+    private Server alone(String home, String more) throws Exception {
+        Server server = start(home, 0, more);
+        await(server::isServing);
+        return server;
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        long until = System.nanoTime() + 60_000_000_000L;
+        while (!condition.call()) {
+            assertThat(System.nanoTime() - until).isNegative();
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private SingleCommand context(Server server, String login) {
+        ConnectionOptions options = CommandLine.populateCommand(
+                new ConnectionOptions(), "--server", "127.0.0.1:" + server.clientPort(), "--auth", login);
+        SingleCommand context = new SingleCommand(options, InputStream.nullInputStream(), printed, printed, false);
+        contexts.add(context);
+        return context;
+    }
+
+    /** Requires success, and returns the output and the messages. */
+    private String run(Server server, String login, Function<VerbContext, Callable<Integer>> verb, String line)
+            throws Exception {
+        printed.reset();
+        SingleCommand context = context(server, login);
+        int code;
+        try {
+            code = CommandLine.populateCommand(verb.apply(context), line.split(" ", -1))
+                    .call();
+        } finally {
+            context.out().flush();
+            context.err().flush();
+        }
+        String text = printed.toString(StandardCharsets.UTF_8);
+        assertThat(code).as(text).isZero();
+        return text;
+    }
+
+    private static <T> T send(Client client, Call<T> call) throws InterruptedException {
+        return Client.await(client.send(call), Long.MAX_VALUE);
+    }
+
+    private static void create(Client client, String path, String data) throws InterruptedException {
+        send(client, Call.createWithoutStat(path, data.getBytes(StandardCharsets.UTF_8), AccessRule.OPEN));
+    }
+
+    private static String enqueue(Client client, String parent) throws InterruptedException {
+        return send(client, Call.create(parent + "/n", null, AccessRule.OPEN, new CreateOptions(false, true, false, 0)))
+                .path();
+    }
+
+    private static Http admin(Server server) {
+        return Http.at(server.adminPort()).as("digest super:test");
+    }
+
+    private Path backup(Server server) throws Exception {
+        HttpResponse<Path> answer = admin(server)
+                .send(
+                        "GET",
+                        "/commands/snapshot",
+                        HttpRequest.BodyPublishers.noBody(),
+                        HttpResponse.BodyHandlers.ofFile(folder.resolve("backup")));
+        assertThat(answer.statusCode()).isEqualTo(200);
+        return answer.body();
+    }
+
+    /** Starts three members, of which the first keeps no old files. Returns that one. */
+    private Server ensemble() throws Exception {
+        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+        StringBuilder common = new StringBuilder("snapCount=20\nsynod.electionTimeoutMillis=3000\n");
+        common.append("synod.admin.serverPorts=1:%d,2:%d,3:%d\n".formatted(ports.toArray()));
+        for (int id = 1; id <= 3; id++) {
+            common.append("server.%d=127.0.0.1:%d:%d\n".formatted(id, Ports.free(), id));
+        }
+        for (int id = 1; id <= 3; id++) {
+            Files.writeString(Files.createDirectory(folder.resolve("m" + id)).resolve("myid"), Integer.toString(id));
+            start("m" + id, ports.get(id - 1), common + (id == 1 ? "synod.history.keepHours=0\n" : ""));
+        }
+        await(() -> servers.stream().allMatch(Server::isServing));
+        return servers.get(0);
+    }
+
+    @Test
+    void commandsUseTheHistoryOfAnotherMember() throws Exception {
+        Server first = ensemble();
+        Client client = context(first, SUPER).client();
+        List<Client> others = List.of(
+                context(servers.get(1), SUPER).client(),
+                context(servers.get(2), SUPER).client());
+        create(client, "/other", "");
+        create(client, "/app", "gold");
+        String at =
+                "0x" + Long.toHexString(send(client, Call.exists("/app", false)).czxid());
+        send(client, Call.delete("/app", -1));
+        await(() -> {
+            for (int i = 0; i < 30; i++) {
+                send(client, Call.set("/other", new byte[50_000], -1));
+                // A member that falls behind would copy a snapshot, and lose its history too.
+                for (Client other : others) {
+                    send(other, Call.sync("/other"));
+                }
+            }
+            return admin(first).get("/api/v1/restore/app?at=" + at).body().contains("too_early");
+        });
+
+        assertThat(run(first, SUPER, HistoryVerb::new, "/app"))
+                .containsSubsequence("create", "delete")
+                .containsPattern("the history of server [23] reaches");
+        assertThat(run(first, SUPER, RestoreVerb::new, "/app --at " + at))
+                .contains("create /app\n", "nothing was changed")
+                .containsPattern("the history of server [23] reaches");
+        assertThat(run(first, SUPER, RestoreVerb::new, "/app --apply --at " + at))
+                .contains("/app is restored");
+
+        send(client, Call.sync("/app"));
+        assertThat(send(client, Call.data("/app", false)).data()).isEqualTo("gold".getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void restoreThatAQuotaStopsHalfWayIsCompleteAfterARepetition() throws Exception {
+        Server server = alone("one", "enforceQuota=true\n");
+        Client client = context(server, SUPER).client();
+        create(client, "/app", "");
+        for (int i = 0; i < 10; i++) {
+            enqueue(client, "/app");
+        }
+        send(client, Call.delete("/app/n0000000000", -1));
+        send(client, Call.delete("/app/n0000000001", -1));
+        send(client, Call.setAcl("/app", READ_ONLY, -1));
+        String line = "/app --apply --from " + backup(server);
+        send(client, Call.deleteRecursive("/app", 100));
+        create(client, "/zookeeper/quota/app", "");
+        create(client, "/zookeeper/quota/app/zookeeper_limits", "count=-1,bytes=-1=;countHardLimit=4");
+        create(client, "/zookeeper/quota/app/zookeeper_stats", "count=0,bytes=0");
+
+        assertThatThrownBy(() -> run(server, "digest:ann:secret", RestoreVerb::new, line))
+                .isInstanceOf(ServerErrorException.class);
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("4 of 10 changes were made; repeat the command");
+        assertThat(send(client, Call.acl("/app")).acl()).hasSize(2);
+        send(client, Call.deleteRecursive("/zookeeper/quota/app", 100));
+        run(server, "digest:ann:secret", RestoreVerb::new, line);
+
+        assertThat(send(client, Call.acl("/app")).acl()).isEqualTo(READ_ONLY);
+        assertThat(send(client, Call.count("/app"))).isEqualTo(8);
+        assertThat(enqueue(client, "/app")).isEqualTo("/app/n0000000010");
+    }
+
+    /** Without the permission admin, a mark raises the counter by one, as it does below feature level 2. */
+    @Test
+    void commandRaisesACounterInSingleStepsAndNamesEphemeralZnodes() throws Exception {
+        Server server = alone("one", "");
+        Client client = context(server, SUPER).client();
+        Call<String> parent = Call.createWithoutStat("/app", null, List.of(new AccessRule(15, "world", "anyone")));
+        send(client, parent);
+        create(client, "/app/taken", "");
+        create(client, "/app/.synod-next-0000001200", "");
+        send(client, Call.delete("/app/.synod-next-0000001200", -1));
+        String at =
+                "0x" + Long.toHexString(send(client, Call.exists("/app", false)).pzxid());
+
+        Map<String, String> logins = Map.of("--at " + at, SUPER, "--from " + backup(server), "digest:ann:secret");
+        for (String source : logins.keySet().stream().sorted().toList()) {
+            send(client, Call.deleteRecursive("/app", 100));
+            send(client, parent);
+            send(client, Call.create("/app/taken", null, AccessRule.OPEN, new CreateOptions(true, false, false, 0)));
+
+            assertThat(run(
+                            server,
+                            Objects.requireNonNull(logins.get(source)),
+                            RestoreVerb::new,
+                            "/app --apply " + source))
+                    .contains("sequence /app\n", "/app/taken stays: it is ephemeral now");
+
+            assertThat(enqueue(client, "/app")).isEqualTo("/app/n0000001200");
+        }
+    }
+
+    /** Returns the messages on the standard error. */
+    private String seed(Path backup, String home, String... more) {
+        List<String> words = new ArrayList<>(List.of("--from=" + backup, "--data-dir=" + folder.resolve(home)));
+        words.addAll(List.of(more));
+        StringWriter err = new StringWriter();
+        int code = new CommandLine(new SeedVerb())
+                .setOut(new PrintWriter(new StringWriter()))
+                .setErr(new PrintWriter(err, true))
+                .execute(words.toArray(String[]::new));
+        assertThat(code).as("%s", err).isZero();
+        return err.toString();
+    }
+
+    @Test
+    void seedWarnsAboutTheBackupOfAMirrorUnlessItIsMadeWritable() throws Exception {
+        Server source = alone("source", "");
+        Files.writeString(
+                Files.createDirectories(folder.resolve("mirror/mirror-logins")).resolve("main"), SUPER);
+        Server mirror = alone("mirror", "");
+        create(context(source, SUPER).client(), "/a", "one");
+        admin(mirror).get("/commands/mirror_add?name=main&from=127.0.0.1:" + source.adminPort());
+        await(() -> admin(mirror).get("/api/v1/tree/a").statusCode() == 200);
+        Path backup = backup(mirror);
+
+        assertThat(seed(backup, "same"))
+                .contains(
+                        "warning: the backup has the mirror main", "is read-only", "seed every voter with --writable");
+        assertThat(seed(backup, "open", "--writable")).isEmpty();
+
+        Client client = context(alone("open", ""), SUPER).client();
+        assertThat(send(client, Call.set("/a", null, 0)).version()).isOne();
+    }
+}
