@@ -23,8 +23,15 @@ import synod.service.zookeeper.ClientLimits;
 import synod.service.zookeeper.ClientRules;
 import synod.service.zookeeper.SessionRules;
 import synod.service.zookeeper.ZooKeeperSettings;
+import synod.tree.Acl;
 import synod.tree.CreateMode;
+import synod.tree.ErrorCode;
+import synod.tree.Request;
+import synod.tree.Stat;
+import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.OpCode;
+import synod.wire.zookeeper.RequestEncoder;
+import synod.wire.zookeeper.RequestHeader;
 
 /** Runs an ensemble with all kinds of commands, and writes the journal of one server for {@link ReplayTest}. */
 final class RecordedLog {
@@ -106,6 +113,7 @@ final class RecordedLog {
             int type = type();
             client.call(type, body(type));
         }
+        writeAsKeeperClient(first);
         expireZnodes(first);
         fillData(first);
 
@@ -139,6 +147,56 @@ final class RecordedLog {
         for (int i = 0; i < count; i++) {
             client.call(OpCode.DELETE, versioned("/full" + i, -1));
         }
+    }
+
+    /** Records each write and check of ClickHouse Keeper: with an effect, without one, and refused. */
+    private static void writeAsKeeperClient(TestClient client) {
+        Bytes root = utf8("/k");
+        Bytes leaf = utf8("/k/a/b");
+        Request family = new Request.Multi(List.of(
+                new Request.CheckMissing(root, -1),
+                ifMissing("/k", CreateMode.PERSISTENT),
+                ifMissing("/k/a", CreateMode.PERSISTENT),
+                ifMissing("/k/a/b", CreateMode.PERSISTENT),
+                ifMissing("/k/own", CreateMode.EPHEMERAL)));
+        Stat oneChild = new Stat(-1, -1, -1, -1, -1, -1, -1, -1, -1, 1, -1);
+        Request all = new Request.DeleteRecursive(root, -1);
+        List<Request> requests = List.of(
+                family,
+                family,
+                ifMissing("/k", CreateMode.PERSISTENT),
+                ifMissing("/k/none/a", CreateMode.PERSISTENT),
+                new Request.TryDelete(root, -1),
+                new Request.TryDelete(leaf, 1),
+                new Request.Multi(List.of(new Request.CheckStat(root, -1, oneChild), all)),
+                new Request.Multi(
+                        List.of(new Request.CheckStat(utf8("/k/a"), 0, oneChild), new Request.TryDelete(leaf, 0))),
+                new Request.TryDelete(leaf, -1),
+                ifMissing("/k/a/b", CreateMode.PERSISTENT),
+                new Request.DeleteRecursive(root, 3),
+                new Request.DeleteRecursive(root, 4),
+                all,
+                family,
+                new Request.Multi(
+                        List.of(ifMissing("/k/c", CreateMode.PERSISTENT), all, ifMissing("/k", CreateMode.PERSISTENT))),
+                // This subtree has a quota.
+                ifMissing("/r/k", CreateMode.PERSISTENT),
+                new Request.DeleteRecursive(utf8("/r"), -1));
+        for (Request request : requests) {
+            ByteWriter frame = new ByteWriter(256);
+            RequestEncoder.encode(frame, 1, new ClientRequest.Write(request));
+            int bodyAt = Integer.BYTES + RequestHeader.LENGTH;
+            ByteWriter body = new ByteWriter(256);
+            body.write(frame.array(), bodyAt, frame.length() - bodyAt);
+            assertThat(client.call(RequestEncoder.typeOf(request), body).error())
+                    .isNotIn(ErrorCode.UNIMPLEMENTED.code(), ErrorCode.MARSHALLING_ERROR.code());
+        }
+        assertThat(client.get("/k", false).error()).isZero();
+        assertThat(client.get("/k/a", false).error()).isEqualTo(ErrorCode.NO_NODE.code());
+    }
+
+    private static Request ifMissing(String path, CreateMode mode) {
+        return new Request.CreateIfMissing(new Request.Create(utf8(path), utf8("k"), Acl.OPEN, mode, false));
     }
 
     private void expireZnodes(TestClient client) {
