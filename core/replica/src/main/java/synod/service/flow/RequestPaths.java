@@ -63,11 +63,7 @@ final class RequestPaths {
     /** Sets the lane and the cost of the first request of a client. */
     void classify(HeldClient client, Bytes frame, boolean isPrivileged) {
         int type = RequestCost.type(frame);
-        if (type != OpCode.MULTI || !watches.isEmpty()) {
-            measure(frame);
-        } else {
-            reset();
-        }
+        measure(frame);
         long more = events / RequestCost.EVENTS_PER_UNIT
                 + names / NAMES_PER_UNIT
                 + answerBytes / ANSWER_BYTES_PER_UNIT
@@ -76,17 +72,13 @@ final class RequestPaths {
         client.lane = isPrivileged || isVital(client.view, frame) ? Lane.VITAL : lane(type, frame);
     }
 
-    private void reset() {
+    /** Measures a request for {@link #parts} and {@link #answerBytes}. */
+    void measure(Bytes frame) {
         parts = 0;
         events = 0;
         names = 0;
         deleted = 0;
         answerBytes = 0;
-    }
-
-    /** Measures a request for {@link #parts} and {@link #answerBytes}. */
-    void measure(Bytes frame) {
-        reset();
         forEach(frame, measure);
     }
 
@@ -174,8 +166,10 @@ final class RequestPaths {
             case OpCode.LIST_RECURSIVE ->
                 names += tree.find(path, znode) ? (long) NAMES_PER_DETAIL * znode.descendants() : 0;
             case OpCode.REMOVE_RECURSIVE -> {
-                deleted += tree.find(path, znode) ? Math.min(znode.descendants(), SubtreeDeletion.MAX_ZNODES) : 0;
-                events += watches.countEvents(path, true);
+                long below = tree.find(path, znode) ? Math.min(znode.descendants(), SubtreeDeletion.MAX_ZNODES) : 0;
+                deleted += below;
+                // The estimate is that the watchers of the root also watch its descendants.
+                events += watches.countEvents(path, true) + below * watches.countEvents(path, false);
             }
             case OpCode.SET_DATA -> events += watches.countEvents(path, false);
             case OpCode.CREATE,

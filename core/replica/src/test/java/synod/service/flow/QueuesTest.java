@@ -157,7 +157,7 @@ class QueuesTest {
         assertThat(queues.poll(ALL)).isNull();
     }
 
-    private record NoClient(Identity principal) implements ClientView {
+    record NoClient(Identity principal) implements ClientView {
         @Override
         public long id() {
             return 0;
