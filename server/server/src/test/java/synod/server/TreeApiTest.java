@@ -270,6 +270,23 @@ final class TreeApiTest extends ApiTestCase {
     }
 
     @Test
+    void atomicDeleteIsAllOrNothing() throws IOException {
+        Server server = alone("");
+        writeAll(server, family("/a", 600));
+        String delete = "DELETE tree/a?recursive=true&atomic=true&count=";
+        assertRefused(ask(server, operator, delete + 600), 409, "count_changed");
+        // The operator may not read the first znode, and may not delete the second.
+        for (String acl : List.of("cdwa", "cra")) {
+            ok(server, owner, "POST tree/a/n1000599?op=acl&version=-1&" + PRIVATE + "%0Aworld:anyone:" + acl);
+            assertRefused(ask(server, operator, delete + 601), 403, "no_auth");
+        }
+        assertThat(ok(server, viewer, "GET tree/a").field("descendants")).isEqualTo("600");
+
+        assertThat(ok(server, owner, delete + 601).field("remaining")).isEqualTo("0");
+        assertRefused(ask(server, viewer, "GET tree/a"), 404, "no_node");
+    }
+
+    @Test
     void moveIsAllOrNothing() throws IOException {
         Server server = alone("");
         writeAll(server, List.of("/a", "/a/b", "/taken"));
@@ -347,6 +364,7 @@ final class TreeApiTest extends ApiTestCase {
         for (Server server : servers) {
             ok(server, owner, "POST tree/a?" + PRIVATE, "one");
             assertRefused(ask(server, operator, "PUT tree/a?version=0"), 403, "no_auth");
+            assertRefused(ask(server, admin, "DELETE tree/a?recursive=true&atomic=true"), 501, "unsupported");
             ok(server, admin, "DELETE tree/a?recursive=true");
             List.of("top", "sessions", "locks", "settings").forEach(route -> ok(server, viewer, "GET " + route));
             await(() -> ok(server, viewer, "GET now")

@@ -13,6 +13,7 @@ import synod.server.api.JsonObject;
 import synod.server.api.SlicedWork;
 import synod.server.api.VisibleWalk;
 import synod.service.zookeeper.access.AccessControl;
+import synod.service.zookeeper.tree.SubtreeDeletion;
 import synod.service.zookeeper.tree.Znode;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
@@ -21,10 +22,11 @@ import synod.tree.ErrorCode;
 import synod.tree.Lifetime;
 import synod.tree.Paths;
 import synod.tree.Request;
+import synod.wire.zookeeper.KeeperFlag;
 
 /**
- * Answers {@code PUT}, {@code POST} and {@code DELETE} of {@code /api/v1/tree/PATH}. A request changes at most one piece of a
- * subtree, so the caller sees the progress and can stop. For the event loop only.
+ * Answers {@code PUT}, {@code POST} and {@code DELETE} of {@code /api/v1/tree/PATH}. Except for an atomic delete, a request changes at
+ * most one piece of a subtree, so the caller sees the progress and can stop. For the event loop only.
  */
 final class TreeWrites {
     private static final int PIECE_ZNODES = 500;
@@ -55,7 +57,7 @@ final class TreeWrites {
                 default -> create(call);
             }
         } else if (call.arguments().flag("recursive", false)) {
-            deletePiece(call);
+            deleteSubtree(call);
         } else {
             sender.send(
                     call,
@@ -252,13 +254,47 @@ final class TreeWrites {
         return size;
     }
 
-    private void deletePiece(ApiCall call) {
+    private void deleteSubtree(ApiCall call) {
         Bytes root = call.path();
         call.caller().read(work.node().tree(), root);
         if (Paths.isReserved(root)) {
             throw ApiException.of(ErrorCode.BAD_ARGUMENTS, root);
         }
-        confirmedSize(call);
+        int size = confirmedSize(call);
+        if (call.arguments().flag("atomic", false)) {
+            deleteAtOnce(call, size);
+        } else {
+            deletePiece(call);
+        }
+    }
+
+    /** With the size as its limit, the write deletes no more znodes than the caller has confirmed. */
+    private void deleteAtOnce(ApiCall call, int size) {
+        if (!work.node().front().clients().keeperFlags().contains(KeeperFlag.REMOVE_RECURSIVE)) {
+            throw new ApiException(
+                    ApiException.UNSUPPORTED,
+                    "unsupported",
+                    "a delete in one transaction needs Multi-Paxos and feature level 2: delete the subtree in pieces");
+        }
+        if (size > SubtreeDeletion.MAX_ZNODES) {
+            throw new ApiException(
+                    ApiException.TOO_LARGE,
+                    "too_large",
+                    "one transaction deletes at most " + SubtreeDeletion.MAX_ZNODES
+                            + " znodes: delete the subtree in pieces");
+        }
+        VisibleWalk walk = new VisibleWalk(call);
+        walk.run(work, row -> true, () -> {
+            refuseHidden(walk, call);
+            sender.send(
+                    call,
+                    List.of(new Request.DeleteRecursive(call.path(), size)),
+                    reply -> JsonObject.of("deleted", List.of(Paths.text(call.path())))
+                            .with("remaining", 0));
+        });
+    }
+
+    private void deletePiece(ApiCall call) {
         Piece piece = new Piece();
         List<String> deleted = new ArrayList<>();
         // A znode is due when the walk has left its subtree.

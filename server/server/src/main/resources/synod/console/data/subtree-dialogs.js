@@ -11,6 +11,10 @@ import {encode} from './value.js';
 
 const MAX_LISTED = 1_000;
 
+// The server's limits for one piece, and for a delete in one transaction.
+const PIECE_ZNODES = 500;
+const ATOMIC_ZNODES = 20_000;
+
 const useSize = path => useAnswer(treePath(path), {op: 'count'});
 
 const Size = ({answer, verb}) => h(Loaded, {answer}, size => h('p',
@@ -26,14 +30,17 @@ export function DeleteDialog({znode: {path, stat}, onChanged, onClose}) {
     const size = useSize(path);
     const [typed, setTyped] = useState('');
     const [gone, setGone] = useState({paths: [], left: null});
+    const [wantsAtomic, setAtomic] = useState(false);
     const action = useAction();
     const total = size.data?.znodes;
+    const hasChoice = total > PIECE_ZNODES && total <= ATOMIC_ZNODES;
+    const atomic = hasChoice && wantsAtomic;
     async function remove(isWanted) {
         // The server refuses a piece if the subtree no longer has the size that the person has confirmed.
         let left = total;
         try {
             while (left > 0 && isWanted()) {
-                const query = total === 1 ? {version: stat.version} : {recursive: true, count: left};
+                const query = total === 1 ? {version: stat.version} : {recursive: true, count: left, atomic};
                 const {deleted = [path], remaining = 0} = await call('DELETE', treePath(path), {query});
                 left = remaining;
                 setGone(last => ({paths: last.paths.concat(deleted), left}));
@@ -52,9 +59,10 @@ export function DeleteDialog({znode: {path, stat}, onChanged, onClose}) {
     }
     const done = gone.paths.length;
     const isReady = total === 1 || (total != null && typed.replaceAll(',', '').trim() === String(total));
-    return h(Dialog, {title: `Delete ${path}`, submit: 'Delete', isDangerous: true, canStop: true, isReady, action, onSubmit: remove, onClose},
+    return h(Dialog, {title: `Delete ${path}`, submit: 'Delete', isDangerous: true, canStop: !atomic, isReady, action, onSubmit: remove, onClose},
         h(Size, {answer: size, verb: 'deletes'}),
         total > 1 && h(Field, {label: 'Type the number of znodes to confirm', inputMode: 'numeric', value: typed, onChange: setTyped}),
+        hasChoice && h(Check, {label: 'All or nothing, in one transaction', checked: wantsAtomic, onChange: setAtomic}),
         h(Progress, {done, total: done + gone.left, text: `${action.isBusy ? '' : 'Stopped. '}${count(done)} deleted, ${count(gone.left)} left.`}),
         done > 0 && !action.isBusy && h('details',
             h('summary', done > MAX_LISTED ? `The last ${count(MAX_LISTED)} znodes that are gone` : 'The znodes that are gone'),

@@ -374,6 +374,21 @@ final class ConsoleDataIT {
         assertThat(client.exists("/doomed", false)).isNull();
     }
 
+    @Test
+    @Tag("full")
+    void deleteCanBeOneTransaction() throws Exception {
+        ConsoleServers.createChildren(client, "/whole", 1_200);
+        tab.go("data?path=/whole");
+        tab.click("Delete");
+        tab.awaitText("This deletes 1,201 znodes");
+        tab.click("All or nothing, in one transaction");
+        tab.fill("Type the number of znodes to confirm", "1201");
+        tab.confirm("Delete");
+        tab.awaitText("Deleted /whole");
+
+        assertThat(client.exists("/whole", false)).isNull();
+    }
+
     /** Item 114. */
     @Test
     @Tag("full")
