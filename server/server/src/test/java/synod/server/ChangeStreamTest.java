@@ -2,9 +2,7 @@ package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -375,18 +373,6 @@ final class ChangeStreamTest extends ShippingTestCase {
         }
         assertThat(line).contains("is fenced");
         assertThat(data(changes(mirror, LINES + last).event())).isEqualTo("new");
-    }
-
-    private Server mirrorOf(Server source) throws IOException {
-        Server mirror = single("b", "");
-        Files.writeString(
-                Files.createDirectories(folder.resolve("b/mirror-logins")).resolve("main"),
-                token("a", AdminRole.MIRROR));
-        getAsSuper(
-                mirror,
-                "/commands/mirror_add?name=main&from=127.0.0.1:" + ports(source).adminPort());
-        awaitStatus(mirror, "\"apply\" : \"caught-up\"");
-        return mirror;
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +52,19 @@ abstract class ShippingTestCase extends ServersTestCase {
         Server server = start("dataDir=" + folder.resolve(name) + "\n" + SUPER + more);
         await(server::isServing);
         return server;
+    }
+
+    /** Starts a whole mirror of the server with the folder {@code a}, and waits for its copy. */
+    Server mirrorOf(Server source) throws IOException {
+        Server mirror = single("b", "");
+        Files.writeString(
+                Files.createDirectories(folder.resolve("b/mirror-logins")).resolve("main"),
+                token("a", AdminRole.MIRROR));
+        getAsSuper(
+                mirror,
+                "/commands/mirror_add?name=main&from=127.0.0.1:" + ports(source).adminPort());
+        awaitStatus(mirror, "\"apply\" : \"caught-up\"");
+        return mirror;
     }
 
     /** Creates a token at the server with this folder, and returns it as {@code synod token} prints it. */
