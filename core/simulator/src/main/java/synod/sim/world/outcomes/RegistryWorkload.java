@@ -51,6 +51,9 @@ public final class RegistryWorkload implements Workload {
     /** The outcomes that a client has received; true is a commit. No branch finishes under faults, so every commit stays in the registry. */
     private final Map<GlobalId, Boolean> outcomes = new HashMap<>();
 
+    /** For each epoch, the number of switches to ZAB before the request that opened it. */
+    private final Map<EpochId, Integer> switchesBefore = new HashMap<>();
+
     private final List<Coordinator> coordinators = new ArrayList<>();
     private boolean isStopped;
 
@@ -142,12 +145,24 @@ public final class RegistryWorkload implements Workload {
                         new ClientRequest.Write(SimRequests.create(path, "", CreateMode.PERSISTENT)),
                         ReplyHandler.NONE);
             }
-            send(
-                    new RegistryCommand.Open(client.toString().replace(' ', '-'), 1),
-                    // A full registry opens no epoch.
-                    reply -> epoch = reply.epochs().isEmpty()
-                            ? null
-                            : reply.epochs().get(0).id());
+            int switches = switchesToZab();
+            send(new RegistryCommand.Open(client.toString().replace(' ', '-'), 1), reply -> {
+                // A full registry opens no epoch.
+                epoch = reply.epochs().isEmpty() ? null : reply.epochs().get(0).id();
+                if (epoch != null) {
+                    switchesBefore.put(epoch, switches);
+                }
+            });
+        }
+
+        private int switchesToZab() {
+            return world.countOf("switch to ZAB");
+        }
+
+        /** A switch to ZAB drops a registry without entries, and so its closed epochs. A commit must have prevented the switch. */
+        private boolean mayBeDropped(GlobalId id) {
+            return !outcomes.getOrDefault(id, false)
+                    && switchesToZab() > Objects.requireNonNull(switchesBefore.get(id.epoch()));
         }
 
         private void ask(GlobalId id, RegistryCommand command) {
@@ -174,7 +189,8 @@ public final class RegistryWorkload implements Workload {
         void check(GlobalId id, boolean wasKnown, RegistryReply reply) {
             Ruling ruling = reply.rulings().get(0);
             world.count("registry answers " + ruling);
-            if (ruling == Ruling.FENCED && id.epoch().equals(epoch)) {
+            boolean isDropped = ruling == Ruling.UNKNOWN && mayBeDropped(id);
+            if ((ruling == Ruling.FENCED || isDropped) && id.epoch().equals(epoch)) {
                 epoch = null;
             }
             if (ruling == Ruling.COMMITTED || ruling == Ruling.ABORTED || ruling == Ruling.FENCED) {
@@ -182,7 +198,7 @@ public final class RegistryWorkload implements Workload {
                 if (earlier != null && earlier != (ruling == Ruling.COMMITTED)) {
                     throw new ViolationException("R1: " + id + " is " + ruling + " after the opposite outcome");
                 }
-            } else if (wasKnown || ruling == Ruling.UNKNOWN) {
+            } else if (!isDropped && (wasKnown || ruling == Ruling.UNKNOWN)) {
                 throw new ViolationException("R8: " + client + " gets the old answer " + ruling + " for " + id);
             }
         }
