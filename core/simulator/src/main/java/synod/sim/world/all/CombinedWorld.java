@@ -21,6 +21,7 @@ import synod.sim.world.upgrade.UpgradeWorkload;
 import synod.sim.world.zookeeper.KeyWorkload;
 import synod.sim.world.zookeeper.LargeValueWorkload;
 import synod.sim.world.zookeeper.SessionWorkload;
+import synod.sim.world.zookeeper.SubtreeWorkload;
 import synod.sim.world.zookeeper.WatchWorkload;
 
 /** Runs any set of workloads in one world, for {@code bin/synod sim all}. */
@@ -64,6 +65,7 @@ public final class CombinedWorld {
             case MIRROR -> Objects.requireNonNull(mirror);
             case XA -> new RegistryWorkload(seed);
             case LOCKS -> new LockWorkload(seed, 2, 2);
+            case SUBTREES -> new SubtreeWorkload();
         };
     }
 }

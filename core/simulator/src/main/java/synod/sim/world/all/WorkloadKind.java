@@ -26,7 +26,9 @@ public enum WorkloadKind {
     /** Decisions of transaction managers in the outcome registry. */
     XA(3),
     /** Holders of locks, fenced resources and cached files. */
-    LOCKS(3);
+    LOCKS(3),
+    /** Writes of ClickHouse Keeper that create and delete a whole subtree. */
+    SUBTREES(4);
 
     /** One of this many seeds has the workload. */
     private final int oneIn;

@@ -1,4 +1,4 @@
-/** Workloads of ZooKeeper's clients: keys, watches, sessions and large values. */
+/** Workloads of ZooKeeper's clients: keys, watches, sessions, subtrees and large values. */
 @NullMarked
 package synod.sim.world.zookeeper;
 

@@ -35,6 +35,7 @@ final class CombinedSimTest {
             case MIRROR -> SITE_SWITCH;
             case XA -> "registry answers COMMITTED";
             case LOCKS -> "guarded write accepted";
+            case SUBTREES -> "recursive delete";
         };
     }
 
