@@ -81,10 +81,9 @@ class TakeoverIT {
                     done(machines.replace(server, "takeover", "--watch=0"), writers);
                 }
                 done(machines.migrate(leader(), "switch"), writers);
-                // As in ZooKeeper, a server can show its own line as its file has it.
                 assertThat(new String(curator.getConfig().forEnsemble(), StandardCharsets.UTF_8).lines())
                         .filteredOn(line -> line.contains("=127.0.0.1:"))
-                        .hasSizeGreaterThanOrEqualTo(2);
+                        .hasSize(3);
                 assertThat(machines.migrate(first, "takeover", "--back").err()).contains("switch --to zab first");
                 done(machines.migrate(leader(), "switch", "--to=zab"), writers);
                 for (ServerProcess server : cluster.servers()) {
