@@ -96,6 +96,8 @@ final class MonitoringToolsTest extends ServersTestCase {
         routes.keySet().removeIf(path -> path.matches("/changes|/mirror|/commands/mirror_.*"));
         // The stream never ends, and the tree has examples for several methods. ApiTest uses them.
         routes.keySet().removeIf(path -> path.matches("/api/v1/(events|tree/)"));
+        // A restore needs the path of a subtree. HistoryApiTest uses it.
+        routes.remove("/api/v1/restore/");
 
         routes.forEach((path, description) -> assertExampleWorks(leader, path, description));
     }
