@@ -161,7 +161,7 @@ final class ReplicaPlantedBugTest {
     /** The simulation finds no error in the correct sources. */
     @Test
     void theHealthySourcesPass() throws Exception {
-        PlantedBug nothing = PlantedBug.of("nothing", "Outbox", "    int size() {", "    int size( ) {");
+        PlantedBug nothing = PlantedBug.of("nothing", "Outbox", " int size() {", " int size( ) {");
         BugSearch.assertNothingFound("world", nothing, 5);
     }
 }
