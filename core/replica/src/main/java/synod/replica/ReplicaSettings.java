@@ -8,7 +8,9 @@ import synod.kernel.NodeId;
 import synod.multipaxos.PaxosSettings;
 import synod.replica.log.LogSettings;
 import synod.replica.log.UpgradeSettings;
+import synod.replica.members.ListedServers;
 import synod.replica.members.MemberSettings;
+import synod.replica.members.list.ServerList;
 import synod.replica.snapshot.SnapshotSettings;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.service.flow.load.FlowSettings;
@@ -134,7 +136,18 @@ public record ReplicaSettings(
     /** Returns the settings after a switch from ZAB. If that has changed the members, the file may be out of date. */
     public ReplicaSettings after(ProtocolSwitch change) {
         ZabMembers first = change.members();
-        return first.version() > 0 && first.membership().contains(self) ? withMembership(first.membership()) : this;
+        if (first.version() > 0 && first.membership().contains(self)) {
+            return withMembership(first.membership());
+        }
+        // The file may list this server as 0.0.0.0, which clients must not find in /zookeeper/config.
+        ListedServers inSwitch = new ListedServers();
+        inSwitch.put(self, ServerList.of(first.membership()));
+        ServerList listed = ServerList.of(membership);
+        ServerList named = inSwitch.named(listed);
+        return named.equals(listed)
+                ? this
+                : withMembership(new Membership(
+                        membership.voters(), membership.observers(), membership.quorums(), named.addresses()));
     }
 
     private ReplicaSettings with(
