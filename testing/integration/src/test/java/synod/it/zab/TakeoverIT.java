@@ -22,10 +22,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.cluster.CertificateAuthority;
 import synod.it.cluster.Clients;
 import synod.it.cluster.Logins;
+import synod.it.thirdparty.Patroni;
 import synod.it.thirdparty.SteadyWriters;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
@@ -51,7 +53,7 @@ class TakeoverIT {
     private final List<String> options = new ArrayList<>(Logins.serverOptions());
 
     @Test
-    void thereAndBackWithSaslAndTls() throws Exception {
+    void thereAndBackWithSaslAndTls(@TempDir Path folder) throws Exception {
         Logins.install();
         try (CertificateAuthority authority = new CertificateAuthority("CN=authority");
                 Machines machines = start(authority)) {
@@ -65,6 +67,7 @@ class TakeoverIT {
             secure.setProperty("zookeeper.ssl.protocol", "TLSv1.2");
             secure.setProperty("zookeeper.ssl.enabledProtocols", "TLSv1.2");
             try (SteadyWriters writers = new SteadyWriters(cluster);
+                    Patroni database = new Patroni(cluster, folder, "primary");
                     CuratorFramework curator = CuratorFrameworkFactory.builder()
                             .connectString(cluster.connectString())
                             .sessionTimeoutMs(SESSION_MILLIS)
@@ -72,6 +75,8 @@ class TakeoverIT {
                             .ensembleTracker(false)
                             .retryPolicy(new RetryUntilElapsed(2 * SESSION_MILLIS, 100))
                             .build()) {
+                database.await("CREATE TABLE rows AS SELECT 1 AS n", 1);
+                long lock = database.lockVersion();
                 curator.start();
                 curator.create()
                         .withMode(CreateMode.EPHEMERAL)
@@ -92,6 +97,10 @@ class TakeoverIT {
                 }
 
                 writers.audit();
+                assertThat(database.lockVersion())
+                        .as("Patroni has kept its session")
+                        .isEqualTo(lock);
+                database.await("INSERT INTO rows VALUES (2)", 1);
                 assertThat(curator.setData().forPath("/bob").getEphemeralOwner())
                         .isEqualTo(curator.getZookeeperClient().getZooKeeper().getSessionId());
             }
