@@ -346,6 +346,11 @@ public final class LockConnection implements SimConnection {
     }
 
     private void onLease(LockReply reply) throws MalformedBytesException {
+        if (reply.status() == LockStatus.OK && reply.epoch() < epoch) {
+            // The answer to another request has named a newer master, whose events have the same numbers.
+            proceed();
+            return;
+        }
         if (reply.status() == LockStatus.WAITING) {
             // An older KeepAlive has arrived later than this one.
             proceed();

@@ -76,6 +76,13 @@ final class CombinedSimTest {
         assertThat(missing).isEmpty();
     }
 
+    /** In this world the answer to a KeepAlive arrives after the client has heard of the next master. */
+    @Test
+    @Tag("full")
+    void clientIgnoresEventsOfAFormerMaster() {
+        assertThat(run(88968).effects()).containsKey("file read from a cache");
+    }
+
     /** Each commit has other seeds, so that CI keeps searching. Without {@code -Dsynod.commit=ID} they begin with 1. */
     @Test
     @Tag("larger")
