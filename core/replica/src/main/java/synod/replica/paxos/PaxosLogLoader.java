@@ -97,6 +97,13 @@ public final class PaxosLogLoader {
         }
     }
 
+    /** Returns true if no other server can send a snapshot. An ensemble may have grown since it was configured. */
+    private boolean isAlone() {
+        VoterList recorded = recordedVoters(null);
+        return configured.voters().size() == 1
+                && (recorded == null || recorded.voters().size() == 1);
+    }
+
     /**
      * Returns the first members of the ensemble. Only the disk knows them, because the configuration may have changed since.
      */
@@ -174,7 +181,7 @@ public final class PaxosLogLoader {
             long coin) {
         Damage damage = damage(opened, snapshotSlot, hasSnapshot && seed == 0);
         long firstPosition = opened.journal().firstPosition();
-        if (configured.voters().size() == 1 && !hasSnapshot && firstPosition > 1) {
+        if (!hasSnapshot && firstPosition > 1 && isAlone()) {
             throw new UnusableStateException("the journal begins at record " + firstPosition
                     + " and there is no good snapshot of what came before; restore the data folder from a backup");
         }

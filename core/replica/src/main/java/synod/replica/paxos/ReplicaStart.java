@@ -104,8 +104,9 @@ public final class ReplicaStart implements DiskReader {
 
     @Override
     public void checkMembers() {
-        // With server lines, a server has a port for other members, whichever servers they list.
-        if (settings.members().listed().length() == 0
+        // With server lines, a server has a port for other members, whichever servers they list. ZAB needs them too.
+        if (wayBack == null
+                && settings.members().listed().length() == 0
                 && settings.membership().observers().isEmpty()) {
             log.refuseMissingVoters(state.membership());
         }

@@ -230,9 +230,18 @@ final class ZabSwitcher implements Switcher {
             zab.undelivered().forEach(deliver);
         } else if (zab.lastLogged() < change.zxid()
                 && !zab.isServing()
-                && (change.names(self, diskId) || change.concerns(zab.members().membership(), from))) {
+                && (change.names(self, diskId)
+                        || change.concerns(zab.members().membership(), from)
+                        || joinsSingleServer(from, change))) {
             leave(change, null);
         }
+    }
+
+    /** The switch of a single server has too few lines to prove its ensemble. A server without data risks nothing by following it. */
+    private boolean joinsSingleServer(NodeId from, ProtocolSwitch change) {
+        return core.get().lastLogged() == Zxid.UNKNOWN
+                && core.get().members().membership().contains(from)
+                && change.members().membership().all().equals(List.of(from));
     }
 
     /** Takes a committed transaction. Returns true if it is the switch. */

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
+import synod.replica.Status;
 import synod.replica.migration.ProtocolEnd;
 import synod.replica.paxos.PaxosReplica;
 import synod.replica.zab.ZabMemory;
@@ -138,7 +139,7 @@ public final class SwitchWorkload implements Workload {
     private static boolean isLeftBehind(SimServer node, SimServer leader, PaxosReplica replica) {
         return node.lastSwitch() < leader.lastSwitch()
                 && node.replica() != null
-                && leader.isLeading()
+                && (leader.isLeading() || replica.status().role() == Status.Role.STANDALONE)
                 && !replica.membership().contains(node.id);
     }
 }

@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 import synod.sim.world.all.CombinedWorld;
@@ -41,5 +42,19 @@ final class SwitchWorkloadTest {
     @Test
     void learnerSurvivesBytesFromALeaderThatItHasGivenUp() {
         assertThat(CombinedWorld.run(50589, 0, null).failure()).isNull();
+    }
+
+    /** The members shrink to one voter, which switches alone. The others return with empty disks. */
+    @Test
+    @Tag("full")
+    void emptyServersLearnTheSwitchOfASingleVoter() {
+        assertThat(CombinedWorld.run(81123, 0, null).failure()).isNull();
+    }
+
+    /** The ensemble has one voter at the switch, and grows. Then both snapshots of that voter are damaged. */
+    @Test
+    @Tag("full")
+    void formerSingleVoterFetchesASnapshotFromTheOthers() {
+        assertThat(CombinedWorld.run(83313, 0, null).failure()).isNull();
     }
 }
