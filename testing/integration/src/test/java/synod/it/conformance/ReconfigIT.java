@@ -69,9 +69,12 @@ class ReconfigIT extends ConformanceTestCase {
                 String dead = "server.7=127.0.0.1:1:2;3,server.8=127.0.0.1:4:5;6,server.9=127.0.0.1:7:8;9";
                 reconfig(session, null, null, dead, -1).is(Code.NEWCONFIGNOQUORUM);
             }
-            // The server checks permissions last.
-            reconfig(anonymous, null, String.valueOf(three.awaitFollower().id()), null, -1)
-                    .is(Code.NOAUTH);
+            // The server checks permissions last. The first session may have expired while the dead servers were
+            // awaited.
+            try (RawSession later = RawSession.open(three.awaitLeader(), RawSession.TIMEOUT_MILLIS)) {
+                reconfig(later, null, String.valueOf(three.awaitFollower().id()), null, -1)
+                        .is(Code.NOAUTH);
+            }
         }
     }
 
