@@ -49,7 +49,7 @@ public final class BenchCommand {
                    bin/synod bench storm [--pictures DIR] [--seeds N] [SCENARIO...]
 
             compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about 70 minutes, 11 with --quick.
-                      Scenarios of load: set, get, mix, one, far, peek, create, and the two
+                      Scenarios of load: set, set-64, set-8, set-large, get, mix, one, far, peek, create, create-64, and the two
                       workloads of ClickHouse's keeper-bench-suite: multi-write, multi-read.
                       Trials: heap, restart, snapshot, sessions, watchers, members (servers join and leave), and
                       three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,

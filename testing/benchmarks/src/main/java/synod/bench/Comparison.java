@@ -23,8 +23,8 @@ import synod.bench.system.RunningEnsemble;
  * is warmed up with reads and writes, and runs all scenarios. So a slow minute of the machine affects all systems.
  *
  * <p>Latency changes from second to second. To measure it, all systems run at the same time, and slices of one second
- * alternate between them. A single server that writes is also compared with a {@link BareServer}. A waiting system uses
- * almost no processor time.
+ * alternate between them. A waiting system uses almost no processor time. A single server that writes is also compared
+ * with a {@link BareServer}.
  */
 final class Comparison {
     /**
@@ -167,6 +167,9 @@ final class Comparison {
                     for (int contender : Contender.order(settings.contenders.size(), round)) {
                         comparison.turn(generator, contender, size, round);
                     }
+                    if (size == 1) {
+                        comparison.bareTurn(generator, round);
+                    }
                     if (!comparison.wanted(size, true).isEmpty()) {
                         comparison.slices(generator, size, round, List.of());
                     }
@@ -210,6 +213,23 @@ final class Comparison {
         }
     }
 
+    private void bareTurn(GeneratorProcess generator, int round) throws IOException {
+        List<LoadScenario> writes =
+                wanted(1, false).stream().filter(LoadScenario::isWriting).toList();
+        if (writes.isEmpty()) {
+            return;
+        }
+        try (BareServer bare = BareServer.start(Main.class.getName(), settings.folder, settings.javaOptions)) {
+            long millis = settings.seconds * MILLIS;
+            for (LoadScenario scenario : writes) {
+                LoadResult result =
+                        generator.run(plan(List.of(bare.address()), List.of(bare.pid()), scenario, millis / 4, millis));
+                entries.add(new Entry(BARE, 1, scenario, round, result, Double.NaN));
+                report(round, BARE, 1, scenario, result.summary());
+            }
+        }
+    }
+
     /** Starts the systems that are not running yet, and then measures slices on all of them. */
     private void slices(GeneratorProcess generator, int size, int round, List<RunningEnsemble> running)
             throws IOException, InterruptedException {
@@ -244,7 +264,7 @@ final class Comparison {
                     for (int contender : Contender.order(ensembles.size(), i)) {
                         entries.add(measure(generator, ensembles.get(contender), contender, scenario, slice, MILLIS));
                     }
-                    if (size == 1 && scenario.readPercent == 0) {
+                    if (size == 1 && scenario.isWriting()) {
                         LoadPlan plan =
                                 plan(List.of(bare.address()), List.of(bare.pid()), scenario, MILLIS / 4, MILLIS);
                         entries.add(new Entry(BARE, size, scenario, slice, generator.run(plan), Double.NaN));
@@ -288,7 +308,7 @@ final class Comparison {
     private void report(int round, int contender, int size, LoadScenario scenario, String result) {
         progress.printf(
                 Locale.ROOT,
-                "round %d  %-16s  %d node%s  %-6s  %s%n",
+                "round %d  %-16s  %d node%s  %-9s  %s%n",
                 round,
                 contender == BARE ? "bare server" : settings.titles().get(contender),
                 size,

@@ -232,13 +232,18 @@ final class Report {
                 .toList();
     }
 
-    /** Compares each system with the minimum time for a write, an fsync and a reply. */
+    /** Compares each system with what the machine allows for writes, fsyncs and replies. */
     private void bare(StringBuilder text, int size, LoadScenario scenario) {
-        double[] bare = outcome.values(Comparison.BARE, size, scenario, Measure.P50);
+        Measure measure = scenario.isLatency() ? Measure.P50 : Measure.THROUGHPUT;
+        double[] bare = outcome.values(Comparison.BARE, size, scenario, measure);
         if (bare.length > 0) {
-            List<String> cells = new ArrayList<>(
-                    List.of("", "p50 over that of a bare server, " + Measure.P50.show(Spread.of(bare)) + " us"));
-            values(size, scenario, Measure.P50).forEach(own -> cells.add(pairedRatio(bare, own)));
+            String limit = measure.show(Spread.of(bare));
+            List<String> cells = new ArrayList<>(List.of(
+                    "",
+                    scenario.isLatency()
+                            ? "p50 over that of a bare server, " + limit + " us"
+                            : "operations/s over those of a bare server, " + limit));
+            values(size, scenario, measure).forEach(own -> cells.add(pairedRatio(bare, own)));
             cells.addAll(noComparisons());
             row(text, cells);
         }

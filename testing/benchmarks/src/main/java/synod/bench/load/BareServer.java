@@ -1,7 +1,6 @@
 package synod.bench.load;
 
 import java.io.BufferedReader;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -11,6 +10,8 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -24,13 +25,15 @@ import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.ReplyEncoder;
 
 /**
- * Server that does the minimum for a durable write. One thread reads the request, appends it to a preallocated file, calls fsync
- * and replies. The server stores no znodes and serves one connection at a time. Its latency is the lower limit for every system on
- * the same machine.
+ * Server that does the minimum for a durable write. One thread reads the requests of all connections, appends them to a
+ * preallocated file, calls fsync once and replies. The server stores no znodes, so it shows what the machine allows at each number
+ * of outstanding requests.
  */
 public final class BareServer implements AutoCloseable {
     private static final int FILE_BYTES = 64 << 20;
     private static final int LONGEST_FRAME = 1 << 20;
+    private static final int RECORD_BYTES = 16 * LONGEST_FRAME;
+    private static final byte[] ZEROS = new byte[1024];
     private static final long STOP_SECONDS = 5;
 
     private final Process process;
@@ -145,14 +148,38 @@ public final class BareServer implements AutoCloseable {
     }
 
     private static void accept(ServerSocketChannel listener, FileChannel log) {
-        while (listener.isOpen()) {
-            try (SocketChannel client = listener.accept()) {
-                client.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                new ClientHandler(client, log).run();
-            } catch (IOException e) {
-                if (listener.isOpen()) {
-                    System.err.println("the bare server lost a client: " + e);
+        ByteBuffer record = ByteBuffer.allocateDirect(RECORD_BYTES);
+        List<ClientHandler> waiting = new ArrayList<>();
+        try (Selector selector = Selector.open()) {
+            listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+            for (long position = 0; ; ) {
+                selector.select();
+                for (SelectionKey key : selector.selectedKeys()) {
+                    if (!(key.attachment() instanceof ClientHandler client)) {
+                        SocketChannel socket = listener.accept().setOption(StandardSocketOptions.TCP_NODELAY, true);
+                        socket.configureBlocking(false)
+                                .register(selector, SelectionKey.OP_READ, new ClientHandler(socket));
+                    } else if (record.remaining() >= LONGEST_FRAME && client.read(record)) {
+                        waiting.add(client);
+                    }
                 }
+                selector.selectedKeys().clear();
+                if (record.flip().hasRemaining()) {
+                    position = position + record.remaining() > FILE_BYTES ? 0 : position;
+                    while (record.hasRemaining()) {
+                        position += log.write(record, position);
+                    }
+                    log.force(false);
+                }
+                record.clear();
+                for (ClientHandler client : waiting) {
+                    client.flush();
+                }
+                waiting.clear();
+            }
+        } catch (IOException e) {
+            if (listener.isOpen()) {
+                System.err.println("the bare server failed: " + e);
             }
         }
     }
@@ -160,85 +187,53 @@ public final class BareServer implements AutoCloseable {
     /** Connection of one client. Every request succeeds. */
     private static final class ClientHandler {
         private final SocketChannel client;
-        private final FileChannel log;
-        /** The bytes between its position and its limit have arrived and are not answered yet. */
-        private final ByteBuffer in = ByteBuffer.allocateDirect(LONGEST_FRAME).limit(0);
-
+        private final ByteBuffer in = ByteBuffer.allocateDirect(LONGEST_FRAME);
         private final ByteBuffer out = ByteBuffer.allocateDirect(LONGEST_FRAME);
-        private long position;
-        private long writes;
+        private boolean hasSession;
 
-        ClientHandler(SocketChannel client, FileChannel log) {
+        ClientHandler(SocketChannel client) {
             this.client = client;
-            this.log = log;
         }
 
-        void run() throws IOException {
-            if (!awaitFrame()) {
-                throw new EOFException("a client closed the connection before it sent a request");
+        /** Adds the writes that have arrived to a record, and prepares the replies. Returns false if the client is gone. */
+        boolean read(ByteBuffer record) throws IOException {
+            if (client.read(in) < 0) {
+                client.close();
+                return false;
             }
-            in.position(in.position() + 4 + in.getInt(in.position()));
-            greet();
-            while (awaitFrame()) {
-                answer();
+            in.flip();
+            while (in.remaining() >= 4 && in.remaining() - 4 >= in.getInt(in.position())) {
+                int length = 4 + in.getInt(in.position());
+                if (!hasSession) {
+                    greet();
+                } else if (answer(in.position())) {
+                    record.put(record.position(), in, in.position(), length).position(record.position() + length);
+                }
+                in.position(in.position() + length);
             }
+            in.compact();
+            return true;
         }
 
-        private void greet() throws IOException {
+        private void greet() {
+            hasSession = true;
             out.putInt(ReplyLength.CONNECT).putInt(0).putInt(30_000).putLong(1);
             out.putInt(ReplyEncoder.PASSWORD_LENGTH)
                     .put(new byte[ReplyEncoder.PASSWORD_LENGTH])
                     .put((byte) 0);
-            flush();
         }
 
-        /** Answers all complete requests, with one append and one fsync. */
-        private void answer() throws IOException {
-            int begin = in.position();
-            boolean isWrite = false;
-            while (isWhole()) {
-                int next = in.position() + 4 + in.getInt(in.position());
-                int xid = in.getInt(in.position() + 4);
-                int operation = in.getInt(in.position() + 8);
-                boolean changes = operation == OpCode.SET_DATA || operation == OpCode.CREATE;
-                isWrite |= changes;
-                int length = operation == OpCode.SET_DATA ? ReplyLength.of(operation, 0, 0) : ReplyLength.HEADER;
-                writes += changes ? 1 : 0;
-                out.putInt(length).putInt(xid).putLong(writes).putInt(0);
-                for (int i = ReplyLength.HEADER; i < length; i++) {
-                    out.put((byte) 0);
-                }
-                in.position(next);
-            }
-            if (isWrite) {
-                ByteBuffer record = in.duplicate().flip().position(begin);
-                position = position + record.remaining() > FILE_BYTES ? 0 : position;
-                while (record.hasRemaining()) {
-                    position += log.write(record, position);
-                }
-                log.force(false);
-            }
-            flush();
+        /** Prepares the reply to the request at an index. Returns true for a write. */
+        private boolean answer(int at) {
+            int operation = in.getInt(at + 8);
+            boolean isWrite = operation == OpCode.SET_DATA || operation == OpCode.CREATE;
+            int length = isWrite ? ReplyLength.of(operation, in.getInt(at + 12), 0) : ReplyLength.HEADER;
+            out.putInt(length).putInt(in.getInt(at + 4)).putLong(1).putInt(0);
+            out.put(ZEROS, 0, length - ReplyLength.HEADER);
+            return isWrite;
         }
 
-        private boolean isWhole() {
-            return in.remaining() >= 4 && in.remaining() - 4 >= in.getInt(in.position());
-        }
-
-        /** Waits for a complete request. Returns false if the client closed the connection. */
-        private boolean awaitFrame() throws IOException {
-            while (!isWhole()) {
-                in.compact();
-                int count = client.read(in);
-                in.flip();
-                if (count < 0) {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        private void flush() throws IOException {
+        void flush() throws IOException {
             out.flip();
             while (out.hasRemaining()) {
                 client.write(out);

@@ -75,7 +75,7 @@ public final class LoadGenerator implements AutoCloseable {
         this.perSecond = perSecond;
         this.isIssuing = perSecond == 0;
         this.plan = plan;
-        this.payload = Bytes.wrap(new byte[plan.payloadBytes()]);
+        this.payload = Bytes.wrap(new byte[plan.scenario().payloadBytes(plan.payloadBytes())]);
         this.paths = new Bytes[plan.keys()];
         for (int i = 0; i < paths.length; i++) {
             paths[i] = ascii(String.format(Locale.ROOT, "/bench/k%06d", i));
@@ -184,7 +184,7 @@ public final class LoadGenerator implements AutoCloseable {
         // The first server is the leader. The last one is a follower if there are several.
         int first = scenario == LoadScenario.FAR ? plan.servers().size() - 1 : 0;
         int count = connectionCount(plan);
-        int frameBytes = plan.payloadBytes()
+        int frameBytes = payload.length()
                 + paths[0].length()
                 + parents[0].length()
                 + (keeper == null ? FRAME_OVERHEAD_BYTES : KeeperRequests.FRAME_BYTES);
@@ -216,7 +216,7 @@ public final class LoadGenerator implements AutoCloseable {
     private void prepare() throws IOException {
         LoadConnection connection = connections.get(0);
         create(connection, PARENT);
-        if (plan.scenario() == LoadScenario.CREATE) {
+        if (plan.scenario().isCreating()) {
             for (Bytes parent : parents) {
                 create(connection, parent);
             }
@@ -266,10 +266,10 @@ public final class LoadGenerator implements AutoCloseable {
      * idle.
      */
     private void makeZnodes() throws IOException {
-        if (plan.scenario() == LoadScenario.CREATE || keeper != null) {
+        if (plan.scenario().isCreating() || keeper != null) {
             return;
         }
-        int frameBytes = plan.payloadBytes() + paths[0].length() + FRAME_OVERHEAD_BYTES;
+        int frameBytes = payload.length() + paths[0].length() + FRAME_OVERHEAD_BYTES;
         try (LoadConnection maker = LoadConnection.open(
                 connectionCount(plan),
                 CREATED_TOGETHER,
@@ -448,7 +448,7 @@ public final class LoadGenerator implements AutoCloseable {
             connection.sent(now);
             return;
         }
-        if (plan.scenario() == LoadScenario.CREATE) {
+        if (plan.scenario().isCreating()) {
             connection.create(fresh(parents[connection.number % parents.length], issued), payload);
             connection.sent(now);
             return;

@@ -15,11 +15,11 @@ class BareServerTest {
     Path folder;
 
     @Test
-    void answersConnectionsInTurnAndDeletesItsFile() throws Exception {
+    void answersEachKindOfWriteAndDeletesItsFile() throws Exception {
         try (BareServer server = BareServer.start(Main.class.getName(), folder, List.of("-Xmx64m"))) {
-            for (int run = 0; run < 2; run++) {
+            for (String scenario : List.of("one", "set-8", "set-large", "create-64")) {
                 LoadResult result = LoadGenerator.run(LoadPlan.parse("servers=127.0.0.1:"
-                        + server.address().getPort() + " scenario=one keys=10 warm-up=10 measure=100"));
+                        + server.address().getPort() + " scenario=" + scenario + " keys=10 warm-up=10 measure=100"));
                 assertThat(result.operations()).isPositive();
                 assertThat(result.allOperations()).isGreaterThanOrEqualTo(result.operations());
             }

@@ -22,7 +22,7 @@ class LoadGeneratorTest {
             assertThat(result.seconds()).isGreaterThanOrEqualTo(0.05);
             assertThat(result.p50Micros()).isLessThanOrEqualTo(result.p99Micros());
             assertThat(result.p99Micros()).isLessThanOrEqualTo(result.maxMicros());
-            int makers = scenario == LoadScenario.CREATE ? 0 : 1;
+            int makers = scenario.isCreating() ? 0 : 1;
             assertThat(server.closedSessions).hasValue(scenario.connections + makers);
         }
     }
