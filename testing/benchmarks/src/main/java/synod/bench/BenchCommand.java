@@ -30,6 +30,7 @@ import synod.bench.load.LoadScenario;
 import synod.bench.locks.LockBench;
 import synod.bench.mirror.MirrorBench;
 import synod.bench.system.Contender;
+import synod.bench.trial.Sizing;
 import synod.bench.trial.Trial;
 import synod.bench.trial.TrialSettings;
 import synod.bench.trial.Trials;
@@ -39,6 +40,7 @@ public final class BenchCommand {
     private static final String USAGE = """
             Usage: bin/synod bench compare [--quick] [OPTIONS] [SCENARIO|TRIAL...]
                    bin/synod bench grow [OPTIONS] [AXIS...]
+                   bin/synod bench size [OPTIONS]
                    bin/synod bench flow|top [OPTIONS] [get|set|mix]
                    bin/synod bench pages [OPTIONS]
                    bin/synod bench locks [OPTIONS] [compare|fail-over]
@@ -51,7 +53,7 @@ public final class BenchCommand {
             compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about 70 minutes, 11 with --quick.
                       Scenarios of load: set, set-64, set-8, set-large, get, mix, one, far, peek, create, create-64, and the two
                       workloads of ClickHouse's keeper-bench-suite: multi-write, multi-read.
-                      Trials: heap, restart, snapshot, sessions, watchers, members (servers join and leave), and
+                      Trials: heap, restart, snapshot, stalls, sessions, watchers, members (servers join and leave), and
                       three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,
                       then SIGCONT).
                       Without arguments it runs all of them and rewrites the results in docs/reference/benchmarks.md.
@@ -79,6 +81,11 @@ public final class BenchCommand {
                       Options: those above from --baseline to --warm-up, --payload, and from --systems on.
                       Default of --java-options: -Xms2g -Xmx2g -XX:+UseG1GC -XX:+AlwaysPreTouch.
                       Without arguments it runs all of them and rewrites their tables in docs/reference/benchmarks.md.
+            size      Measures Synod with trees of several sizes: heap, snapshot, start, rates of writes, catch-up of an empty
+                      follower, and election. It takes about 5 minutes, and up to 18 GiB of memory.
+                      --znodes N[,N]     sizes of the tree (10000,1000000,10000000)
+                      --java-options S   (-Xms1g -Xmx6g -XX:+UseG1GC -XX:MaxGCPauseMillis=50)
+                      Also --seconds (8), --warm-up (6) and --folder.
             load      Runs the load generator once against running servers. Names: servers=HOST:PORT[,...]
                       scenario= keys= connections= payload= warm-up=MILLIS measure=MILLIS pids=PID[,...]
                       device=/sys/dev/block/M:N/stat run=
@@ -160,6 +167,7 @@ public final class BenchCommand {
             return switch (words.isEmpty() ? "" : words.get(0)) {
                 case "compare" -> compare(rest, out);
                 case "grow" -> grow(rest, out);
+                case "size" -> size(rest, out);
                 case "mirror" -> mirror(rest, out);
                 case "flow", "top", "pages" -> cost(words.isEmpty() ? "" : words.get(0), rest, out);
                 case "locks" -> locks(rest, out);
@@ -359,6 +367,33 @@ public final class BenchCommand {
         }
         growth.failure().ifPresent(reason -> out.println("\nsynod bench: a point failed: " + reason));
         return growth.failure().isPresent() ? FAILED : OK;
+    }
+
+    private static int size(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words, Set.of("--znodes", "--seconds", "--warm-up", "--java-options", "--folder", "--home"), Set.of());
+        List<Integer> sizes = new ArrayList<>();
+        for (String size : options.text("--znodes", "10000,1000000,10000000").split(",", -1)) {
+            if (!size.matches("[1-9][0-9]{3,7}")) {
+                throw new IllegalArgumentException("--znodes takes sizes from 1000 to 99999999, not \"" + size + "\"");
+            }
+            sizes.add(Integer.valueOf(size));
+        }
+        Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
+        synod.checkBuilt();
+        Path folder = Files.createDirectories(synod.home().resolve(options.text("--folder", "target/bench")));
+        List<String> javaOptions =
+                List.of(options.text("--java-options", "-Xms1g -Xmx6g -XX:+UseG1GC -XX:MaxGCPauseMillis=50")
+                        .strip()
+                        .split("\\s+", -1));
+        Sizing sizing = new Sizing(
+                synod, folder, javaOptions, options.count("--warm-up", 6), options.count("--seconds", 8), out);
+        boolean isComplete = sizing.measure(sizes);
+        out.println();
+        out.println(
+                Report.origin(command("size", words), today(), Machine.describe(synod.home(), folder), javaOptions));
+        out.print(sizing.table());
+        return isComplete ? OK : FAILED;
     }
 
     private static String today() {

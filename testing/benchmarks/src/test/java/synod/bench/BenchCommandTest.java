@@ -34,6 +34,12 @@ final class BenchCommandTest {
     }
 
     @Test
+    void refusesTreeThatIsTooSmall() {
+        assertThat(run("size --znodes 1000,999")).isEqualTo(2);
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("not \"999\"");
+    }
+
+    @Test
     void refusesUnknownNameInPlan() {
         assertThat(run("load colour=blue")).isEqualTo(2);
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("colour");

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.tree.Acl;
@@ -129,6 +130,15 @@ public final class LoadConnection implements AutoCloseable {
     public void create(Bytes path, Bytes data) {
         Request create = new Request.Create(path, data, Acl.OPEN, CreateMode.PERSISTENT, false);
         prepare(new ClientRequest.Write(create), ReplyLength.of(OpCode.CREATE, path.length(), 0));
+    }
+
+    /** Prepares a multi that consists of these creates. None of them may be sequential. */
+    public void createAll(List<Request.Create> creates) {
+        int length = ReplyLength.EMPTY_MULTI;
+        for (Request.Create each : creates) {
+            length += ReplyLength.ofPart(OpCode.CREATE, each.path().length(), 0);
+        }
+        prepare(new ClientRequest.Write(new Request.Multi(List.copyOf(creates))), length);
     }
 
     /** Prepares a request to replace the data of a znode. */

@@ -11,6 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import synod.bench.load.LoadConnection;
 import synod.bench.load.ReplyStream;
 import synod.kernel.ByteWriter;
@@ -85,17 +86,29 @@ final class SessionGroup implements AutoCloseable {
             RequestEncoder.encode(out, Xid.PING, new ClientRequest.Ping());
             send(member);
         }
-        await("answered pings", () -> pings);
+        await("answered pings", members.size(), () -> pings);
     }
 
     /** Reads a znode and sets a watch on every session, and waits for all answers. */
     void watch(Bytes path) throws IOException {
+        watch(1, number -> path);
+    }
+
+    /**
+     * Sets several watches on every session, and waits for all answers.
+     *
+     * @param paths returns the path of the nth watch of the group
+     */
+    void watch(int perSession, IntFunction<Bytes> paths) throws IOException {
         replies = 0;
+        int sent = 0;
         for (Member member : members) {
-            RequestEncoder.writeGetData(out, member.xid, path, true);
+            for (int i = 0; i < perSession; i++) {
+                RequestEncoder.writeGetData(out, member.xid + i, paths.apply(sent++), true);
+            }
             send(member);
         }
-        await("watches", () -> replies);
+        await("watches", sent, () -> replies);
         notifications = 0;
     }
 
@@ -105,7 +118,7 @@ final class SessionGroup implements AutoCloseable {
      * @return time of the last event, on the clock of {@link System#nanoTime}
      */
     long awaitNotifications() throws IOException {
-        await("notifications", () -> notifications);
+        await("notifications", members.size(), () -> notifications);
         return lastNotificationNanos;
     }
 
@@ -154,9 +167,9 @@ final class SessionGroup implements AutoCloseable {
         int now();
     }
 
-    private void await(String what, Count count) throws IOException {
+    private void await(String what, int expected, Count count) throws IOException {
         long begin = System.nanoTime();
-        while (count.now() < members.size()) {
+        while (count.now() < expected) {
             selector.select(TimeUnit.NANOSECONDS.toMillis(LIMIT_NANOS));
             for (SelectionKey key : selector.selectedKeys()) {
                 read((Member) key.attachment());
@@ -166,7 +179,7 @@ final class SessionGroup implements AutoCloseable {
                 throw new InterruptedIOException("interrupted with " + count.now() + " " + what);
             }
             if (System.nanoTime() - begin > LIMIT_NANOS) {
-                throw new IOException(count.now() + " of " + members.size() + " " + what + " after "
+                throw new IOException(count.now() + " of " + expected + " " + what + " after "
                         + TimeUnit.NANOSECONDS.toSeconds(LIMIT_NANOS) + " s");
             }
         }

@@ -7,13 +7,19 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import synod.bench.load.LoadConnection;
 import synod.kernel.Bytes;
+import synod.tree.Acl;
+import synod.tree.CreateMode;
+import synod.tree.Request;
 
 /** Creates a large tree over several connections, with one thread and many outstanding requests. */
 final class TreeBuilder implements AutoCloseable {
     private static final int CONNECTIONS = 8;
     private static final int OUTSTANDING = 64;
+    private static final int OUTSTANDING_MULTIS = 2;
+    private static final int CREATES_PER_MULTI = 250;
     private static final int FRAME_BYTES = 512;
     private static final long STALL_MILLIS = 60_000;
 
@@ -30,22 +36,36 @@ final class TreeBuilder implements AutoCloseable {
     }
 
     private final LargeTree tree;
+    private final int perRequest;
+    private final int outstanding;
     private final List<Part> parts = new ArrayList<>();
     private final Selector selector;
     private long unanswered;
 
-    private TreeBuilder(LargeTree tree) throws IOException {
+    private TreeBuilder(LargeTree tree, int perRequest, int outstanding) throws IOException {
         this.tree = tree;
+        this.perRequest = perRequest;
+        this.outstanding = outstanding;
         this.selector = Selector.open();
     }
 
     /**
-     * Creates the tree.
+     * Creates the tree, with one request for each znode.
      *
      * @throws IOException if the server refuses a request, closes a connection, or does not answer for a minute
      */
     static void build(InetSocketAddress server, LargeTree tree) throws IOException {
-        try (TreeBuilder builder = new TreeBuilder(tree)) {
+        build(server, tree, 1, OUTSTANDING);
+    }
+
+    /** Creates the tree with large multis. This is faster than {@link #build}, but the server takes fewer snapshots. */
+    static void buildWithMultis(InetSocketAddress server, LargeTree tree) throws IOException {
+        build(server, tree, CREATES_PER_MULTI, OUTSTANDING_MULTIS);
+    }
+
+    private static void build(InetSocketAddress server, LargeTree tree, int perRequest, int outstanding)
+            throws IOException {
+        try (TreeBuilder builder = new TreeBuilder(tree, perRequest, outstanding)) {
             builder.connect(server);
             builder.run();
             builder.leave();
@@ -62,7 +82,7 @@ final class TreeBuilder implements AutoCloseable {
 
     private void connect(InetSocketAddress server) throws IOException {
         for (int i = 0; i < CONNECTIONS; i++) {
-            parts.add(new Part(LoadConnection.open(i, OUTSTANDING, FRAME_BYTES, server)));
+            parts.add(new Part(LoadConnection.open(i, outstanding, perRequest * FRAME_BYTES, server)));
         }
         LoadConnection first = parts.get(0).connection;
         first.create(LargeTree.ROOT, Bytes.EMPTY);
@@ -78,7 +98,7 @@ final class TreeBuilder implements AutoCloseable {
 
     private void run() throws IOException {
         for (Part part : parts) {
-            for (int i = 0; i < OUTSTANDING; i++) {
+            for (int i = 0; i < outstanding; i++) {
                 issue(part);
             }
             flush(part);
@@ -103,25 +123,36 @@ final class TreeBuilder implements AutoCloseable {
         }
     }
 
-    /** Sends the next create of this part, if any. */
+    /** Sends the next request of this part, if any. */
     private void issue(Part part) {
         if (part.parent >= tree.parents()) {
             return;
         }
         LoadConnection connection = part.connection;
-        if (part.child < 0) {
-            connection.create(LargeTree.parent(part.parent), Bytes.EMPTY);
+        List<Request.Create> creates = new ArrayList<>();
+        while (creates.size() < perRequest && part.parent < tree.parents()) {
+            creates.add(next(part));
+        }
+        if (perRequest == 1) {
+            connection.create(
+                    creates.get(0).path(), Objects.requireNonNull(creates.get(0).data()));
         } else {
-            int number = part.parent * LargeTree.CHILDREN + part.child;
-            connection.create(LargeTree.path(number), LargeTree.data(number));
+            connection.createAll(creates);
         }
         connection.sent(System.nanoTime());
         unanswered++;
+    }
+
+    private Request.Create next(Part part) {
+        int number = part.parent * LargeTree.CHILDREN + part.child;
+        Bytes path = part.child < 0 ? LargeTree.parent(part.parent) : LargeTree.path(number);
+        Bytes data = part.child < 0 ? Bytes.EMPTY : LargeTree.data(number);
         part.child++;
         if (part.child == LargeTree.CHILDREN || part.parent * LargeTree.CHILDREN + part.child >= tree.znodes()) {
             part.child = -1;
             part.parent += CONNECTIONS;
         }
+        return new Request.Create(path, data, Acl.OPEN, CreateMode.PERSISTENT, false);
     }
 
     private void flush(Part part) throws IOException {

@@ -16,7 +16,7 @@ import synod.bench.system.LiveHeap;
 import synod.bench.system.ProcessUsage;
 import synod.bench.system.RunningEnsemble;
 
-/** Measures one server with a large tree: its memory, its restart after SIGKILL, and its writes during a snapshot. */
+/** Measures one server with a large tree: its memory, its restart after SIGKILL, and the latency of its writes. */
 final class TreeRun implements TrialRun {
     private static final int SERVER = 0;
     private static final long START_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(300);
@@ -25,6 +25,9 @@ final class TreeRun implements TrialRun {
     private static final int WRITERS = 4;
     private static final int MIN_SECONDS = 30;
     private static final int MAX_SECONDS = 90;
+
+    private static final int STALLS_WRITES_PER_SECOND = 4_000;
+    private static final int STALLS_MIN_SECONDS = 15;
 
     /** All systems take a snapshot after a random number of requests, between half of this value and this value. */
     private static final int SNAP_COUNT = 20_000;
@@ -42,7 +45,7 @@ final class TreeRun implements TrialRun {
 
     @Override
     public List<Trial> trials() {
-        return List.of(Trial.HEAP, Trial.RESTART, Trial.SNAPSHOT);
+        return List.of(Trial.HEAP, Trial.RESTART, Trial.STALLS, Trial.SNAPSHOT);
     }
 
     @Override
@@ -79,6 +82,17 @@ final class TreeRun implements TrialRun {
                 "The server with this tree gets SIGKILL and is restarted. A client tries to connect every 2 ms. Each system"
                         + " starts as with its own start script: Synod has a class archive, and Apache ZooKeeper has none."
                         + " The files are in the page cache.";
+            case STALLS ->
+                String.format(
+                        Locale.ROOT,
+                        "One server (`%s`) with %,d znodes and default settings receives %,d setData per second over %d connections,"
+                                + " at fixed times. The latency of a write starts when it was due. The load lasts until a snapshot"
+                                + " is complete, and at least %d s.",
+                        heap,
+                        tree.znodes(),
+                        STALLS_WRITES_PER_SECOND,
+                        WRITERS,
+                        STALLS_MIN_SECONDS);
             default ->
                 String.format(
                         Locale.ROOT,
@@ -107,11 +121,16 @@ final class TreeRun implements TrialRun {
             figures.accept(Figure.compared(Trial.HEAP, "heap per znode", "bytes", (double) grown / tree.znodes()));
             figures.accept(Figure.compared(
                     Trial.HEAP, "resident memory", "MiB", ProcessUsage.residentBytes(pid) / (double) (1 << 20)));
-        } else {
+        } else if (wanted.contains(Trial.RESTART)) {
             TreeBuilder.build(ensemble.address(SERVER), tree);
+        } else {
+            TreeBuilder.buildWithMultis(ensemble.address(SERVER), tree);
         }
         if (wanted.contains(Trial.RESTART)) {
             restart(ensemble, figures);
+        }
+        if (wanted.contains(Trial.STALLS)) {
+            writePaced(ensemble, Trial.STALLS, STALLS_WRITES_PER_SECOND, STALLS_MIN_SECONDS, figures);
         }
         if (wanted.contains(Trial.SNAPSHOT)) {
             snapshot(ensemble, figures);
@@ -135,29 +154,38 @@ final class TreeRun implements TrialRun {
         options.add("-Dzookeeper.snapCount=" + SNAP_COUNT);
         ensemble.launchAgain(SERVER, options);
         ensemble.awaitReady();
+        writePaced(ensemble, Trial.SNAPSHOT, WRITES_PER_SECOND, MIN_SECONDS, figures);
+    }
+
+    private void writePaced(
+            RunningEnsemble ensemble, Trial trial, int perSecond, int minSeconds, Consumer<Figure> figures)
+            throws IOException, InterruptedException {
         WarmUp.run(ensemble);
         SnapshotFiles.awaitQuiet(ensemble.data(SERVER), START_LIMIT_NANOS);
         SnapshotFiles snapshots = new SnapshotFiles(ensemble.data(SERVER));
         List<Histogram> seconds = PacedLoad.run(
                 ensemble.address(SERVER),
                 WRITERS,
-                WRITES_PER_SECOND,
+                perSecond,
                 count -> LargeTree.path((int) (count * STRIDE % tree.znodes())),
                 second -> {
                     snapshots.look();
-                    return second < MIN_SECONDS || (snapshots.count() == 0 && second < MAX_SECONDS);
+                    return second < minSeconds || (snapshots.count() == 0 && second < MAX_SECONDS);
                 });
         if (snapshots.count() == 0) {
             throw new IOException("no snapshot was completed within " + seconds.size() + " s of paced writes");
         }
         double[] p99 = PacedLoad.p99Millis(seconds);
         double worst = Arrays.stream(p99).max().orElse(0);
-        figures.accept(Figure.compared(Trial.SNAPSHOT, "worst one-second p99", "ms", worst));
+        figures.accept(Figure.compared(trial, "worst one-second p99", "ms", worst));
         figures.accept(Figure.compared(
-                Trial.SNAPSHOT, "median one-second p99", "ms", Spread.of(p99).median()));
-        figures.accept(Figure.compared(Trial.SNAPSHOT, "longest write", "ms", PacedLoad.longestMillis(seconds)));
-        figures.accept(Figure.information(Trial.SNAPSHOT, "complete snapshots", "", snapshots.count()));
-        figures.accept(Figure.information(
-                Trial.SNAPSHOT, "length of a snapshot", "MiB", snapshots.bytes() / (double) (1 << 20)));
+                trial, "median one-second p99", "ms", Spread.of(p99).median()));
+        figures.accept(Figure.compared(trial, "longest write", "ms", PacedLoad.longestMillis(seconds)));
+        int worstSecond = Arrays.stream(p99).boxed().toList().indexOf(worst) + 1;
+        figures.accept(Figure.information(trial, "second with the worst p99", "", worstSecond));
+        figures.accept(Figure.information(trial, "length of the load", "s", p99.length));
+        figures.accept(Figure.information(trial, "complete snapshots", "", snapshots.count()));
+        figures.accept(
+                Figure.information(trial, "length of a snapshot", "MiB", snapshots.bytes() / (double) (1 << 20)));
     }
 }

@@ -9,6 +9,7 @@ public enum Trial {
     HEAP("heap", "Memory of a large tree"),
     RESTART("restart", "Restart with a large tree after SIGKILL"),
     SNAPSHOT("snapshot", "Writes during a snapshot of a large tree"),
+    STALLS("stalls", "Stalls under steady writes to a large tree"),
     SESSIONS("sessions", "Memory of idle sessions"),
     WATCHERS("watchers", "Events for many watches on one znode"),
     KILL("kill", "SIGKILL of the leader"),

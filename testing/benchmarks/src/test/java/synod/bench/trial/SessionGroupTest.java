@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import synod.bench.load.ScriptedServer;
 import synod.kernel.Bytes;
@@ -27,6 +29,21 @@ class SessionGroupTest {
                 assertThat(group.awaitNotifications() - begin).isPositive();
             }
         }
+    }
+
+    @Test
+    void setsSeveralWatchesOnEachSession() throws IOException {
+        List<Integer> numbers = new ArrayList<>();
+        try (ScriptedServer server = new ScriptedServer(ScriptedServer.Fault.NONE);
+                SessionGroup group = SessionGroup.connect(server.address(), 2)) {
+            group.watch(3, number -> {
+                numbers.add(number);
+                return PATH;
+            });
+            // This fails if a reply to the first watches is still on its way.
+            group.watch(PATH);
+        }
+        assertThat(numbers).containsExactly(0, 1, 2, 3, 4, 5);
     }
 
     @Test
