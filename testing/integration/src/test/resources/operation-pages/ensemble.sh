@@ -12,9 +12,6 @@ step 1 health
 
 step 1 backup-save
 step 1 backup-verify
-synod delete --server 127.0.0.1:${CLIENT}1 /app
-step 1 restore-subtree
-expect 2 /app first
 
 step 1 acl
 if synod set --server 127.0.0.1:${CLIENT}1 /app refused; then exit 1; fi

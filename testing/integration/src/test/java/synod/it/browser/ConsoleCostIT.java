@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.cluster.RawClient;
 import synod.server.http.AdminRole;
 
-/** Measures the cost of the console for a server with many sessions. It prints the figures of docs/operate/console.md. */
+/** Measures the cost of the console for a server with many sessions. It prints the figures. */
 @Tag("full")
 @EnabledIfSystemProperty(named = "synod.measure", matches = "true")
 final class ConsoleCostIT {
