@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
@@ -92,6 +93,24 @@ public final class Call<T> {
                 path,
                 in -> new Data(array(in.readBuffer()), in.readStat()),
                 isWatching ? WatchList.DATA : null);
+    }
+
+    /**
+     * Reads the data of several znodes with one request, which Apache ZooKeeper has since 3.6. A result is empty if its znode is
+     * missing, or if the caller may not read it.
+     */
+    public static Call<List<Optional<Data>>> dataOfAll(List<String> paths) {
+        List<ClientRequest.Read> reads = new ArrayList<>(paths.size());
+        paths.forEach(path -> reads.add(new ClientRequest.GetData(bytes(path), false)));
+        return new Call<>(new ClientRequest.MultiRead(reads), "", in -> values(in, reads.size()), null);
+    }
+
+    private static List<Optional<Data>> values(ReplyDecoder in, int count) throws MalformedBytesException {
+        List<Optional<Data>> values = in.readMultiRead(part -> new Data(array(part.readBuffer()), part.readStat()));
+        if (values.size() != count) {
+            throw new MalformedBytesException(count + " reads have " + values.size() + " results");
+        }
+        return values;
     }
 
     /** Reads the Stat of a znode. */

@@ -56,6 +56,10 @@ record Chroot(String root) {
                     list.withData());
         } else if (request instanceof ClientRequest.ListDescendants list) {
             return new ClientRequest.ListDescendants(toServer(list.path()), list.limit());
+        } else if (request instanceof ClientRequest.MultiRead multi) {
+            return new ClientRequest.MultiRead(multi.reads().stream()
+                    .map(read -> (ClientRequest.Read) toServer(read))
+                    .toList());
         } else if (request instanceof ClientRequest.GetAcl read) {
             return new ClientRequest.GetAcl(toServer(read.path()));
         } else if (request instanceof ClientRequest.GetAllChildrenNumber read) {

@@ -73,6 +73,9 @@ final class KeeperExtensionsTest extends ServersTestCase {
             assertThat(child.name()).isEqualTo("a");
             assertThat(child.stat()).isEqualTo(stat);
             assertThat(child.data()).containsExactly(7);
+            assertThat(client.call(Call.dataOfAll(List.of("/none", "/a"))))
+                    .extracting(part -> part.map(Call.Data::stat).orElse(null))
+                    .containsExactly(null, stat);
             assertThatThrownBy(() -> client.call(Call.deleteRecursive("/a", 1)))
                     .isInstanceOf(ServerErrorException.class);
             List<Call<?>> parts = List.of(

@@ -3,6 +3,7 @@ package synod.wire.zookeeper;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
@@ -128,6 +129,23 @@ public final class ReplyDecoder {
         // The state of the client's connection is always "connected".
         in.readInt();
         return new WatchEvent(type, readString());
+    }
+
+    /** Reads the results of a multiRead whose parts have one type. The result of a failed part is empty. */
+    public <T> List<Optional<T>> readMultiRead(Element<T> part) throws MalformedBytesException {
+        List<Optional<T>> results = new ArrayList<>();
+        while (true) {
+            boolean hasFailed = in.readInt() == OpCode.ERROR;
+            boolean isEnd = in.readBoolean();
+            in.readInt();
+            if (isEnd) {
+                return results;
+            }
+            if (hasFailed) {
+                in.readInt();
+            }
+            results.add(hasFailed ? Optional.empty() : Optional.of(part.read(this)));
+        }
     }
 
     /** Reads the results of a multi. */

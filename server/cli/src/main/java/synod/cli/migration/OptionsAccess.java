@@ -49,7 +49,9 @@ record OptionsAccess(ConnectionOptions options, Servers servers) implements Live
             throw new NotConnectedException(address + ": " + status.error());
         }
         String version = status.figures().getOrDefault("Zookeeper version", "");
-        return new LiveServer(address, 0, String.valueOf(status.role()), version);
+        String count = status.figures().getOrDefault("Node count", "");
+        long znodes = count.matches("[0-9]{1,18}") ? Long.parseLong(count) : 0;
+        return new LiveServer(address, 0, String.valueOf(status.role()), version, znodes);
     }
 
     @Override

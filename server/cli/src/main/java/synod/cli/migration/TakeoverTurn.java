@@ -31,7 +31,7 @@ final class TakeoverTurn implements AutoCloseable {
         this.holder = holder;
     }
 
-    /** Waits until no other machine of the ensemble takes a step. */
+    /** Waits until no other machine of the ensemble takes a step. The limit applies to each machine that goes first. */
     static TakeoverTurn await(ConnectionOptions connection, Servers servers, int seconds, PrintWriter out)
             throws IOException, InterruptedException {
         // A smaller ensemble stops during each step, and the session could not outlast that.
@@ -41,8 +41,12 @@ final class TakeoverTurn implements AutoCloseable {
         Client client = connection.connect(servers, LiveEnsemble.NO_EVENTS);
         try {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-            for (int attempt = 0; !take(client, out); attempt++) {
-                if (attempt == 0) {
+            long awaited = 0;
+            while (!take(client, out)) {
+                long other = holder(client);
+                if (other != 0 && other != awaited) {
+                    awaited = other;
+                    deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
                     out.println("Waiting for the takeover on another machine.");
                 }
                 if (System.nanoTime() - deadline > 0) {
@@ -78,6 +82,16 @@ final class TakeoverTurn implements AutoCloseable {
                 return false;
             }
             throw e;
+        }
+    }
+
+    /** Returns the session that has the turn; 0 if there is none, or no answer. */
+    private static long holder(Client client) throws InterruptedException {
+        try {
+            Stat held = owner(client);
+            return held == null ? 0 : held.ephemeralOwner();
+        } catch (NotConnectedException e) {
+            return 0;
         }
     }
 

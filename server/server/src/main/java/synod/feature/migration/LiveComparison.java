@@ -7,15 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
-import synod.client.Call;
 import synod.client.Client;
 import synod.client.ServerError;
-import synod.client.ServerErrorException;
-import synod.kernel.Bytes;
 
 /**
  * Compares the answers of all servers for each znode, while clients write. Answers that differ are asked for again: from the
@@ -23,26 +23,23 @@ import synod.kernel.Bytes;
  * equal, the znode has not changed meanwhile, and all answers must be equal.
  */
 final class LiveComparison {
-    private static final int WINDOW = 64;
+    /** The znodes that are read at once. Apache ZooKeeper slows all clients down from 1,000 open requests on. */
+    private static final int WINDOW = 400;
+
     private static final int ATTEMPTS = 5;
     private static final int SHOWN_DIFFERENCES = 20;
-    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The members have another text on each server of Apache ZooKeeper. */
     private static final String CONFIG = "/zookeeper/config";
 
     /** Sends requests to one server. */
     interface Source {
-        /** Asks for a znode. The result waits for the answers. */
-        Pending ask(String path) throws InterruptedException;
+        /** Returns the answers for these znodes, in their order. */
+        List<View> read(List<String> paths) throws InterruptedException;
 
         /** Waits until the server has all writes that are committed now. */
         void sync() throws InterruptedException;
-    }
-
-    /** Answers that are on their way. */
-    interface Pending {
-        View await() throws InterruptedException;
     }
 
     /**
@@ -76,11 +73,13 @@ final class LiveComparison {
      */
     static void requireEqual(LiveEnsemble ensemble, PrintWriter out, Runnable meanwhile) throws InterruptedException {
         LiveComparison comparison = of(ensemble);
+        long total = ensemble.servers().get(0).znodes();
+        out.println("Comparing about " + total + " znodes on all servers.");
         AtomicLong printedAt = new AtomicLong(System.nanoTime());
         comparison.run(count -> {
             if (System.nanoTime() - printedAt.get() > PROGRESS_NANOS) {
                 printedAt.set(System.nanoTime());
-                out.println("  " + count + " znodes compared");
+                out.println("  " + count + " of about " + total + " znodes compared");
             }
             meanwhile.run();
         });
@@ -96,38 +95,60 @@ final class LiveComparison {
 
     private static LiveComparison of(LiveEnsemble ensemble) {
         Map<String, Source> sources = new LinkedHashMap<>();
-        ensemble.clients().forEach((address, client) -> sources.put(address, new ClientSource(client)));
+        for (LiveServer server : ensemble.servers()) {
+            String address = server.address().toString();
+            Client client = Objects.requireNonNull(ensemble.clients().get(address));
+            sources.put(address, new ZnodeReader(client, server.hasMultiRead()));
+        }
         return new LiveComparison(sources);
     }
 
     /** Compares the whole tree. {@code progress} receives the number of equal znodes so far. */
     void run(LongConsumer progress) throws InterruptedException {
-        ArrayDeque<String> waiting = new ArrayDeque<>(List.of("/"));
-        while (!waiting.isEmpty()) {
-            Map<String, List<Pending>> asked = new LinkedHashMap<>();
-            while (!waiting.isEmpty() && asked.size() < WINDOW) {
-                String path = waiting.removeLast();
-                List<Pending> answers = new ArrayList<>();
-                for (Source source : sources.values()) {
-                    answers.add(source.ask(path));
+        ExecutorService readers = Executors.newFixedThreadPool(sources.size());
+        try {
+            ArrayDeque<String> waiting = new ArrayDeque<>(List.of("/"));
+            while (!waiting.isEmpty()) {
+                List<String> paths = new ArrayList<>();
+                while (!waiting.isEmpty() && paths.size() < WINDOW) {
+                    paths.add(waiting.removeLast());
                 }
-                asked.put(path, answers);
+                List<List<View>> answers = readFromAll(paths, readers);
+                for (int i = 0; i < paths.size(); i++) {
+                    String parent = paths.get(i).equals("/") ? "" : paths.get(i);
+                    for (String name : compare(paths.get(i), answers, i).children) {
+                        String path = parent + "/" + name;
+                        if (!path.equals(CONFIG)) {
+                            waiting.add(path);
+                        }
+                    }
+                }
+                progress.accept(equal);
             }
-            for (Map.Entry<String, List<Pending>> entry : asked.entrySet()) {
-                String parent = entry.getKey().equals("/") ? "" : entry.getKey();
-                compare(entry.getKey(), entry.getValue()).children.stream()
-                        .map(name -> parent + "/" + name)
-                        .filter(path -> !path.equals(CONFIG))
-                        .forEach(waiting::add);
-            }
-            progress.accept(equal);
+        } finally {
+            readers.shutdownNow();
         }
     }
 
-    private View compare(String path, List<Pending> answers) throws InterruptedException {
-        View first = answers.get(0).await();
-        for (Pending other : answers.subList(1, answers.size())) {
-            if (!other.await().equals(first)) {
+    /** Returns the answers of each server. The servers work at the same time. */
+    private List<List<View>> readFromAll(List<String> paths, ExecutorService readers) throws InterruptedException {
+        List<Future<List<View>>> running = new ArrayList<>();
+        sources.values().forEach(source -> running.add(readers.submit(() -> source.read(paths))));
+        List<List<View>> answers = new ArrayList<>();
+        for (Future<List<View>> each : running) {
+            try {
+                answers.add(each.get());
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+            }
+        }
+        return answers;
+    }
+
+    private View compare(String path, List<List<View>> answers, int index) throws InterruptedException {
+        View first = answers.get(0).get(index);
+        for (List<View> other : answers.subList(1, answers.size())) {
+            if (!other.get(index).equals(first)) {
                 compareAgain(path);
                 return first;
             }
@@ -166,7 +187,7 @@ final class LiveComparison {
     private View newest(String server, String path) throws InterruptedException {
         Source source = Objects.requireNonNull(sources.get(server));
         source.sync();
-        return source.ask(path).await();
+        return source.read(List.of(path)).get(0);
     }
 
     /** Returns one line for each znode that differs. */
@@ -179,34 +200,5 @@ final class LiveComparison {
         return equal + " znodes are equal on " + sources.size() + " servers"
                 + (changing == 0 ? "" : "; " + changing + " changed too often to be compared")
                 + (unreadable == 0 ? "" : "; " + unreadable + " subtrees are not readable, see --auth") + ".";
-    }
-
-    private record ClientSource(Client client) implements Source {
-        @Override
-        public Pending ask(String path) throws InterruptedException {
-            CompletableFuture<Call.Data> data = client.send(Call.data(path, false));
-            CompletableFuture<Call.AccessList> acl = client.send(Call.acl(path));
-            return () -> {
-                try {
-                    Call.Data found = Client.await(data, Long.MAX_VALUE);
-                    byte[] bytes = found.data();
-                    List<Object> content = List.of(
-                            bytes == null ? "null" : Bytes.wrap(bytes),
-                            found.stat(),
-                            Client.await(acl, Long.MAX_VALUE).acl());
-                    List<String> names = found.stat().numChildren() == 0
-                            ? List.of()
-                            : client.call(Call.children(path, false)).names();
-                    return new View(content, names.stream().sorted().toList());
-                } catch (ServerErrorException e) {
-                    return View.of(e.code());
-                }
-            };
-        }
-
-        @Override
-        public void sync() throws InterruptedException {
-            client.call(Call.sync("/"));
-        }
     }
 }

@@ -75,15 +75,18 @@ public final class ReplacementStep {
         repeat(() -> requireServing(goal));
     }
 
-    /** Repeats a check while a server does not answer. */
+    /** Repeats a check while a server does not answer. The longest attempt does not count, because its time grows with the tree. */
     private void repeat(Check attempt) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(limits.waitSeconds);
+        long longestNanos = 0;
         while (true) {
+            long start = System.nanoTime();
             try {
                 attempt.check();
                 return;
             } catch (NotConnectedException e) {
-                if (System.nanoTime() - deadline > 0) {
+                longestNanos = Math.max(longestNanos, System.nanoTime() - start);
+                if (System.nanoTime() - longestNanos - deadline > 0) {
                     throw new NotConnectedException(
                             "after " + limits.waitSeconds + " s: " + e.getMessage() + ". See the log of that server");
                 }

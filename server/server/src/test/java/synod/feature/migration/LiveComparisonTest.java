@@ -20,10 +20,12 @@ class LiveComparisonTest {
         }
 
         @Override
-        public LiveComparison.Pending ask(String path) {
-            return () -> path.equals("/")
-                    ? new LiveComparison.View(List.of(), List.of("a"))
-                    : new LiveComparison.View(List.of(content.applyAsInt(syncs)), List.of());
+        public List<LiveComparison.View> read(List<String> paths) {
+            return paths.stream()
+                    .map(path -> path.equals("/")
+                            ? new LiveComparison.View(List.of(), List.of("a"))
+                            : new LiveComparison.View(List.of(content.applyAsInt(syncs)), List.of()))
+                    .toList();
         }
 
         @Override

@@ -20,7 +20,7 @@ class MigrationPlanTest {
     private static final String APACHE = "3.9.5-abc, built on a day";
 
     private static LiveServer server(int id, String role, String version) {
-        return new LiveServer(new Servers.Address("h" + id, 2181), id, role, version);
+        return new LiveServer(new Servers.Address("h" + id, 2181), id, role, version, 5);
     }
 
     private static List<LiveServer> servers(String leaderVersion) {

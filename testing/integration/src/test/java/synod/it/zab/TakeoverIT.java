@@ -7,13 +7,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryUntilElapsed;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
@@ -37,7 +45,7 @@ import synod.testkit.Shape;
 
 /**
  * Moves ensembles of Apache ZooKeeper 3.8 with {@code synod migrate takeover}. They have no admin port, and each server lists
- * itself as 0.0.0.0. The test prints the longest pause of each client. {@code -Dsynod.it.znodes} sets the size of the tree.
+ * itself as 0.0.0.0. The test prints the time of each command, and the longest pause of each client. {@code -Dsynod.it.znodes} sets the size of the tree.
  */
 @Tag("full")
 @SuppressWarnings("try") // The library's close may be interrupted.
@@ -45,12 +53,15 @@ import synod.testkit.Shape;
 class TakeoverIT {
     private static final int ZNODES = Integer.getInteger("synod.it.znodes", 1_000);
     private static final int CHILDREN = 500;
+    private static final int OPEN_MULTIS = 4;
     private static final int SESSION_MILLIS = 60_000;
 
     private final Cluster cluster =
             Cluster.prepare(new Shape(Product.APACHE, 3), List.of(MigrationSteps.LONG_SESSIONS));
     private final ServerProcess first = cluster.servers().get(0);
     private final List<String> options = new ArrayList<>(Logins.serverOptions());
+    private final List<String> steps = new ArrayList<>();
+    private final Map<String, Long> longestPauses = new TreeMap<>();
 
     @Test
     void thereAndBackWithSaslAndTls(@TempDir Path folder) throws Exception {
@@ -82,20 +93,29 @@ class TakeoverIT {
                         .withMode(CreateMode.EPHEMERAL)
                         .withACL(Ids.CREATOR_ALL_ACL)
                         .forPath("/bob");
+                System.out.println("longest pauses before the move in ms: " + writers.awaitWrites());
                 for (ServerProcess server : cluster.servers()) {
-                    done(machines.replace(server, "takeover", "--watch=0"), writers);
+                    step(
+                            "takeover of " + name(server),
+                            () -> machines.replace(server, "takeover", "--watch=0"),
+                            writers);
                 }
-                done(machines.migrate(leader(), "switch"), writers);
+                step("switch", () -> machines.migrate(leader(), "switch"), writers);
                 assertThat(new String(curator.getConfig().forEnsemble(), StandardCharsets.UTF_8).lines())
                         .filteredOn(line -> line.contains("=127.0.0.1:"))
                         .hasSize(3);
                 assertThat(machines.migrate(first, "takeover", "--back").err()).contains("switch --to zab first");
-                done(machines.migrate(leader(), "switch", "--to=zab"), writers);
+                step("switch --to zab", () -> machines.migrate(leader(), "switch", "--to=zab"), writers);
                 for (ServerProcess server : cluster.servers()) {
-                    done(machines.migrate(server, "takeover", "--back", "--watch=0"), writers);
+                    step(
+                            "takeover --back of " + name(server),
+                            () -> machines.migrate(server, "takeover", "--back", "--watch=0"),
+                            writers);
                     assertThat(server.ask("srvr").orElseThrow()).contains("version: 3.8.4");
                 }
 
+                System.out.println("With " + ZNODES + " znodes:\n" + String.join("\n", steps));
+                System.out.println("longest pauses of the whole move in ms: " + longestPauses);
                 writers.audit();
                 assertThat(database.lockVersion())
                         .as("Patroni has kept its session")
@@ -172,6 +192,11 @@ class TakeoverIT {
                     prefix + "trustStore.password=" + CertificateAuthority.SECRET));
         }
         options.add("-Xmx" + (256 + ZNODES / 1_000) + "m");
+        if (ZNODES >= 100_000) {
+            // Apache's servers take most of the time of the fill and of each comparison. In production they have this
+            // compiler.
+            options.add("-XX:TieredStopAtLevel=4");
+        }
         options.add("-Dzookeeper.fips-mode=false");
         options.add("-Dzookeeper.authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider");
         options.add("-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory");
@@ -205,14 +230,25 @@ class TakeoverIT {
 
     private void fill() throws Exception {
         try (ZooKeeper client = Clients.connect(cluster.connectString(), SESSION_MILLIS, event -> {})) {
+            Semaphore room = new Semaphore(OPEN_MULTIS);
+            Set<Integer> codes = ConcurrentHashMap.newKeySet();
             for (int parent = 0; parent < ZNODES / CHILDREN; parent++) {
                 List<Op> creates = new ArrayList<>();
                 for (int i = 0; i < CHILDREN; i++) {
                     String path = "/p" + parent + (i == 0 ? "" : "/" + i);
                     creates.add(Op.create(path, new byte[100], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
                 }
-                client.multi(creates);
+                room.acquire();
+                client.multi(
+                        creates,
+                        (code, path, context, results) -> {
+                            codes.add(code);
+                            room.release();
+                        },
+                        null);
             }
+            room.acquire(OPEN_MULTIS);
+            assertThat(codes).isSubsetOf(KeeperException.Code.OK.intValue());
         }
     }
 
@@ -220,8 +256,20 @@ class TakeoverIT {
         assertThat(outcome.code()).as(outcome.out() + outcome.err()).isZero();
     }
 
-    private static void done(Commands.Outcome outcome, SteadyWriters writers) {
+    private static String name(ServerProcess server) {
+        return "server " + server.id() + " (" + server.mode() + ")";
+    }
+
+    /** Runs a command, and records its time and the pauses of the clients. */
+    private void step(String name, Callable<Commands.Outcome> command, SteadyWriters writers) throws Exception {
+        long start = System.nanoTime();
+        Commands.Outcome outcome = command.call();
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
         done(outcome);
-        System.out.println(outcome.out() + "longest pauses in ms: " + writers.awaitWrites());
+        Map<String, Long> pauses = writers.awaitWrites();
+        pauses.forEach((client, pause) -> longestPauses.merge(client, pause, Math::max));
+        String line = name + ": " + millis + " ms, longest pauses in ms: " + pauses;
+        steps.add(line);
+        System.out.println(outcome.out() + line);
     }
 }
