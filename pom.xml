@@ -53,6 +53,7 @@
     <axe.version>4.6.3</axe.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <clickhouse.version>0.11.2</clickhouse.version>
     <commons-compress.version>1.27.1</commons-compress.version>
     <commonmark.version>0.24.0</commonmark.version>
     <curator.version>5.9.0</curator.version>
@@ -72,6 +73,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
+    <lz4.version>1.14.1</lz4.version>
     <micrometer.version>1.17.0</micrometer.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -353,6 +355,23 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.clickhouse</groupId>
+        <artifactId>clickhouse-data</artifactId>
+        <version>${clickhouse.version}</version>
+        <!-- The server uses only the hash, which needs no other class. -->
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>

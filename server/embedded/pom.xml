@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- The jar contains the server and its Netty. As an optional dependency, it passes neither Netty nor Logback on. -->
+    <!-- The jar contains the server with its Netty, LZ4 and ClickHouse's hash. As an optional dependency, it passes neither these nor Logback on. -->
     <dependency>
       <groupId>synod</groupId>
       <artifactId>server</artifactId>
@@ -113,12 +113,22 @@
                 <includes>
                   <include>synod:server</include>
                   <include>io.netty:*</include>
+                  <include>at.yawk.lz4:lz4-java</include>
+                  <include>com.clickhouse:clickhouse-data</include>
                 </includes>
               </artifactSet>
               <relocations>
                 <relocation>
                   <pattern>io.netty</pattern>
                   <shadedPattern>synod.shaded.io.netty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>net.jpountz</pattern>
+                  <shadedPattern>synod.shaded.net.jpountz</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.clickhouse</pattern>
+                  <shadedPattern>synod.shaded.com.clickhouse</shadedPattern>
                 </relocation>
               </relocations>
               <filters>
@@ -128,6 +138,19 @@
                   <excludes>
                     <exclude>META-INF/**</exclude>
                   </excludes>
+                </filter>
+                <filter>
+                  <artifact>at.yawk.lz4:lz4-java</artifact>
+                  <includes>
+                    <include>net/jpountz/lz4/*.class</include>
+                    <include>net/jpountz/util/*.class</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>com.clickhouse:clickhouse-data</artifact>
+                  <includes>
+                    <include>com/clickhouse/data/ClickHouseCityHash.class</include>
+                  </includes>
                 </filter>
                 <filter>
                   <artifact>synod:server</artifact>

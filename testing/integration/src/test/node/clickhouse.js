@@ -17,7 +17,8 @@ fs.writeFileSync('config.xml', `<clickhouse>
 
 const session = new Session('db', {connectionArgs: ['--config-file=' + path.resolve('config.xml')]});
 const query = sql => session.query(sql, 'TabSeparated').trim();
-const requests = () => Number(query(`SELECT sum(value) FROM system.events WHERE event = 'ZooKeeperTransactions'`));
+const count = event => Number(query(`SELECT sum(value) FROM system.events WHERE event = '${event}'`));
+const requests = () => count('ZooKeeperTransactions');
 
 query(`CREATE TABLE ${table} (key UInt64, value String) ENGINE = KeeperMap('/${table}') PRIMARY KEY key`);
 
@@ -30,6 +31,15 @@ query(`ALTER TABLE ${table} UPDATE value = 'new' WHERE key < 10`);
 query(`ALTER TABLE ${table} DELETE WHERE key >= 500`);
 assert.strictEqual(query(`SELECT count(), countIf(value = 'new') FROM ${table}`), '500\t10');
 console.log('done: change');
+
+// The value fills several blocks. The client counts the bytes at its socket, so a connection without compression shows.
+const LARGE = 2500000;
+const value = `repeat('0123456789', ${LARGE / 10})`;
+query(`INSERT INTO ${table} SELECT ${ROWS}, ${value}`);
+assert.strictEqual(query(`SELECT value = ${value} FROM ${table} WHERE key = ${ROWS}`), '1');
+query(`ALTER TABLE ${table} DELETE WHERE key = ${ROWS}`);
+const form = event => count(event) > LARGE ? 'plain' : 'compressed';
+console.log(`done: sent ${form('ZooKeeperBytesSent')}, received ${form('ZooKeeperBytesReceived')}`);
 
 query(`DROP TABLE ${table} SYNC`);
 console.log('done: drop');

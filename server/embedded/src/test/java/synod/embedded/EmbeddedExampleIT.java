@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ class EmbeddedExampleIT {
 
     /** The jars that the pom does not pass on, or that the application has in another version. */
     private static final String NOT_PASSED_ON =
-            "(server|embedded|code-rules|netty|logback|junit|opentest4j|surefire)-.*";
+            "(server|embedded|code-rules|netty|lz4|clickhouse|logback|junit|opentest4j|surefire)-.*";
 
     @Test
     void jarBringsNothingThatCouldReplaceAPartOfTheApplication() throws IOException {
@@ -32,6 +34,18 @@ class EmbeddedExampleIT {
                     .contains("synod/server/Server.class", "synod/shaded/io/netty/channel/Channel.class")
                     .allMatch(name -> name.startsWith("synod/") || name.startsWith("META-INF/"))
                     .noneMatch(name -> name.startsWith("META-INF/services/"));
+        }
+    }
+
+    /** The library of LZ4 finds its classes by their names, which the build changes. */
+    @Test
+    void jarHasTheClassesForCompression() throws Exception {
+        URL[] alone = {jar().toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(alone, ClassLoader.getPlatformClassLoader())) {
+            assertThat(Class.forName("synod.server.gateway.keeper.CompressedBlocks", true, loader))
+                    .isNotNull();
+            assertThat(loader.findResource("synod/shaded/com/clickhouse/data/ClickHouseCityHash.class"))
+                    .isNotNull();
         }
     }
 

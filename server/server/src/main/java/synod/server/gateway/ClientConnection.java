@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
+import synod.server.gateway.keeper.CompressedBlocks;
 import synod.server.gateway.keeper.KeeperFraming;
 import synod.server.gateway.stats.ConnectedSession;
 import synod.server.gateway.stats.ConnectionStats;
@@ -40,6 +41,9 @@ final class ClientConnection implements FrameCutter.Sink {
     private static final int PAUSED_FOR_MEMORY = 2;
     private static final int PAUSED_BY_REPLICA = 4;
     private static final int PAUSED_FOREVER = 8;
+
+    /** Complete compressed blocks wait for the end of another pause. They come before the bytes in the socket. */
+    private static final int PAUSED_FOR_BLOCKS = 16;
 
     /** Phases of a connection. */
     enum Phase {
@@ -157,11 +161,44 @@ final class ClientConnection implements FrameCutter.Sink {
         if (opening != null && !open(opening, in)) {
             return;
         }
-        cut(framing == null ? in : framing.toServer(in));
+        KeeperFraming keeper = framing;
+        CompressedBlocks blocks = keeper == null ? null : keeper.blocks();
+        if (keeper != null && blocks != null) {
+            blocks.add(in);
+            readBlocks(keeper, blocks);
+            return;
+        }
+        cut(keeper == null ? in : keeper.toServer(in));
         if (phase != Phase.CLOSING) {
             FrameCutter mine = cutter;
             gateway.requests()
                     .onRead(this, mine == null ? 0 : mine.pendingLength(), mine == null ? 0 : mine.pendingBytes());
+        }
+    }
+
+    /** Decompresses the complete blocks. One read can have hundreds of times its length, so each block counts as a read of its own. */
+    private void readBlocks(KeeperFraming keeper, CompressedBlocks blocks) throws MalformedFrameException {
+        while (phase != Phase.CLOSING) {
+            int filled = cutter == null ? 0 : cutter.pendingBytes();
+            int length = Math.max(cutter == null ? 0 : cutter.pendingLength(), filled + blocks.nextBytes());
+            gateway.requests().onBlock(this, length, filled + blocks.arrivedBytes(), blocks.otherBytes());
+            if (!blocks.isComplete()) {
+                resume(PAUSED_FOR_BLOCKS);
+                return;
+            }
+            if ((pauses & ~PAUSED_FOR_BLOCKS) != 0) {
+                pause(PAUSED_FOR_BLOCKS);
+                return;
+            }
+            cut(keeper.toServer(blocks.take()));
+        }
+    }
+
+    private void continueWithBlocks() {
+        try {
+            onBytes(Unpooled.EMPTY_BUFFER);
+        } catch (Throwable e) {
+            onFailure(e);
         }
     }
 
@@ -193,24 +230,14 @@ final class ClientConnection implements FrameCutter.Sink {
             }
             int version = start.getInt(FIRST_BYTES);
             if (KeeperFraming.hasOptions(version)) {
-                return fill(start, in, KeeperFraming.handshakeBytes(version)) && openWithOptions(start);
+                if (!fill(start, in, KeeperFraming.handshakeBytes(version))) {
+                    return false;
+                }
+                framing = new KeeperFraming(start, gateway.settings().maxFrameBytes());
             }
         }
         opening = null;
-        cut(start);
-        return true;
-    }
-
-    private boolean openWithOptions(ByteBuf handshake) throws MalformedFrameException {
-        opening = null;
-        if (KeeperFraming.wantsCompression(handshake)) {
-            gateway.onCompressionRefused(this);
-            stopReading();
-            answerAndClose(KeeperFraming.refusal());
-            return false;
-        }
-        framing = new KeeperFraming(handshake);
-        cut(KeeperFraming.withoutOptions(handshake));
+        cut(framing == null ? start : KeeperFraming.withoutOptions(start));
         return true;
     }
 
@@ -380,7 +407,7 @@ final class ClientConnection implements FrameCutter.Sink {
         phase = Phase.CLOSING;
     }
 
-    /** Sends the reply to a four-letter command, or a refusal, and closes the connection. */
+    /** Sends the reply to a four-letter command, and closes the connection. */
     void answerAndClose(byte[] text) {
         if (socket.isOpen()) {
             addUnsent(text.length);
@@ -412,6 +439,10 @@ final class ClientConnection implements FrameCutter.Sink {
             out.release();
         }
         cutter = null;
+        CompressedBlocks blocks = framing == null ? null : framing.blocks();
+        if (blocks != null) {
+            blocks.clear();
+        }
         addUnsent(-unsentBytes);
         gateway.requests().forget(this);
     }
@@ -477,6 +508,9 @@ final class ClientConnection implements FrameCutter.Sink {
         pauses &= (byte) ~reason;
         if (pauses == 0 && socket.isOpen()) {
             socket.setReading(true);
+        } else if (pauses == PAUSED_FOR_BLOCKS && socket.isOpen()) {
+            // The caller may be the replica, which must not get requests during its own call.
+            gateway.runLater(this::continueWithBlocks);
         }
     }
 

@@ -265,6 +265,11 @@ public final class ClientGateway implements Clients {
         });
     }
 
+    /** Runs a task on the event loop, after the present one. */
+    void runLater(Runnable task) {
+        sockets.loop().execute(task);
+    }
+
     void flushLater(ClientConnection connection) {
         flushes.add(connection);
     }
@@ -305,14 +310,6 @@ public final class ClientGateway implements Clients {
     void onMalformed(ClientConnection connection, MalformedFrameException e) {
         String advice = e.isTooLong() ? ". jute.maxbuffer sets the maximum" : "";
         warn("malformed", "closed a connection from {}: {}", connection.address(), e.getMessage() + advice);
-    }
-
-    void onCompressionRefused(ClientConnection connection) {
-        warn(
-                "compression",
-                "refused a connection from {}: {}",
-                connection.address(),
-                "it asks for compression. ClickHouse connects again without it; remove use_compression to save that time");
     }
 
     void onTlsFailure(ClientConnection connection, String reason) {

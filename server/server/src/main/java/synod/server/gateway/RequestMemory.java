@@ -2,6 +2,7 @@ package synod.server.gateway;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -21,7 +22,7 @@ import java.util.function.BiConsumer;
  * few small requests never waits.
  *
  * <p>A large frame reserves its whole length before the gateway reads on. Otherwise many half frames could fill the memory, and
- * none could be completed.
+ * none could be completed. A large compressed block reserves its plain length in the same way.
  */
 // Ignore the future of the next check: it ends with the event loop.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -68,10 +69,13 @@ final class RequestMemory {
     /** The connections that wait for replies to their earlier requests. */
     private final Set<ClientConnection> paused = new LinkedHashSet<>();
 
+    /** The compressed bytes that connections hold in addition to their next block. */
+    private final Map<ClientConnection, Integer> held = new HashMap<>();
+
     /** Requests in process, and reservations. */
     private long activeBytes;
 
-    /** The starts of frames without a reservation. */
+    /** The starts of frames without a reservation, and all of {@link #held}. */
     private long partialBytes;
 
     /** True if a frame waits although its address is below its share. */
@@ -114,7 +118,8 @@ final class RequestMemory {
 
     /** A frame is complete. It counts until {@link #onAnswered}. */
     void onRequest(ClientConnection connection, int length) {
-        Reservation own = length > SMALL_BYTES ? reserved.remove(connection) : null;
+        // A short frame ends a reservation too if it was in a large block.
+        Reservation own = reserved.isEmpty() ? null : reserved.remove(connection);
         add(connection, length + REQUEST_OVERHEAD_BYTES - (own == null ? 0 : own.length));
     }
 
@@ -155,6 +160,31 @@ final class RequestMemory {
         if (bytes() > lastLimit) {
             closeLargest();
         }
+    }
+
+    /**
+     * Decides, as {@link #onRead} does, if a connection with compression may continue with its next block.
+     *
+     * @param length the memory that the incomplete frame and that block need
+     * @param arrived the part of it that is in use
+     * @param otherBytes the memory of later blocks
+     */
+    void onBlock(ClientConnection connection, int length, int arrived, int otherBytes) {
+        setHeld(connection, otherBytes);
+        Reservation own = reserved.get(connection);
+        // The last block may have begun a frame of another length, or this block may reach far beyond its frame.
+        if (own != null && (length <= SMALL_BYTES || Math.abs(length - own.length) > SMALL_BYTES)) {
+            reserved.remove(connection);
+            add(connection, -own.length);
+            isChanged = true;
+            own = null;
+        }
+        onRead(connection, length, own == null ? arrived : Math.min(arrived, own.length));
+    }
+
+    private void setHeld(ClientConnection connection, int bytes) {
+        Integer before = bytes == 0 ? held.remove(connection) : held.put(connection, bytes);
+        partialBytes += bytes - (before == null ? 0 : before);
     }
 
     private void onLargeFrame(ClientConnection connection, int length, int arrived) {
@@ -258,7 +288,8 @@ final class RequestMemory {
     private void closeLargest() {
         List<ClientConnection> all = new ArrayList<>();
         connections.forEach(all::add);
-        all.sort(Comparator.comparingLong(connection -> -connection.requestBytes - connection.partialBytes));
+        all.sort(Comparator.comparingLong(
+                connection -> -connection.requestBytes - connection.partialBytes - held.getOrDefault(connection, 0)));
         for (Iterator<ClientConnection> each = all.iterator(); each.hasNext() && bytes() > lastLimit - limit / 4; ) {
             close.accept(each.next(), "its requests use the most memory, and none is left");
         }
@@ -271,6 +302,7 @@ final class RequestMemory {
         paused.remove(connection);
         add(connection, -connection.requestBytes);
         setPartial(connection, 0);
+        setHeld(connection, 0);
         isChanged = true;
     }
 

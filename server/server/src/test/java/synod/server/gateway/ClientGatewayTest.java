@@ -2,19 +2,24 @@ package synod.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.HostPort;
+import synod.server.gateway.keeper.ClientBlocks;
 import synod.server.net.Sockets;
 import synod.testkit.FourLetters;
 
@@ -108,17 +113,86 @@ final class ClientGatewayTest {
         }
     }
 
-    @Test
-    void refusesCompressionBeforeASessionBegins() throws IOException {
-        start(settings(100, 1 << 20, 10_000, "srvr"));
-        for (byte[] handshake : List.of(handshake(10), handshake(11, (byte) 1), handshake(12, (byte) 0, (byte) 1))) {
-            try (Wire wire = new Wire(port)) {
-                wire.send(handshake);
-                assertThat(wire.frame()).hasSize(36).startsWith(0, 0, 0, 42);
-                assertThat(wire.isClosedByServer()).isTrue();
+    private Wire compressed(byte[] handshake) throws IOException {
+        Wire wire = new Wire(port);
+        wire.send(handshake);
+        assertThat(xidOf(wire.frame())).as("the version").isEqualTo(handshake[7]);
+        return wire;
+    }
+
+    private static byte[] framed(byte[] body) {
+        return ByteBuffer.allocate(4 + body.length)
+                .putInt(body.length)
+                .put(body)
+                .array();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, '', 4", "11, 01, 8", "12, 0001, 4", "12, 0101, 8"})
+    void carriesCompressedFramesOfEachVersion(int version, String options, int xidBytes) throws IOException {
+        start(settings(100, 4 << 20, 10_000, "srvr"));
+        try (Wire wire = compressed(handshake(version, HexFormat.of().parseHex(options)))) {
+            for (int length : new int[] {16, 16_384, 70_000, 2_500_000, 20}) {
+                node.replyBytes = length;
+                ByteBuffer message = ByteBuffer.allocate(4 + length + (version == 12 ? 1 : 0));
+                byte[] half = new byte[length / 4];
+                new Random(length).nextBytes(half);
+                message.putInt(length).putInt(xidBytes, length).put(4 + length - half.length, half);
+                wire.send(ClientBlocks.of(message.array()));
+
+                ByteBuffer reply = ClientBlocks.readFrame(wire);
+                assertThat(reply.remaining()).isEqualTo(xidBytes + length);
+                assertThat(reply.getInt(xidBytes)).as("the xid").isEqualTo(length);
+                byte[] received =
+                        onLoop(() -> node.received.get(node.received.size() - 1).toArray());
+                assertThat(received).hasSize(length + 4 - xidBytes).endsWith(half);
+                assertThat(onLoop(() -> gateway.requests().bytes())).isZero();
             }
         }
-        assertThat(onLoop(() -> node.received)).isEmpty();
+    }
+
+    @Test
+    void closesConnectionAfterDamagedBlock() throws IOException {
+        start(settings(100, 1 << 20, 10_000, "srvr"));
+        try (Wire wire = compressed(handshake(10))) {
+            byte[] block = ClientBlocks.of(framed(request(1, 4, 100_000)));
+            block[0]++;
+            wire.send(block);
+            assertThat(wire.isClosedByServer()).isTrue();
+        }
+        assertThat(onLoop(() -> node.received)).as("the handshake").hasSize(1);
+        assertThat(onLoop(() -> gateway.requests().bytes())).isZero();
+    }
+
+    /** Some kilobytes, which arrive in one read, hold many times the memory for requests. */
+    @ParameterizedTest
+    @CsvSource({"AUTO, 300000, 1, 20", "AUTO, 10000, 1, 500", "NIO, 10000, 1, 500", "AUTO, 1000, 100, 50"})
+    void decompressesOnlyWhileThereIsMemory(Sockets.Kind kind, int bytes, int framesInBlock, int blocks)
+            throws IOException {
+        start(kind, settings(100, 1 << 20, 10_000, "srvr"));
+        node.isQuiet = true;
+        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+        for (int block = 0; block < blocks; block++) {
+            ByteArrayOutputStream frames = new ByteArrayOutputStream();
+            for (int i = 1; i <= framesInBlock; i++) {
+                frames.writeBytes(framed(request(block * framesInBlock + i, 4, bytes)));
+            }
+            sent.writeBytes(ClientBlocks.of(frames.toByteArray()));
+        }
+        try (Wire wire = compressed(handshake(10))) {
+            wire.send(sent.toByteArray());
+            awaitOnLoop(() -> gateway.requests().waitingConnections() == 1);
+            assertThat(onLoop(() -> (long) bytes * (node.received.size() - 1))).isBetween(1L, 1L << 20);
+            assertThat(onLoop(() -> gateway.requests().bytes())).isLessThan(1 << 20);
+
+            sockets.loop().execute(node::answerLate);
+            for (int xid = 1; xid <= blocks * framesInBlock; xid++) {
+                assertThat(ClientBlocks.readFrame(wire).getInt(4)).isEqualTo(xid);
+            }
+            assertThat(onLoop(() -> gateway.requests().bytes())).isZero();
+            wire.send(ClientBlocks.of(framed(request(7, 4, 0))));
+            assertThat(ClientBlocks.readFrame(wire).getInt(4)).isEqualTo(7);
+        }
     }
 
     private void start(Sockets.Kind kind, GatewaySettings settings) throws IOException {

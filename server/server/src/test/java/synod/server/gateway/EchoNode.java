@@ -26,6 +26,7 @@ final class EchoNode implements ClientEvents, FourLetterData {
     private final Sockets sockets;
     private Clients clients = new NoClients();
     private final Map<Long, Integer> frames = new LinkedHashMap<>();
+    private final List<Runnable> unanswered = new ArrayList<>();
     final List<Long> gone = new ArrayList<>();
     final List<List<Identity>> proved = new ArrayList<>();
     final List<Bytes> received = new ArrayList<>();
@@ -62,15 +63,29 @@ final class EchoNode implements ClientEvents, FourLetterData {
             ByteBuffer out = ByteBuffer.allocate(41);
             out.putInt(37).putInt(0).putInt(4000).putLong(0x1234).putInt(16).position(41);
             clients.reply(connection, out.array(), 0, 41);
-        } else if (!isQuiet) {
-            ByteBuffer in = ByteBuffer.wrap(frame.toArray());
-            ByteBuffer out = ByteBuffer.allocate(4 + replyBytes);
-            out.putInt(replyBytes).putInt(in.getInt()).putLong(7).putInt(0);
-            clients.reply(connection, out.array(), 0, out.capacity());
-            if (in.getInt() == 99) {
-                clients.close(connection, CloseReason.SESSION_CLOSED);
-            }
+        } else if (isQuiet) {
+            unanswered.add(() -> answer(connection, frame));
+        } else {
+            answer(connection, frame);
         }
+    }
+
+    private void answer(long connection, Bytes frame) {
+        ByteBuffer in = ByteBuffer.wrap(frame.toArray());
+        ByteBuffer out = ByteBuffer.allocate(4 + replyBytes);
+        out.putInt(replyBytes).putInt(in.getInt()).putLong(7).putInt(0);
+        clients.reply(connection, out.array(), 0, out.capacity());
+        if (in.getInt() == 99) {
+            clients.close(connection, CloseReason.SESSION_CLOSED);
+        }
+    }
+
+    /** Switches the replies on, and sends those that were left out. */
+    void answerLate() {
+        isQuiet = false;
+        unanswered.forEach(Runnable::run);
+        unanswered.clear();
+        askFlush();
     }
 
     @Override

@@ -49,6 +49,13 @@ public final class Wire implements AutoCloseable {
         return body;
     }
 
+    /** Returns the next bytes, which have no length prefix. */
+    public byte[] read(int count) throws IOException {
+        byte[] bytes = new byte[count];
+        in.readFully(bytes);
+        return bytes;
+    }
+
     /** Returns all text until the server closes the connection. */
     public String rest() throws IOException {
         return new String(in.readAllBytes(), StandardCharsets.UTF_8);

@@ -3,17 +3,18 @@ package synod.server.gateway.keeper;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteWriter;
 import synod.kernel.Bytes;
 import synod.kernel.LongMap;
 import synod.server.net.MalformedFrameException;
 import synod.wire.zookeeper.OpCode;
-import synod.wire.zookeeper.ReplyEncoder;
 import synod.wire.zookeeper.RequestHeader;
 
 /**
- * Translates the bytes of one connection with 64-bit xids or with tracing to ZooKeeper's frames, and back. The trace context that follows
- * each request is dropped. Only the header of a request is kept between two reads, so the limits for frames apply as they do otherwise.
+ * Translates the bytes of one connection with compression, 64-bit xids or tracing to ZooKeeper's frames, and back. The trace context that
+ * follows each request is dropped. Of the plain bytes, only the header of a request is kept between two reads, so the limits for frames
+ * apply as they do otherwise.
  */
 public final class KeeperFraming {
     /** The length in front of each handshake of ClickHouse. It does not count the bytes of the options. */
@@ -24,11 +25,7 @@ public final class KeeperFraming {
     private static final int WITH_LONG_XIDS = 11;
     private static final int WITH_TRACING = 12;
 
-    /** The version in a reply that sends the client away. */
-    private static final int REFUSED = 42;
-
     private static final int VERSION_END = 2 * Integer.BYTES;
-    private static final int REFUSAL_LENGTH = 36;
 
     private static final int TRACE_LINES = 4;
     private static final int MAX_TRACE_BYTES = 8 << 10;
@@ -46,6 +43,7 @@ public final class KeeperFraming {
 
     private final int version;
     private final boolean hasLongXids;
+    private final @Nullable CompressedBlocks blocks;
 
     /** The length, the xid and the type. */
     private final ByteBuffer header;
@@ -60,11 +58,17 @@ public final class KeeperFraming {
     private int traceBytes;
     private boolean isGreeted;
 
-    /** @param handshake all {@link #handshakeBytes} of a handshake without compression */
-    public KeeperFraming(ByteBuf handshake) {
+    /**
+     * @param handshake all {@link #handshakeBytes} of a handshake with options
+     * @param maxFrameBytes the maximum length of a request as a frame of ZooKeeper
+     */
+    public KeeperFraming(ByteBuf handshake, int maxFrameBytes) {
         this.version = handshake.getInt(Integer.BYTES);
-        this.hasLongXids = version == WITH_LONG_XIDS || handshake.getBoolean(VERSION_END);
+        this.hasLongXids = version == WITH_LONG_XIDS || (version == WITH_TRACING && handshake.getBoolean(VERSION_END));
         this.header = ByteBuffer.allocate(2 * Integer.BYTES + (hasLongXids ? Long.BYTES : Integer.BYTES));
+        boolean isCompressed =
+                version == WITH_COMPRESSION || handshake.getBoolean(VERSION_END + optionBytes(version) - 1);
+        this.blocks = isCompressed ? new CompressedBlocks(maxFrameBytes + header.capacity() + MAX_TRACE_BYTES) : null;
     }
 
     /** Returns true if a handshake of {@link #HANDSHAKE_LENGTH} with this version has options. */
@@ -81,21 +85,9 @@ public final class KeeperFraming {
         return version - WITH_COMPRESSION;
     }
 
-    /** Returns true if a complete handshake with options asks for compression. */
-    public static boolean wantsCompression(ByteBuf handshake) {
-        int version = handshake.getInt(Integer.BYTES);
-        return version == WITH_COMPRESSION || handshake.getBoolean(VERSION_END + optionBytes(version) - 1);
-    }
-
-    /** Returns the reply that refuses a handshake. When all servers have refused compression, the client connects without it. */
-    public static byte[] refusal() {
-        return ByteBuffer.allocate(Integer.BYTES + REFUSAL_LENGTH)
-                .putInt(REFUSAL_LENGTH)
-                .putInt(REFUSED)
-                .putInt(0)
-                .putLong(0)
-                .putInt(ReplyEncoder.PASSWORD_LENGTH)
-                .array();
+    /** Returns the received bytes of a connection with compression; otherwise null. {@link #toServer} takes their plain bytes. */
+    public @Nullable CompressedBlocks blocks() {
+        return blocks;
     }
 
     /** Returns a complete handshake with options as a frame of ZooKeeper. */
@@ -107,8 +99,11 @@ public final class KeeperFraming {
                 .writeBytes(handshake, rest, HANDSHAKE_LENGTH - Integer.BYTES);
     }
 
-    /** Reads all bytes of {@code in}, and returns the next bytes of ZooKeeper's frames, in a buffer that needs no release. */
+    /** Takes the next plain bytes, and returns the next bytes of ZooKeeper's frames, in a buffer that needs no release of its own. */
     public ByteBuf toServer(ByteBuf in) throws MalformedFrameException {
+        if (version == WITH_COMPRESSION) {
+            return in;
+        }
         ByteBuf out = Unpooled.wrappedBuffer(new byte[in.readableBytes() + header.capacity()])
                 .clear();
         while (in.isReadable()) {
@@ -177,6 +172,29 @@ public final class KeeperFraming {
 
     /** Returns complete frames of the replica as the client expects them. The first one is the reply to the handshake. */
     public Bytes toClient(byte[] buffer, int offset, int length) {
+        boolean hasHandshake = !isGreeted;
+        Bytes frames = translate(buffer, offset, length);
+        return blocks == null ? frames : compress(frames, hasHandshake);
+    }
+
+    /** Each frame ends a block: after a frame the client waits at its socket, even if its last block has more bytes. */
+    private static Bytes compress(Bytes frames, boolean hasHandshake) {
+        ByteBuffer in = ByteBuffer.wrap(frames.array(), frames.offset(), frames.length());
+        ByteWriter out = new ByteWriter(Math.min(frames.length(), 16 << 10) + 64);
+        while (in.hasRemaining()) {
+            int at = in.position();
+            int length = Integer.BYTES + in.getInt(at);
+            if (hasHandshake && at == frames.offset()) {
+                out.write(frames.array(), at, length);
+            } else {
+                CompressedBlocks.write(out, frames.array(), at, length);
+            }
+            in.position(at + length);
+        }
+        return Bytes.wrap(out.array(), 0, out.length());
+    }
+
+    private Bytes translate(byte[] buffer, int offset, int length) {
         if (isGreeted && !hasLongXids) {
             return Bytes.wrap(buffer, offset, length);
         }

@@ -14,11 +14,13 @@ import synod.server.net.MalformedFrameException;
 
 final class KeeperFramingTest {
     private static KeeperFraming traced(boolean hasLongXids) {
-        return new KeeperFraming(Unpooled.buffer()
-                .writeInt(45)
-                .writeInt(12)
-                .writeBoolean(hasLongXids)
-                .writeZero(42));
+        return new KeeperFraming(
+                Unpooled.buffer()
+                        .writeInt(45)
+                        .writeInt(12)
+                        .writeBoolean(hasLongXids)
+                        .writeZero(42),
+                1 << 20);
     }
 
     private static ByteBuf toClient(KeeperFraming framing, ByteBuf frames) {
