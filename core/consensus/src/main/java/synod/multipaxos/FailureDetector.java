@@ -10,6 +10,9 @@ import synod.paxos.Ballot;
  * networks, repeated wrong suspicions could prevent all progress. So the timeout doubles, up to a limit, after a wrong
  * suspicion, a short leadership or a lost election. It halves again after a stable time. A broken connection to the
  * leader is certain, so the node acts on it at once.
+ *
+ * <p>The timeout grows at most to four election timeouts. A larger default would delay the reaction to each real failure. The cost is
+ * that several changes of the leader in a short time, also planned ones, make followers slower to notice the next failure.
  */
 final class FailureDetector {
     /** Maximum number of doublings. It keeps the time without a leader within seconds. */

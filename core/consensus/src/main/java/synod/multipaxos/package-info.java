@@ -41,10 +41,12 @@
  * previous snapshot in memory, or fewer if they exceed the configured size. It always keeps slots that are not in a
  * snapshot.
  *
- * <p><b>Not included.</b> Membership changes: the membership is a value in the log, but a chosen membership that
- * differs from the current one is only reported with {@code MembershipRefused}. Byzantine faults. Repetition of
- * commands after a change of the leader, which is the task of the proposing client. Batches: a value is opaque and may
- * contain many requests.
+ * <p><b>Not included.</b> Byzantine faults. Repetition of commands after a change of the leader, which is the task of the proposing
+ * client. Batches: a value is opaque and may contain many requests.
+ *
+ * <p><b>Lease.</b> A broken connection does not prove that the leader has stopped answering reads, so the lease decides how long writes
+ * wait after a crash. It is therefore short: by default two thirds of an election timeout. A leader without a lease loses only its fast
+ * reads.
  */
 @NullMarked
 package synod.multipaxos;

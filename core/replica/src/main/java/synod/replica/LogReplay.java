@@ -35,8 +35,10 @@ import synod.service.zookeeper.tree.Tree;
 import synod.snapshot.SnapshotFile;
 
 /**
- * Applies the journal between two states of a running server to a second state, to find earlier changes of znodes (decision 0046). It only reads. The
+ * Applies the journal between two states of a running server to a second state, to find earlier changes of znodes. It only reads. The
  * server may reuse its files meanwhile, so a replay counts only if it ends with the digest of the later state. All calls block.
+ *
+ * <p>A list of changes would cost time for each write. A replay costs nothing until an operator asks.
  */
 public final class LogReplay {
     /** The approximate memory that a {@link ChangeTracer} adds to a znode. */

@@ -29,6 +29,9 @@ import synod.tree.Paths;
 /**
  * The services of a server during one start. Every server has all services: the configuration opens or closes the ports for
  * their clients, but it never removes a state machine.
+ *
+ * <p>All services share one log and one snapshot, so a server has one leader and one fsync for all. A slow state machine delays the
+ * others. A command of ZooKeeper begins with a byte below 16. Any other begins with the id of its service and its length.
  */
 public final class Services {
     private final ZooKeeperService zookeeper;

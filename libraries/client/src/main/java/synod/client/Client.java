@@ -31,6 +31,12 @@ import synod.wire.zookeeper.KeeperFlag;
  * not begin with a slash then causes an {@link IllegalArgumentException}.
  *
  * <p>Thread-safe. The client calls the listener on its own thread, so the listener must not wait for replies.
+ *
+ * <p>{@link #call} has a budget: all calls together get one retry for ten calls, and one in each second. {@link #send} repeats nothing,
+ * so it suits several requests in a fixed order.
+ *
+ * <p>Apache's client leaves the chroot in three places, and this one does not: in the list of ephemeral znodes, in the paths that a
+ * multi returns, and for a sequential znode with the path {@code /}.
  */
 public final class Client implements AutoCloseable {
     private static final long CLOSING_MILLIS = 2_000;

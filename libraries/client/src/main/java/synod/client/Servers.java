@@ -8,6 +8,9 @@ import synod.tree.Paths;
  * Addresses of the servers of an ensemble, written as {@code host:port,host:port}. The default port is 2181. A numeric
  * IPv6 address needs brackets. A chroot can follow the last address: {@code a:2181,b:2181/solr}.
  *
+ * <p>The znode of a chroot must exist, or be created as {@code /}. The transaction manager, the lock client and mirrors concern the
+ * whole ensemble, and refuse a chroot.
+ *
  * @param all addresses, at least one
  * @param chroot the znode that a {@link Client} sees as {@code /}; empty for none
  */

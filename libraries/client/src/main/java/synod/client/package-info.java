@@ -9,8 +9,8 @@
  * synod.client.NotConnectedException}; the result of an open write is then unknown. The client sends the highest zxid that
  * it has seen to the next server, so that its view never goes back.
  *
- * <p>Durable: nothing. Deliberately absent: local sessions and read-only servers. Decision 0013 explains why
- * Synod does not use Apache's client.
+ * <p>Durable: nothing. Deliberately absent: local sessions and read-only servers. Apache's client would start more slowly, and does not
+ * report which address has failed and why.
  */
 @NullMarked
 package synod.client;

@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the connections of one Agroal pool take part in transactions. The pool must use an {@code XADataSource}. The application
  * provides the library of Agroal.
+ *
+ * <p>Agroal cannot let a connection from before {@code begin} join, and refuses new statements on it. It reports neither {@code unwrap}
+ * nor the execution of a statement. <b>So create each statement inside its transaction</b>: an older one commits alone. Do not keep an
+ * object of the driver beyond its transaction. Cancel an unfinished {@code COPY} before the next statement or a {@code rollback}, or
+ * the driver blocks them.
  */
 public final class AgroalTransactions implements TransactionIntegration {
     private final SynodTransactions transactions;

@@ -72,6 +72,10 @@ public final class RecoverableResource implements XaSource {
      * Returns the XA interface of a connection to this resource in the form that {@link Transaction#enlistResource} takes. After a
      * timeout the manager closes a connection of PostgreSQL. Any other keeps its branch until the application ends the transaction,
      * because its statements would otherwise commit one by one.
+     *
+     * <p>The manager sees no statement of this connection, so do not use it while its transaction is suspended. Finish or cancel each
+     * {@code COPY} on it, or the driver blocks {@code commit}, {@code rollback} and the timeout. Except with Derby, {@code
+     * delistResource} ends its work only with {@code TMFAIL}.
      */
     public XAResource wrap(XAResource connection) {
         AutoCloseable closer =

@@ -13,9 +13,18 @@ import synod.transactions.xa.XaLink;
 
 /** The known behaviour of a driver. The answers of drivers about themselves are not reliable enough. */
 public enum ResourceKind {
-    /** Remembers the results of old transactions, so recovery can check a missing branch. */
+    /**
+     * Remembers the results of old transactions, so recovery can check a missing branch.
+     *
+     * <p>After a failed statement the whole transaction rolls back, also if the application catches the exception. The check costs one
+     * query for each branch, and notices a {@code ROLLBACK PREPARED} by an administrator.
+     */
     POSTGRESQL("org.postgresql."),
-    /** Lets other connections finish a branch only after the preparing one is closed. */
+    /**
+     * Lets other connections finish a branch only after the preparing one is closed.
+     *
+     * <p>So the branch of a paused process stays until that process continues or loses its connection.
+     */
     MARIADB("org.mariadb."),
     /** Joins, suspends and votes read-only. */
     DERBY("org.apache.derby."),

@@ -38,6 +38,8 @@ import synod.transactions.xa.XaRecovery;
  * }</pre>
  *
  * <p>Register all resources at the start: recovery scans only registered ones, and does not wait for their first use.
+ *
+ * <p>The logger is {@code synod.jta}, through {@link System.Logger}.
  */
 public final class SynodTransactions
         implements TransactionManager, UserTransaction, TransactionSynchronizationRegistry, AutoCloseable {
@@ -80,6 +82,28 @@ public final class SynodTransactions
      * Registers a database, and returns a data source whose connections take part in the transaction of their thread, also if
      * they are older than it. Outside a transaction they commit each statement.
      *
+     * <p>The data source keeps up to 64 idle connections, and has no upper limit of its own. These rules apply to its connections:
+     *
+     * <ul>
+     *   <li>A connection from inside a transaction closes with that transaction.
+     *   <li>A connection or statement from before {@code begin} joins each transaction in which it is used. It is refused while it has
+     *       uncommitted local work, and closed if its branch fails or times out.
+     *   <li>Two connections share a branch. An older connection after {@code unwrap} or a setter, or an older statement, can get its
+     *       own.
+     *   <li>If a thread without a transaction uses a connection of a running one, the statement belongs to that transaction. It is
+     *       refused while the transaction is suspended.
+     *   <li>If another thread ends the transaction, the statements of the first thread fail until it calls {@code commit}, {@code
+     *       rollback}, {@code suspend} or {@code begin}.
+     *   <li>A connection in a transaction refuses {@code commit}, {@code rollback}, {@code setSavepoint}, {@code setAutoCommit(true)},
+     *       and a new isolation after the first statement. It also refuses statements that begin with SQL that commits or rolls back,
+     *       including DDL that would commit. It does not parse scripts or procedures.
+     *   <li>After {@code unwrap} to a type of the driver, the connection is never pooled again, and a rollback aborts it. The {@code
+     *       CopyManager} of {@code unwrap(PGConnection.class)} joins transactions as a statement does. Get other objects of the driver,
+     *       and all that come from {@code unwrap} to a class, after {@code begin}: an older one can commit alone.
+     *   <li>Other statements and {@code commit} wait for an unfinished {@code COPY} of PostgreSQL. The timeout aborts its connection.
+     *   <li>At the timeout, the manager cancels the running statement, takes the connections away and rolls back.
+     * </ul>
+     *
      * @param name the same for all managers of the realm, and never used for another database
      */
     public DataSource dataSource(String name, XADataSource source) {
@@ -96,6 +120,22 @@ public final class SynodTransactions
     /**
      * Does the same as {@link #dataSource(String, XADataSource)} for a database without XA. A transaction can use one such database,
      * whose commit then decides it.
+     *
+     * <p>The manager prepares the other branches, inserts a marker in the local transaction, and tells the registry where it is. After
+     * a failure, recovery tries to insert the same marker: a duplicate key means committed, and a success means aborted. So:
+     *
+     * <ul>
+     *   <li>The other branches stay prepared while this database is unreachable, and while a paused manager keeps its local transaction
+     *       open.
+     *   <li>The outcome is only as durable as this database. It must not lose commits, for example in a fail-over to an asynchronous
+     *       replica.
+     *   <li>All managers must use the name for the same database and schema. Otherwise recovery presumes a wrong outcome, and nothing
+     *       reports it. A transaction with other branches rolls back if its connection has moved to another schema or catalog.
+     *   <li>The driver must report a duplicate key with an SQL state of class 23, and a rollback by the database with class 40. This
+     *       excludes SQLite and {@code innodb_rollback_on_timeout}. After such a rollback the transaction cannot commit.
+     *   <li>A failure can leave a marker behind. To clean up, read the markers first, and then run {@code synod tx list} for their
+     *       realms. Delete each marker whose transaction the list does not show as left to it.
+     * </ul>
      *
      * @param database the data source of the driver, not a pool. It needs the table {@code synod_commit_markers (id VARCHAR(200) PRIMARY KEY)}
      */

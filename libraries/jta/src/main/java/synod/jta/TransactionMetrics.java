@@ -7,6 +7,9 @@ import synod.transactions.xa.XaEvent;
 /**
  * The figures of one manager.
  *
+ * <p>An event {@link XaEvent#RESOURCE_MISSING} means that an entry names a resource that this manager does not have. An old entry means
+ * that a branch holds locks, and in PostgreSQL blocks the vacuum.
+ *
  * @param events the number of each event since the start
  * @param active the number of running transactions
  * @param inDoubt the number of branches that the last recovery pass could not finish

@@ -23,7 +23,12 @@ public record BreakerSettings(
         Duration maxWait,
         int probes,
         Duration ramp) {
-    /** Settings of commands that do not choose others. */
+    /**
+     * Settings of commands that do not choose others.
+     *
+     * <p>The breaker opens if 50 % of at least 20 calls in 10 seconds have failed, or if 80 % were slow. It waits for 5, then 10, 20
+     * and 30 seconds, each with a spread of 20 %. Two of three probes decide, and the full concurrency returns within 10 seconds.
+     */
     public static final BreakerSettings DEFAULT = new BreakerSettings(
             Duration.ofSeconds(10),
             20,

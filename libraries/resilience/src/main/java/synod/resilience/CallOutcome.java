@@ -1,6 +1,21 @@
 package synod.resilience;
 
-/** Outcome of a call. Each call has exactly one. */
+/**
+ * Outcome of a call. Each call has exactly one.
+ *
+ * <p>The circuit breaker counts {@link #SUCCESS}, {@link #FAILURE} and {@link #TIMEOUT}. An idempotent command retries after {@link
+ * #FAILURE}, {@link #TIMEOUT} and {@link #REFUSED}. A timeout that the code throws, such as {@code HttpTimeoutException}, is a {@link
+ * #TIMEOUT} too.
+ *
+ * <p>Each kind of refusal ends by itself when the service is healthy again:
+ *
+ * <ul>
+ *   <li>{@link #SHORT_CIRCUITED}: with the default settings, the breaker sends probes after at most 36 seconds.
+ *   <li>{@link #EXPIRED}: one call passes after each second without an answer. All calls pass after an answer that was fast enough.
+ *   <li>{@link #REJECTED}: code that still blocks 30 seconds after its timeout loses its permit. A command gives up at most 1,000
+ *       threads in this way.
+ * </ul>
+ */
 public enum CallOutcome {
     /** The service answered. An answer such as "not found" is also a success. */
     SUCCESS,

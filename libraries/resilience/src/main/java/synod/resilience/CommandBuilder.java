@@ -83,7 +83,11 @@ public final class CommandBuilder<A, R> {
         return this;
     }
 
-    /** Marks a command that changes data. After a failure, {@link CommandException#isOutcomeUnknown} says if it may have run. */
+    /**
+     * Marks a command that changes data. After a failure, {@link CommandException#isOutcomeUnknown} says if it may have run.
+     *
+     * <p>A write can have neither a fallback nor the options for reads.
+     */
     public CommandBuilder<A, R> write() {
         isWrite = true;
         return this;
@@ -99,7 +103,12 @@ public final class CommandBuilder<A, R> {
         return this;
     }
 
-    /** Allows up to two retries. The service must accept the same request more than once. */
+    /**
+     * Allows up to two retries. The service must accept the same request more than once.
+     *
+     * <p>The pause is random, up to 50 ms before the first retry and 100 ms before the second. Each retry needs the {@link RetryBudget}
+     * of the service.
+     */
     public CommandBuilder<A, R> idempotent() {
         isIdempotent = true;
         return this;
@@ -142,6 +151,9 @@ public final class CommandBuilder<A, R> {
     /**
      * Sends a read that is late to a second server as well, and uses the first good answer. At most 5 percent of the calls are
      * sent twice.
+     *
+     * <p>A read is late after the 95th percentile of the latency. No read is hedged for 10 seconds after the adaptive limit has fallen,
+     * or after the service has refused a call.
      */
     public CommandBuilder<A, R> hedged(AsyncCode<A, R> secondServer) {
         otherServer = secondServer;
@@ -151,6 +163,8 @@ public final class CommandBuilder<A, R> {
     /**
      * Lets equal reads that are in progress at the same time share one call. The argument needs {@code equals} and must contain
      * the identity of the user if the answer depends on it. Do not use it for reads that must see all earlier writes.
+     *
+     * <p>The deadline of the first caller applies to all.
      *
      * @param copyOf returns a copy of the answer for each caller, or its argument if answers are immutable
      */
@@ -168,6 +182,8 @@ public final class CommandBuilder<A, R> {
     /**
      * Runs each attempt on a thread of its own, so that the caller returns at the timeout even if the code ignores the interrupt,
      * as a read from a socket does.
+     *
+     * <p>The code does not see the thread-local variables of the caller.
      */
     public CommandBuilder<A, R> onOwnThread() {
         hasThreads = true;
@@ -186,7 +202,12 @@ public final class CommandBuilder<A, R> {
         return this;
     }
 
-    /** Supplies a value when the call has failed. */
+    /**
+     * Supplies a value when the call has failed.
+     *
+     * <p>It does not run after {@link CallOutcome#BAD_REQUEST} and {@link CallOutcome#CANCELLED}. If it throws an exception, or if 10
+     * calls are in it already, the caller gets the {@link CommandException}.
+     */
     public CommandBuilder<A, R> fallback(Fallback<A, R> code) {
         fallback = code;
         return this;
@@ -195,6 +216,8 @@ public final class CommandBuilder<A, R> {
     /**
      * Returns the last good answer for the same argument when the call has failed. An older answer than {@code maxAge} is not
      * used. The argument needs {@code equals} and {@code hashCode}.
+     *
+     * <p>The command keeps the answers for the last 1,000 arguments. They go before a {@link #fallback(Fallback)}.
      */
     public CommandBuilder<A, R> fallbackToLastGood(Duration maxAge) {
         lastGood = positive(maxAge);
@@ -204,6 +227,8 @@ public final class CommandBuilder<A, R> {
     /**
      * Creates a command from code that blocks. The code runs on the thread of the caller, which {@link #timeout} interrupts. If
      * the code ignores interrupts, pass {@link Deadline#remaining} to the library that it uses, or choose {@link #onOwnThread}.
+     *
+     * <p>A late answer still counts, and the command clears its interrupt.
      */
     public Command<A, R> calls(BlockingCode<A, R> code) {
         if (otherServer != null || (copy != null && !hasThreads)) {
@@ -215,7 +240,11 @@ public final class CommandBuilder<A, R> {
         return command;
     }
 
-    /** Creates a command from code that does not block. */
+    /**
+     * Creates a command from code that does not block.
+     *
+     * <p>The timeout cancels the future.
+     */
     public AsyncCommand<A, R> starts(AsyncCode<A, R> code) {
         if (hasThreads) {
             throw new IllegalStateException(name + ": code that does not block needs no thread of its own");

@@ -19,6 +19,10 @@ import synod.resilience.CommandStats.Counter;
  *
  * <p>Curator asks a policy only after a failure, so the breaker stops retries and never a first attempt. A request whose retry is
  * denied fails with its own error, such as ConnectionLoss. All clients of one ensemble should share one policy. Thread-safe.
+ *
+ * <p>A retry needs the consent of the wrapped policy, the budget and the breaker. Ten answers in the last 10 seconds earn one retry.
+ * One more in each second is free, and up to 20 of those add up. Answers close the breaker after its wait, and so do 10 seconds without
+ * a failure. To stop first attempts too, wrap the call in a command that is not idempotent.
  */
 public final class CuratorRetryPolicy implements RetryPolicy {
     /** A lost connection fails all requests in progress at once. A quiet client has earned nothing to repeat them with. */

@@ -17,6 +17,12 @@ import java.util.regex.Pattern;
 /**
  * HTTP server for the metrics of all commands. {@code GET /hystrix.stream} returns the metrics stream of Hystrix, which the
  * Hystrix dashboard and Turbine read.
+ *
+ * <p>Each event also has an object {@code synod} with the state of the breaker, the time until the next probe, the limit, hedges,
+ * retries and the retry budget. The dashboards do not escape names. So the stream replaces the special characters of HTML by their
+ * full-width forms, and has the exact name in that object.
+ *
+ * <p>At most five clients can read the stream. A client that blocks it for 5 seconds loses its connection.
  */
 public final class MetricsServer implements AutoCloseable {
     private static final int MAX_READERS = 5;

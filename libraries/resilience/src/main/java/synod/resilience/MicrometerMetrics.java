@@ -21,6 +21,10 @@ import java.util.concurrent.TimeUnit;
  * <pre>{@code
  * new MicrometerMetrics(commands).bindTo(registry);
  * }</pre>
+ *
+ * <p>{@code docs/develop/resilience.md} lists the meters. The tags {@code outcome} and {@code state} are a {@link CallOutcome} and a
+ * {@link BreakerState} in lower case. The {@code result} of a retry is {@code allowed} or {@code denied}. That of a fallback is {@code
+ * success}, {@code failure} or {@code rejected}.
  */
 public final class MicrometerMetrics implements MeterBinder {
     private static final String PREFIX = "synod.resilience.";

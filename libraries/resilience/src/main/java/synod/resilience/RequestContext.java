@@ -9,6 +9,8 @@ import synod.resilience.CallResult.Source;
 /**
  * Remembers answers while a thread does one task, such as the reply to one request. A command uses it if it is defined with
  * {@link CommandBuilder#cached}. Close the context at the end of the task.
+ *
+ * <p>A context keeps at most 1,000 answers.
  */
 public final class RequestContext implements AutoCloseable {
     private static final int MAX_ENTRIES = 1_000;

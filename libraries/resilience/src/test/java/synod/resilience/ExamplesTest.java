@@ -11,7 +11,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/develop/resilience.md}. */
+/** Uses the library as an application does, for example in {@code docs/develop/resilience.md}. */
 class ExamplesTest {
     private final Map<String, String> directory = new HashMap<>(Map.of("alice", "10.0.0.7"));
 

@@ -36,6 +36,40 @@ final class CommandsPageTest {
     }
 
     @Test
+    void referenceHasOnlyExistingCommandsAndOptions() throws IOException {
+        String page = Files.readString(DOCS.resolve("reference/commands.md"));
+        CommandLine program = Main.line(Verbs.ALL);
+        List<String> rows = page.substring(0, page.indexOf("## Connect"))
+                .lines()
+                .filter(line -> line.startsWith("| `"))
+                .toList();
+        assertThat(rows).isNotEmpty();
+        for (String row : rows) {
+            List<String> names = found("`([a-z]+)", row.split("\\|", -1)[1]);
+            assertThat(Verbs.ALL).extracting(Verb::name).containsAll(names);
+            Stream<String> options = program.getSubcommands().entrySet().stream()
+                    .filter(verb -> names.contains(verb.getKey()))
+                    .flatMap(verb -> options(verb.getValue()));
+            assertThat(found("[` ](--?[a-z][a-z-]*)", row)).as(row).isSubsetOf(options.toList());
+        }
+    }
+
+    private static List<String> found(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    /** Returns the options of a command and of its subcommands. */
+    private static Stream<String> options(CommandLine command) {
+        return Stream.concat(
+                command.getCommandSpec().optionsMap().keySet().stream(),
+                command.getSubcommands().values().stream().flatMap(CommandsPageTest::options));
+    }
+
+    @Test
     void pagesUseOnlyExistingCommandsAndOptions() throws IOException {
         CommandLine program = Main.line(Verbs.ALL);
         int uses = 0;

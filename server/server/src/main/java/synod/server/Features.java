@@ -19,7 +19,11 @@ import synod.server.config.ZooConfig;
 import synod.server.metrics.Metric;
 import synod.server.metrics.MetricNames;
 
-/** The features of a server. Its keys, routes and metrics are derived from this list. */
+/**
+ * The features of a server. Its keys, routes and metrics are derived from this list.
+ *
+ * <p>{@code ServiceLoader} would need no list, but it hides the order, and a test could not give one server a further feature.
+ */
 public record Features(List<Feature> all) {
     /** The features of a release. They open in this order, and close in the opposite one. */
     public static final Features ALL = new Features(List.of(

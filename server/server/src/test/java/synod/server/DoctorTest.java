@@ -349,6 +349,9 @@ final class DoctorTest {
         for (FindingKind kind : FindingKind.values()) {
             assertThat(page).contains("| `" + kind.id() + "` | " + (kind.isError() ? "error" : "warning") + " |");
         }
+        assertThat(page.lines().filter(line -> line.startsWith("| `")))
+                .as("one row for each kind")
+                .hasSameSizeAs(FindingKind.values());
     }
 
     @Test

@@ -186,6 +186,9 @@ final class MetricsTest extends ServersTestCase {
                 .allSatisfy(metric -> assertThat(page)
                         .contains("| `" + metric.name() + "` | ")
                         .contains(" | " + metric.help() + " |"));
+        assertThat(page.lines().filter(line -> line.startsWith("| `")))
+                .as("one row for each metric")
+                .hasSameSizeAs(Features.ALL.metrics());
     }
 
     @Test

@@ -7,6 +7,9 @@ import synod.kernel.NodeId;
 /**
  * Id of a transaction. A second attempt at the same work needs a new id.
  *
+ * <p>Presumed abort needs the incarnation. Without it, a restarted coordinator could answer "aborted" for an unknown transaction, and
+ * then commit it when an old copy of the request arrives with a yes vote. It costs one fsync for each start.
+ *
  * @param origin the process that coordinates the transaction, or leads it if there are no failures
  * @param incarnation incarnation of the origin, 1 or more; it increases with each start. A transaction of an earlier
  *     incarnation that has not begun to commit never will

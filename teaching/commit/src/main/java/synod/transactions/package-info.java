@@ -35,6 +35,9 @@
  * readmitted.
  *
  * <p><b>Not included:</b> threads, sockets and clocks. Time, disk and network are inputs.
+ *
+ * <p><b>Presumed commit</b> saves the acknowledgements here, but no fsync: the store must not release its locks before the committed
+ * values are durable.
  */
 @NullMarked
 package synod.transactions;

@@ -28,6 +28,10 @@ import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
  *
  * <p>The server that was asked runs a {@link MemberRequest}, and the leader answers its questions. All servers report their
  * progress to each other, so that each of them can show the state of a change.
+ *
+ * <p>Edited files count as a request only if all connected voters, and a quorum, have the same list, and one file was edited since the
+ * last change. So no order of restarts makes two majorities, and an old file never undoes a command. No server removes a silent voter
+ * by itself. A request belongs to one version of the list, because it would undo a change that was faster.
  */
 public final class MemberChanges {
     /** The end of a change. */

@@ -11,6 +11,9 @@ import java.util.Map;
 /**
  * A bug that a test puts into the sources.
  *
+ * <p>It is an edit of the source text, which the test compiles in memory. A flag would let production switch safety off, and a test
+ * double would be a second implementation. The original text must occur exactly once, so a change of that code fails the test.
+ *
  * @param name describes the wrong behaviour
  * @param edits the changes of the sources
  */

@@ -25,7 +25,7 @@ class StormTest {
         StormOutcome with = scenario.run(true);
         assertThat(with.isGood()).as("with flow control: %s", describe(with)).isTrue();
         assertThat(with.missedGoals())
-                .as("the open goals in testing/integration/conformance/resilience.md")
+                .as("the limit of rule 89 in testing/integration/conformance/resilience.md")
                 .hasSize(scenario == StormScenario.S3 ? 1 : 0);
         StormOutcome without = scenario.run(false);
         assertThat(without.isGood())

@@ -20,6 +20,16 @@ import synod.jta.TransactionSettings;
 /**
  * Lets {@code @Transactional} use Synod if the property {@code synod.transactions.servers} is set. A bean of the application
  * replaces the one of its type.
+ *
+ * <p>These further properties are below {@code synod.transactions}. For TLS and the other settings, declare a bean of the type {@link
+ * TransactionSettings}.
+ *
+ * <ul>
+ *   <li>{@code realm}: by default {@code spring.application.name}, or else the package of the application.
+ *   <li>{@code database}: the resource name of {@code spring.datasource}; by default {@code main}.
+ *   <li>{@code auth}: a list such as {@code digest:bank:secret}.
+ *   <li>{@code instance}, {@code session-timeout} and {@code timeout}: as in {@link TransactionSettings}.
+ * </ul>
  */
 @AutoConfiguration(
         beforeName = {

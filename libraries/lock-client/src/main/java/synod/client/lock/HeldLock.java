@@ -71,7 +71,13 @@ public final class HeldLock implements AutoCloseable {
         return !isReleased && client.isSafe();
     }
 
-    /** Releases the lock. Does nothing if the session has ended, because the lock is then free already. */
+    /**
+     * Releases the lock. Does nothing if the session has ended, because the lock is then free already.
+     *
+     * <p>When it returns, all later calls find the lock released. It waits for no disk, unless the lock is shared or has a fence or a
+     * lock delay. In {@link LockClient.State#JEOPARDY}, or if the thread is interrupted, it returns at once and releases the lock
+     * later.
+     */
     @Override
     public void close() {
         synchronized (this) {

@@ -10,6 +10,9 @@
  *   <li>J2: the connection of a branch that may be prepared returns to no pool.
  *   <li>J3: if a resource can look up the result of a missing branch, recovery asks it.
  * </ul>
+ *
+ * <p>As event handlers they would need a second layer that makes the calls, and the simulator would not run it. Most errors of
+ * transaction managers are in that layer: in the order of calls and the reading of their answers.
  */
 @NullMarked
 package synod.transactions.xa;

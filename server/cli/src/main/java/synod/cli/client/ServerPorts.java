@@ -15,6 +15,8 @@ import synod.client.Transport;
  * The reply of a server to the four-letter command {@code port}. It has numbers of ports and no hosts, so a forged reply cannot send a
  * login to another machine.
  *
+ * <p>Tools parse {@code srvr}, so it cannot get more lines. A znode would need a session, and so a quorum.
+ *
  * @param clientPort the port at which the question arrived. It differs from the named port if a container or a tunnel maps the ports
  * @param adminPort {@link #NONE} if the server has none at the named address; the same for {@code lockPort}
  * @param adminTls none, optional or required

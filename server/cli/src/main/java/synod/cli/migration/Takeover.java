@@ -23,6 +23,9 @@ import synod.server.files.TransferException;
 /**
  * Replaces Apache ZooKeeper on this machine by Synod, or the reverse. The record is written before a server stops, and each
  * later step looks at the machine first. So a second run continues an interrupted one, in either direction.
+ *
+ * <p>Synod runs in the systemd unit of Apache ZooKeeper, through one drop-in file. Other services depend on its name, and with a second
+ * unit a boot could start both products or none.
  */
 // A turn is only held, and never read.
 @SuppressWarnings("try")

@@ -32,7 +32,17 @@ import synod.kernel.HostPort;
 import synod.server.net.PortQuota;
 import synod.server.net.Sockets;
 
-/** Answers the DNS queries for one cell, over UDP and TCP. {@link CellZone} lists the records. */
+/**
+ * Answers the DNS queries for one cell, over UDP and TCP. {@link CellZone} lists the records.
+ *
+ * <ul>
+ *   <li>Another zone or class, or a zone transfer, gets REFUSED. Another operation, such as an update, gets NOTIMP.
+ *   <li>A malformed query, one without exactly one question, and one with two OPT records get FORMERR. EDNS above version 0 gets
+ *       BADVERS.
+ *   <li>A datagram has at most 512 bytes, or with EDNS the client's size up to 1,232 bytes. A longer answer is truncated.
+ *   <li>A TCP connection can carry many queries. It ends after 5 seconds without a query, and after 30 seconds in all.
+ * </ul>
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // A client repeats a query whose response is lost.
 public final class DnsResponder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger("synod.dns");

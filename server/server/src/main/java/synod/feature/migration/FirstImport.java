@@ -13,6 +13,9 @@ import synod.server.files.TransferException;
 /**
  * Import of ZooKeeper's data at the first start of a server alone ({@code synod.import=auto}). The servers of an ensemble can
  * have different data, so they start with ZAB instead, or from one common backup.
+ *
+ * <p>Only a standalone server imports. The directories of an ensemble end at different zxids, and agreeing on the newest one is the
+ * election and the synchronization of ZAB. So members start with {@code synod.protocol=zab} instead.
  */
 final class FirstImport {
     private static final Logger log = LoggerFactory.getLogger("synod");

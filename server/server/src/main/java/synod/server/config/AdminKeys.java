@@ -8,9 +8,9 @@ import synod.kernel.HostPort;
 
 /** The configuration keys of the HTTP server, {@code admin.}. */
 final class AdminKeys {
-    static final Key<Boolean> ENABLED = Key.flag("admin.enableServer", true, "enables the HTTP commands");
+    static final Key<Boolean> ENABLED = Key.flag("admin.enableServer", true, "opens the admin port");
     private static final Key<Integer> PORT =
-            Key.port("admin.serverPort", AdminSettings.DEFAULT_PORT, "port of the HTTP commands");
+            Key.port("admin.serverPort", AdminSettings.DEFAULT_PORT, "number of the admin port");
     private static final Key<String> ADDRESS =
             Key.text("admin.serverAddress", "0.0.0.0", "address of that port").defaultIs("all addresses");
     private static final Key<String> ROOT =

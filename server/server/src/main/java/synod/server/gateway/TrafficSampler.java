@@ -9,8 +9,11 @@ import synod.server.gateway.stats.TrafficSample;
 import synod.wire.zookeeper.OpCode;
 
 /**
- * Keeps random samples of the latest requests and watch events, without pings, for each of three periods (decision 0046). The
+ * Keeps random samples of the latest requests and watch events, without pings, for each of three periods. The
  * memory is fixed, and counting allocates nothing. For the event loop only.
+ *
+ * <p>A summary such as Space-Saving would need a table for each key, period and depth, and an update of each for every request. Samples
+ * can be summed by any key when an operator asks. Their error is statistical, not a bound.
  */
 public final class TrafficSampler {
     /** The periods in seconds. */

@@ -72,7 +72,7 @@ public final class MetricNames {
         gauge("local_sessions", "Sessions that only this server knows");
         gauge("open_file_descriptor_count", "Open files and connections of the process");
         gauge("max_file_descriptor_count", "Maximum number of open files and connections of the process");
-        gauge("quorum_size", "Voters of the ensemble; missing on a server alone");
+        gauge("quorum_size", "Voters of the ensemble; missing on a standalone server");
         gauge("leader_uptime", "Time since this server began to lead, in milliseconds; only on the leader");
         gauge("learners", "Servers that are connected to the leader; only on the leader");
         gauge("synced_followers", "Voters that are connected to the leader; only on the leader");
@@ -172,7 +172,7 @@ public final class MetricNames {
         gauge("jvm_threads_state", "Threads in each state");
         gauge("jvm_classes_loaded", "Loaded classes");
         gauge("process_start_time_seconds", "Start of the process, in seconds since 1970");
-        add(Metric.Type.COUNTER, "process_cpu_seconds_total", "Processor time of the process");
+        add(Metric.Type.COUNTER, "process_cpu_seconds_total", "CPU time of the process");
         gauge("process_open_fds", "Open files and connections of the process");
         gauge("process_max_fds", "Maximum number of open files and connections of the process");
         gauge("process_virtual_memory_bytes", "Virtual memory of the process");
@@ -236,8 +236,8 @@ public final class MetricNames {
         own(
                 "zab_limits_reached_total",
                 "Connections and writes of other servers that a leader with ZAB has refused, by limit");
-        own("disk_free_bytes", "Free space on the disk of a folder");
-        own("disk_size_bytes", "Size of the disk of a folder");
+        own("disk_free_bytes", "Free space on the disk of a directory");
+        own("disk_size_bytes", "Size of the disk of a directory");
         own(
                 "disk_reserve_bytes",
                 "Free space that the journal and the snapshots need; with less, the data cannot grow");

@@ -45,6 +45,8 @@ import synod.server.process.RateLimitedLog;
  * read its messages, this server closes the connection, and the peer starts again with a new one.
  *
  * <p>Only the event loop may call these methods, except {@link #start}, {@link #port} and {@link #stop}.
+ *
+ * <p>The refusal of a second process keeps an empty server with a wrong {@code myid} from recovering, which would stop the right one.
  */
 // Ignore these futures: a failed write or close also closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")

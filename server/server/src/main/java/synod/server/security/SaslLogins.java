@@ -20,6 +20,9 @@ import synod.tree.Identity;
 /**
  * SASL logins of clients. A section of the JAAS configuration contains the users for DIGEST-MD5, or the server's key for
  * Kerberos. The mechanisms are those of Java.
+ *
+ * <p>They read clocks, random numbers and files, so they run neither in the replica nor on the event loop. The replica reads no further
+ * request of the connection until it has the result of a step.
  */
 public final class SaslLogins {
     private static final Logger log = LoggerFactory.getLogger("sasl");

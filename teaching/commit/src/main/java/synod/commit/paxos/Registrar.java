@@ -13,6 +13,9 @@ import synod.kernel.NodeId;
  * transaction keeps its list, and closes it once. A later incarnation cannot close it differently, because the transaction
  * id contains the incarnation. The list is not durable: if the registrar crashes earlier, the participants have not voted
  * and abort. After the end of the list every message contains it.
+ *
+ * <p>The paper lets a Paxos instance choose the list. That would save the work of a crashed registrar, but the application in the same
+ * process has crashed too.
  */
 final class Registrar {
     private final TreeMap<TransactionId, TreeSet<NodeId>> open = new TreeMap<>();

@@ -24,7 +24,7 @@
  * contain its incarnation, so they are unique.
  *
  * <p><b>Participants.</b> The application lists them when it asks to commit. With an open transaction, they join at the
- * {@code Registrar} of the origin until then (decision 0021).
+ * {@code Registrar} of the origin until then.
  *
  * <p><b>Blocking.</b> Participants that voted yes wait while fewer than F + 1 acceptors are reachable.
  *

@@ -27,18 +27,17 @@ import synod.paxos.PaxosRule;
 class ConformanceItemsTest {
     private static final Path ROOT = Path.of("../..");
     private static final Path PAGES = ROOT.resolve("testing/integration/conformance");
-    private static final String NOT_YET = "not yet";
 
-    /** A row of a table: an item, or a range of items that have no tests yet; its rule; its tests. */
-    private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| (\\w+)(?:–(\\d+))? \\| [^|]+ \\| (?!Test )([^|]+) \\|$");
+    /** A row of a table: an item, its rule and its tests. */
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\w+) \\| [^|]+ \\| (?!Test )([^|]+) \\|$");
 
+    private static final Pattern NAMED_METHOD = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
     private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+(?:Test|IT))`");
     private static final Pattern CLIENT_TEST = Pattern.compile("void item(\\d{3})[A-Z]");
     private static final Pattern COMMIT_TEST = Pattern.compile("void c(\\d{2,3})_");
     private static final Pattern FLOW_TEST = Pattern.compile("void r(\\d{2})_");
 
-    /** The source of each test class, by its simple name. */
+    /** The source of each test class, by its simple name. Classes with the same name share an entry. */
     private static final Map<String, String> TESTS = tests();
 
     private static Map<String, String> tests() {
@@ -49,7 +48,10 @@ class ConformanceItemsTest {
                 if (Files.isDirectory(sources)) {
                     try (Stream<Path> files = Files.walk(sources)) {
                         for (Path file : files.filter(Files::isRegularFile).toList()) {
-                            tests.put(file.getFileName().toString().replace(".java", ""), Files.readString(file));
+                            tests.merge(
+                                    file.getFileName().toString().replace(".java", ""),
+                                    Files.readString(file),
+                                    String::concat);
                         }
                     }
                 }
@@ -60,19 +62,13 @@ class ConformanceItemsTest {
         return tests;
     }
 
-    /** The last column of each row, by the item or the items of the row. */
+    /** The last column of each row, by the item of the row. */
     private static Map<String, String> rows(String page) throws IOException {
         Map<String, String> rows = new TreeMap<>();
         for (MatchResult row : matches(ROW, Files.readString(PAGES.resolve(page)))) {
-            List<String> items = List.of(row.group(1));
-            if (row.group(2) != null) {
-                items = numbers(Integer.parseInt(row.group(1)), Integer.parseInt(row.group(2)));
-            }
-            for (String item : items) {
-                assertThat(rows.put(item, row.group(3)))
-                        .as("an earlier row of item %s", item)
-                        .isNull();
-            }
+            assertThat(rows.put(row.group(1), row.group(2)))
+                    .as("an earlier row of item %s", row.group(1))
+                    .isNull();
         }
         return rows;
     }
@@ -110,7 +106,7 @@ class ConformanceItemsTest {
         rows.forEach((item, column) -> {
             if (classes.containsKey(item)) {
                 assertThat(named(column)).as("tests of item %s", item).isEqualTo(classes.get(item));
-            } else if (!column.equals(NOT_YET)) {
+            } else {
                 assertThat(named(column)).as("tests of item %s", item).isNotEmpty();
             }
         });
@@ -118,9 +114,7 @@ class ConformanceItemsTest {
 
     @Test
     void clientProtocolPageNamesTheTests() throws IOException {
-        Map<String, String> rows = rows("zookeeper-client.md");
-        assertNamesTheTests(rows, 230, CLIENT_TEST);
-        assertThat(rows.values()).noneMatch(column -> column.contains(NOT_YET));
+        assertNamesTheTests(rows("zookeeper-client.md"), 230, CLIENT_TEST);
     }
 
     @Test
@@ -140,7 +134,7 @@ class ConformanceItemsTest {
                     .as("tests of rule %s", rule.id())
                     .isEqualTo(tests);
         }
-        assertNamesTheTests(rows, 112, COMMIT_TEST);
+        assertNamesTheTests(rows, 107, COMMIT_TEST);
     }
 
     @Test
@@ -161,7 +155,14 @@ class ConformanceItemsTest {
     void allNamedTestsExist() throws IOException {
         try (Stream<Path> pages = Files.list(PAGES)) {
             for (Path page : pages.toList()) {
-                assertThat(TESTS.keySet()).as("%s", page).containsAll(named(Files.readString(page)));
+                String text = Files.readString(page);
+                assertThat(TESTS.keySet()).as("%s", page).containsAll(named(text));
+                assertThat(matches(NAMED_METHOD, text))
+                        .filteredOn(
+                                name -> !TESTS.getOrDefault(name.group(1), "").contains(" " + name.group(2) + "("))
+                        .extracting(MatchResult::group)
+                        .as("methods in %s without a test", page)
+                        .isEmpty();
             }
         }
     }

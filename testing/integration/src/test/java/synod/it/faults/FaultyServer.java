@@ -13,6 +13,9 @@ import synod.server.process.HostEnvironment;
 /**
  * The production server on a {@link FaultyDisk} and with a wall clock that can be wrong. It reads faults from its standard
  * input, one per line, and does not reply.
+ *
+ * <p>The wrapper needs neither root nor a C compiler. Its failures happen before the real system call, so only the simulated disk shows
+ * the content of a device after a failed fsync.
  */
 public final class FaultyServer {
     private FaultyServer() {}

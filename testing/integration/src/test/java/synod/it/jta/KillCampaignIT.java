@@ -20,8 +20,8 @@ import synod.transactions.xa.XaEvent;
 
 /**
  * Kills or pauses each kind of process while a transfer waits at each step of a commit. Afterwards each transfer must be
- * complete or absent, agree with the answer to the application, and leave nothing in doubt. Each test prints its row of the
- * table in {@code docs/develop/transactions.md}.
+ * complete or absent, agree with the answer to the application, and leave nothing in doubt. Each test prints its result and the
+ * time of the recovery.
  */
 @Tag("full")
 @ExtendWith(Machines.Removal.class)

@@ -4,8 +4,6 @@
  *
  * <p>The stream is a sequence of packets without frames. All numbers are big-endian. After a SNAP packet, the stream
  * contains a snapshot, which is not part of this package.
- *
- * <p>Not in this package yet: the messages of elections, and those that forward requests and sessions.
  */
 @NullMarked
 package synod.replica.wire.quorum;

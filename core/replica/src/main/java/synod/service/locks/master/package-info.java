@@ -8,6 +8,11 @@
  *
  * <p>The master also records which nodes each client may have in its cache. A change of a node waits until no cache contains the
  * old state, see {@link synod.service.locks.master.CacheInvalidation}.
+ *
+ * <p><b>Differences from Chubby.</b> A call carries its session instead of a handle, and the state checks the ACLs for each command. So
+ * a new master has no handles to rebuild, and a removed permission has an effect at once. Idle sessions stay open, a deletion needs a
+ * free lock, and there are no events about locks. The master signs a sequencer only on request, because that costs about as much as the
+ * acquisition.
  */
 @NullMarked
 package synod.service.locks.master;

@@ -10,10 +10,13 @@ import synod.kernel.MalformedBytesException;
 
 /**
  * An upper bound for the nodes that a session has ever been allowed to cache. It tells a new master which changes must wait for a
- * silent session (decision 0067). Immutable.
+ * silent session. Immutable.
  *
  * <p>A mark is the hash of a path. A session with many marks gets one for all existing files, and at last one for all paths. The step in
  * between lets new nodes be created, which is all that a free lock needs.
+ *
+ * <p>Without marks, one dead client would stop all locks for a lease after a fail-over, as in Chubby. Their cost is that the first
+ * cached read of a path waits for the log.
  */
 public record CacheMarks(List<Integer> marks) {
     /** The marks of a new session. */

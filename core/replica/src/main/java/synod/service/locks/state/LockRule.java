@@ -65,7 +65,7 @@ public enum LockRule implements Rule {
         return sentence;
     }
 
-    /** Returns the paper and the section, and the items of the specification. */
+    /** Returns the paper and the section. */
     public String source() {
         return source;
     }

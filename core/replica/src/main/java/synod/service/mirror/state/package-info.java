@@ -6,6 +6,10 @@
  * All are immutable, and their readers check every field. {@code docs/protocols/log-shipping.md} explains the protocol.
  *
  * <p>The tasks in {@code synod.service.mirror.tasks} read this state, and change it only with a {@code ShippingCommand}.
+ *
+ * <p>An entry has <em>rows</em>: each changed znode with all its fields. A mirror can have a part of the tree, so it could neither
+ * execute requests nor apply ZooKeeper's transactions. The first copy uses chunks, because a snapshot file cannot be filtered or
+ * repaired in parts.
  */
 @NullMarked
 package synod.service.mirror.state;

@@ -12,6 +12,9 @@ import synod.kernel.LongMap;
  *
  * <p>A local session can be upgraded to a session of the log. During the upgrade it does not count as a local session
  * and does not expire.
+ *
+ * <p>The write of a local session enters the log without a session. So a disconnected server may still deliver such a write after the
+ * client has learnt elsewhere that its session is over. For sessions of the log, the attachment prevents this.
  */
 public final class LocalSessions {
     /** Receives sessions that have expired. */

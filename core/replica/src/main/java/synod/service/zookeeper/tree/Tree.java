@@ -196,7 +196,7 @@ public final class Tree {
         return new Reply.Multi(results);
     }
 
-    /** Prepares and applies a request in one step, which is faster than both steps (decision 0032). */
+    /** Prepares and applies a request in one step, which needs no second lookup and no transaction object. */
     public Reply execute(Request request, Caller caller, long zxid, long nowMillis, Changes changes) {
         return switch (request.kind()) {
             case CREATE -> {

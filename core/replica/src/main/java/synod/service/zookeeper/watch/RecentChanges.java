@@ -14,6 +14,11 @@ import synod.tree.EventType;
  *
  * <p>The list has two ring buffers: one for numbers and one for the bytes of the paths. They grow up to a maximum size.
  * Then new changes replace the oldest ones. Adding a change allocates nothing else.
+ *
+ * <p>ZooKeeper loses the changes that a persistent watch misses during a disconnection. Synod sends them from this list before the
+ * reply to {@code setWatches2}. A client states only the zxid of its last reply, so an event can arrive twice. If the list is too
+ * short, or there are more than 1,000 events, the client gets events with the zxid -1, which mean "read again". A recursive watch then
+ * gets {@code NodeDataChanged} for its own path, because ZooKeeper's client passes no {@code NodeChildrenChanged} to it.
  */
 public final class RecentChanges {
     /** The average space for the path of a change, in bytes. */
