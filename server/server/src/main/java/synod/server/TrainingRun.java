@@ -25,7 +25,7 @@ import synod.server.process.HostEnvironment;
  * faster, and an election does not wait for classes to load.
  */
 public final class TrainingRun {
-    /** The second start reads a journal. */
+    /** The second start reads a snapshot and a journal. */
     private static final int STARTS = 2;
 
     private static final int MEMBERS = 3;
@@ -57,7 +57,7 @@ public final class TrainingRun {
         Path folder = Files.createTempDirectory("synod-training-run");
         try {
             String text = "dataDir=" + folder.toString().replace("\\", "\\\\")
-                    + "\nclientPort=0\nclientPortAddress=127.0.0.1\n";
+                    + "\nclientPort=0\nclientPortAddress=127.0.0.1\nsnapCount=4\n";
             ServerConfiguration configuration =
                     Features.ALL.parser().parse(text, "training run", new TreeMap<>(), path -> null);
             for (int start = 0; start < STARTS; start++) {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -136,7 +137,7 @@ public record Contender(Kind kind, Path home) {
         boolean isAotCache = version >= 25;
         Path archive = built("server/cli/target/server-" + version + (isAotCache ? ".aot" : ".jsa"));
         if (!Files.exists(archive) || archive.toFile().lastModified() < newestJarMillis()) {
-            createArchive(archive, isAotCache ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=");
+            createArchive(archive, isAotCache);
         }
         if (!Files.exists(archive) || Files.size(archive) == 0) {
             return List.of();
@@ -146,22 +147,35 @@ public record Contender(Kind kind, Path home) {
                 : List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off");
     }
 
-    private void createArchive(Path archive, String option) throws IOException, InterruptedException {
+    /** Creates the archive in the same way as {@code bin/synod}. */
+    private void createArchive(Path archive, boolean isAotCache) throws IOException, InterruptedException {
         Path fresh = archive.resolveSibling(
                 archive.getFileName() + "." + ProcessHandle.current().pid());
-        new ProcessBuilder(
-                        ProcessHandle.current().info().command().orElse("java"),
-                        option + fresh,
-                        "-cp",
-                        library().resolve("*").toString(),
-                        trainingRun())
+        if (isAotCache) {
+            runJava("-XX:AOTCacheOutput=" + fresh, trainingRun());
+        } else {
+            Path classes = fresh.resolveSibling(fresh.getFileName() + ".txt");
+            runJava("-XX:DumpLoadedClassList=" + classes, trainingRun());
+            runJava("-Xshare:dump", "-XX:SharedClassListFile=" + classes, "-XX:SharedArchiveFile=" + fresh);
+            Files.deleteIfExists(classes);
+        }
+        if (Files.exists(fresh)) {
+            Files.move(fresh, archive, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private void runJava(String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                ProcessHandle.current().info().command().orElse("java"),
+                "-XX:+UseG1GC",
+                "-cp",
+                library().resolve("*").toString()));
+        command.addAll(List.of(arguments));
+        new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start()
                 .waitFor();
-        if (Files.exists(fresh)) {
-            Files.move(fresh, archive, StandardCopyOption.REPLACE_EXISTING);
-        }
     }
 
     /** The class has different names in different builds, so each build's start script is asked for it. */

@@ -409,7 +409,10 @@ public final class RunningEnsemble implements AutoCloseable {
         command.addAll(javaOptions);
         Contender own = contender.ofServer(member.id);
         command.addAll(own.ownOptions());
-        command.add("-Dlogback.configurationFile=" + folder.resolve("logback.xml"));
+        if (!own.isSynod()) {
+            // The start script of Apache ZooKeeper also uses such a file. Synod's has none.
+            command.add("-Dlogback.configurationFile=" + folder.resolve("logback.xml"));
+        }
         command.add("-cp");
         command.add(own.library().resolve("*").toString());
         command.add(own.main());

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.storage.Directory;
 import synod.service.zookeeper.tree.storage.Page;
+import synod.service.zookeeper.tree.storage.SiblingRun;
 import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Hash64;
 
@@ -46,6 +47,16 @@ final class ContentDigest {
     /** Returns the part of the digest that belongs to one znode. */
     static long znode(long path, byte[] record) {
         return Hash64.fold(path, record, 0, record.length);
+    }
+
+    /** Returns the part of the digest that belongs to these children of one parent. */
+    static long siblings(long parent, SiblingRun run) {
+        long sum = 0;
+        for (int i = 0; i < run.length(); i++) {
+            byte[] record = run.record(i);
+            sum += znode(child(parent, record, ZnodeRecord.nameAt(record), ZnodeRecord.nameLength(record)), record);
+        }
+        return sum;
     }
 
     static long of(Tree tree) {

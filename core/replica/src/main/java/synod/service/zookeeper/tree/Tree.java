@@ -15,6 +15,7 @@ import synod.service.zookeeper.tree.storage.Ephemerals;
 import synod.service.zookeeper.tree.storage.ExpiringZnodes;
 import synod.service.zookeeper.tree.storage.Page;
 import synod.service.zookeeper.tree.storage.PathCursor;
+import synod.service.zookeeper.tree.storage.SiblingRun;
 import synod.service.zookeeper.tree.storage.TreeMemory;
 import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Acl;
@@ -607,6 +608,23 @@ public final class Tree {
         index(ZnodeRecord.owner(record), path);
         quotas.loaded(path);
         guards.added(path, record);
+    }
+
+    /**
+     * Counts persistent znodes that a loader has added. They must not be below a znode with quotas or guards.
+     *
+     * @param prefixLength the length of their paths without their names
+     */
+    void countLoaded(int prefixLength, SiblingRun run) {
+        for (int i = 0; i < run.length(); i++) {
+            byte[] record = run.record(i);
+            int nameLength = ZnodeRecord.nameLength(record);
+            int dataLength = ZnodeRecord.dataLength(record);
+            acls.acquire(ZnodeRecord.acl(record));
+            dataSize += (long) prefixLength + nameLength + dataLength;
+            memory.addPersistent(prefixLength + nameLength, nameLength, dataLength);
+        }
+        nodes += run.length();
     }
 
     /** Removes a znode from the counters and indexes, except those of quotas. */

@@ -10,6 +10,7 @@ import synod.service.zookeeper.tree.storage.AclTable;
 import synod.service.zookeeper.tree.storage.Directory;
 import synod.service.zookeeper.tree.storage.MalformedSnapshotException;
 import synod.service.zookeeper.tree.storage.PathCursor;
+import synod.service.zookeeper.tree.storage.SiblingRun;
 import synod.service.zookeeper.tree.storage.SnapshotInput;
 import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.Acl;
@@ -27,6 +28,7 @@ public final class TreeLoader {
     private static final byte[] NO_NAME = new byte[0];
 
     private final SnapshotInput in = new SnapshotInput();
+    private final SiblingRun siblings = new SiblingRun();
     private final Tree tree;
     private final PathCursor walk;
 
@@ -35,8 +37,6 @@ public final class TreeLoader {
 
     /** The depth of the last znode; {@code walk} is at its parent. {@link #NOWHERE} if there is none. */
     private int siblingsDepth = NOWHERE;
-
-    private final ZnodeRecord.Figures figures = new ZnodeRecord.Figures();
 
     /** The beginning of an item that is not complete yet. */
     private byte[] carry = new byte[0];
@@ -206,7 +206,35 @@ public final class TreeLoader {
         place(currentPath(), record, siblingsDepth == depth);
         siblingsDepth = depth;
         count(pathDigests[depth], record);
+        if (visitor == null && depth > 0 && !mayHaveIndex()) {
+            readSiblings();
+        }
         return true;
+    }
+
+    /** Returns true if this znode or its siblings can be quotas, guards, or the list of members. */
+    private boolean mayHaveIndex() {
+        Bytes full = currentPath();
+        return depth > 1 && (Paths.isWithin(full, Paths.ZOOKEEPER) || Paths.isWithin(full, Paths.SYNOD));
+    }
+
+    /** Reads the persistent siblings that follow the last znode. The result is the same as with one item at a time. */
+    private void readSiblings() throws MalformedSnapshotException {
+        Directory parent = walk.becomeDirectory();
+        while (true) {
+            siblings.load(in, SnapshotCursor.ZNODE, depth, zxid, tree.acls, parent);
+            int count = siblings.length();
+            if (count == 0) {
+                return;
+            }
+            parent.descendants += count;
+            walk.countBelowAncestors(count);
+            tree.countLoaded(pathLengths[depth - 1] + 1, siblings);
+            znodes += count;
+            content += ContentDigest.siblings(pathDigests[depth - 1], siblings);
+            byte[] last = siblings.record(count - 1);
+            descend(depth, last, ZnodeRecord.nameAt(last), ZnodeRecord.nameLength(last));
+        }
     }
 
     private boolean readThrough() throws MalformedSnapshotException {
@@ -316,6 +344,7 @@ public final class TreeLoader {
     }
 
     private byte[] placeholder(byte[] array, int offset, int length) {
+        ZnodeRecord.Figures figures = new ZnodeRecord.Figures();
         figures.begin(0, 0, 0, AclTable.OPEN_ID);
         byte[] record = ZnodeRecord.pack(figures, array, offset, length, Bytes.EMPTY);
         record[0] |= (byte) ZnodeRecord.PLACEHOLDER;
@@ -331,7 +360,7 @@ public final class TreeLoader {
         if (!tree.acls.contains(ZnodeRecord.acl(record))) {
             throw in.malformed("a znode refers to a missing access list");
         }
-        if (ZnodeRecord.czxid(record) > zxid || ZnodeRecord.mzxid(record) > zxid || ZnodeRecord.pzxid(record) > zxid) {
+        if (ZnodeRecord.isNewerThan(record, zxid)) {
             throw in.malformed("a znode is newer than the snapshot");
         }
         return record;

@@ -189,6 +189,57 @@ public final class SnapshotTest {
         assertThat(load(join(blocks), new Random(1)).contentDigest()).isEqualTo(content);
     }
 
+    /** Blocks of one byte make the loader take one znode at a time. With one large block, it takes runs of siblings. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5_000, Integer.MAX_VALUE})
+    void loadsManySiblingsOfAllKinds(int blockLength) throws MalformedSnapshotException {
+        Tree tree = new Tree();
+        Caller caller = new Caller(1, List.of());
+        List<Acl> other = List.of(Acl.of(Acl.ALL, "world", "anyone"), Acl.of(Acl.READ, "ip", "127.0.0.1"));
+        long zxid = 0;
+        tree.execute(create("/p", Acl.OPEN, CreateMode.PERSISTENT), caller, ++zxid, zxid, changes);
+        for (int i = 0; i < 1_000; i++) {
+            CreateMode mode = i % 300 == 1 ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT;
+            tree.execute(create("/p/" + i, i % 7 == 0 ? other : Acl.OPEN, mode), caller, ++zxid, zxid, changes);
+            if (i % 250 == 0) {
+                tree.execute(create("/p/" + i + "/below", Acl.OPEN, mode), caller, ++zxid, zxid, changes);
+            }
+        }
+        Tree expected = load(image(tree), new Random(1));
+        long memory = tree.memoryBytes();
+        long dataSize = tree.approximateDataSize();
+        SnapshotCursor cursor = tree.beginSnapshot();
+        // The snapshot gets these znodes first. The second kind makes the loader reserve the place of its parent.
+        for (String path : List.of("/p/17", "/p/900", "/p/250/below", "/p/750/below")) {
+            tree.execute(new Request.SetData(Paths.of(path), Bytes.EMPTY, -1), caller, ++zxid, zxid, changes);
+        }
+        List<Bytes> blocks = new ArrayList<>();
+        while (!cursor.advance(100, blocks::add)) {
+            // All blocks are wanted.
+        }
+
+        byte[] image = join(blocks);
+        TreeLoader loader = new TreeLoader();
+        for (int at = 0; at < image.length; ) {
+            at += loader.accept(Bytes.wrap(image, at, Math.min(blockLength, image.length - at)));
+        }
+        Tree loaded = loader.finish();
+        assertSame(loaded, expected);
+        assertThat(TreeModelTest.dump(loaded)).isEqualTo(TreeModelTest.dump(expected));
+        assertThat(loaded.memoryBytes()).isEqualTo(memory);
+        assertThat(loaded.approximateDataSize()).isEqualTo(dataSize);
+        assertThat(loaded.ephemeralCount()).isEqualTo(4);
+        Znode znode = new Znode();
+        assertThat(loaded.find(Paths.of("/p"), znode)).isTrue();
+        assertThat(znode.descendants()).isEqualTo(1_004);
+        assertThat(loaded.find(Paths.ROOT, znode)).isTrue();
+        assertThat(znode.descendants()).isEqualTo(1_008);
+    }
+
+    private static Request create(String path, List<Acl> acl, CreateMode mode) {
+        return new Request.Create(Paths.of(path), Paths.of("data"), acl, mode, false);
+    }
+
     @Test
     void onlyOneIsMadeAtATime() {
         Tree tree = new Tree();

@@ -111,6 +111,17 @@ public final class Directory {
         }
     }
 
+    /** Adds an entry without a search, if it belongs at the end and the last page has room. Returns false otherwise. */
+    boolean append(int hash, Object entry) {
+        Page last = page(pageCount - 1);
+        if (last.used == 0 || last.isFull() || last.hashes[last.used - 1] >= hash) {
+            return false;
+        }
+        last.append(hash, entry);
+        count++;
+        return true;
+    }
+
     /** Removes the entry that {@link #find} found. */
     public void remove(Spot spot) {
         count--;

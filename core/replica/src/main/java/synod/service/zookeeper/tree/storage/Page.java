@@ -118,10 +118,20 @@ public final class Page {
         return used == MOST;
     }
 
-    void insert(int index, int hash, Object entry) {
+    void append(int hash, Object entry) {
+        makeRoom();
+        hashes[used] = hash;
+        entries[used++] = entry;
+    }
+
+    private void makeRoom() {
         if (used == hashes.length) {
             resize(Math.min(MOST, used + Math.max(2, (used >> 2) & ~1)));
         }
+    }
+
+    void insert(int index, int hash, Object entry) {
+        makeRoom();
         System.arraycopy(hashes, index, hashes, index + 1, used - index);
         System.arraycopy(entries, index, entries, index + 1, used - index);
         hashes[index] = hash;

@@ -31,6 +31,12 @@ public final class SnapshotInput {
         return at;
     }
 
+    /** Forgets everything that was read from this result of {@link #at} on. */
+    void returnTo(int offset) {
+        at = offset;
+        isShort = false;
+    }
+
     /** Returns the position of the next byte in the snapshot. */
     long position() {
         return base + at;

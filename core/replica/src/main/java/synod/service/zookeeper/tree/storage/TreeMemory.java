@@ -31,7 +31,11 @@ public final class TreeMemory {
     public static long of(Bytes path, int dataLength) {
         // Servers can begin with different lists of members.
         int counted = path.length() == Paths.CONFIG.length() && path.equals(Paths.CONFIG) ? 0 : dataLength;
-        return MemoryBudget.footprint((long) ZNODE_BYTES + path.length() + counted);
+        return of(path.length(), counted);
+    }
+
+    private static long of(int pathLength, int dataLength) {
+        return MemoryBudget.footprint((long) ZNODE_BYTES + pathLength + dataLength);
     }
 
     /** Returns the memory of an ACL. Znodes with equal ACLs share it. */
@@ -54,6 +58,12 @@ public final class TreeMemory {
         long root = path.length() == 1 ? of(path, 0) : 0;
         bytes += sign * (of(path, ZnodeRecord.dataLength(record)) + index - root);
         longestName = Math.max(longestName, ZnodeRecord.nameLength(record));
+    }
+
+    /** Counts a new persistent znode that is not reserved. */
+    public void addPersistent(int pathLength, int nameLength, int dataLength) {
+        bytes += of(pathLength, dataLength);
+        longestName = Math.max(longestName, nameLength);
     }
 
     /** Counts new data of a znode. */

@@ -243,10 +243,24 @@ public final class ZnodeRecord {
         if (acl < 0 || nameLength < 0 || nameLength > packed.length - nameAt) {
             return false;
         }
-        boolean noData = (flags & NO_DATA) != 0;
-        Figures figures = new Figures();
-        figures.read(packed);
-        return flags == flags(figures, nameLength, noData) && (!noData || nameAt + nameLength == packed.length);
+        return ((flags & WRITTEN) == 0
+                        || mzxid(packed) != czxid(packed)
+                        || mtime(packed) != ctime(packed)
+                        || version(packed) != 0)
+                && ((flags & PARENT) == 0 || pzxid(packed) != czxid(packed) || creates(packed) != 0)
+                && ((flags & OWNED) == 0 || owner(packed) != 0)
+                && ((flags & RELISTED) == 0 || aversion(packed) != 0)
+                && ((flags & WIDE_ACL) == 0 || acl > BYTE_MAX)
+                && ((flags & LONG_NAME) == 0 || nameLength > BYTE_MAX)
+                && ((flags & NO_DATA) == 0 || nameAt + nameLength == packed.length);
+    }
+
+    /** Returns true if the znode has a zxid above this one. */
+    public static boolean isNewerThan(byte[] packed, long zxid) {
+        int flags = packed[0];
+        return czxid(packed) > zxid
+                || ((flags & WRITTEN) != 0 && mzxid(packed) > zxid)
+                || ((flags & PARENT) != 0 && pzxid(packed) > zxid);
     }
 
     private static int parentAt(int flags) {
