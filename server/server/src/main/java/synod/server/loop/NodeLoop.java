@@ -75,6 +75,9 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
             LongSupplier wallClock,
             long seed) {}
 
+    /** With more requests in a turn, it is faster to work on the next ones while the journal thread writes. */
+    private static final int FEW_WRITES = 64;
+
     private final SingleThreadEventLoop loop;
     private final Context process;
     private final NodeOrders orders;
@@ -198,8 +201,8 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
             ServerLinks servers = links;
             JournalThread writer = orders.journal();
             if (writer != null) {
-                // With a single request and no peers, the event loop has nothing else to do during the fsync.
-                if (servers == null && turnInputs == 1 && turnFrames == 1 && node != null && !orders.isReopening()) {
+                // Without peers, the event loop then has nothing else to do during the fsync.
+                if (servers == null && hasOnlyFewWrites() && node != null && !orders.isReopening()) {
                     writer.writeOnLoop(durableListener);
                 }
                 writer.flush();
@@ -220,6 +223,11 @@ abstract class NodeLoop<N extends Node> implements ClientEvents, SnapshotEvents,
         } catch (Throwable e) {
             fail(e);
         }
+    }
+
+    /** Returns true if all inputs of this turn are requests that wait for the disk. */
+    private boolean hasOnlyFewWrites() {
+        return turnFrames > 0 && turnFrames <= FEW_WRITES && turnInputs == turnFrames && !orders.hasReplies();
     }
 
     /** Drops the node, closes all connections and starts to restore a new one. */

@@ -45,6 +45,7 @@ final class NodeOrders implements Ports, ZabPorts {
     private Consumer<Note> listener = note -> {};
     private long now = System.nanoTime();
     private long wallMillis;
+    private boolean hasReplies;
     private boolean isReopening;
     private boolean isDiscarding;
     private @Nullable ProtocolEnd protocolEnd;
@@ -148,7 +149,13 @@ final class NodeOrders implements Ports, ZabPorts {
         return ring.dump(System.nanoTime());
     }
 
+    /** Returns true if the node has replied to a client of ZooKeeper since the last {@link #flushClients}. */
+    boolean hasReplies() {
+        return hasReplies;
+    }
+
     void flushClients() {
+        hasReplies = false;
         if (clients != null) {
             clients.flush();
         }
@@ -203,6 +210,7 @@ final class NodeOrders implements Ports, ZabPorts {
     @Override
     public void reply(long connection, byte[] buffer, int offset, int length) {
         ring.record(now, "reply", null, connection, length);
+        hasReplies = true;
         if (clients != null) {
             clients.reply(connection, buffer, offset, length);
         }
