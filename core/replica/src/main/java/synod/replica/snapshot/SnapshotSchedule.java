@@ -30,7 +30,7 @@ public final class SnapshotSchedule {
     private final OrderedLog log;
     private final LogApplier applier;
     private final LongSupplier zxid;
-    private final int requestsBetween;
+    private final SnapshotInterval interval;
     private @Nullable StateSnapshot snapshot;
     private boolean saving;
     private boolean wanted;
@@ -42,8 +42,6 @@ public final class SnapshotSchedule {
 
     private long snapshotSlot;
     private long suspectedSlot;
-    private long requestsAtLast;
-    private long logBytes;
     private long pendingBytes;
 
     /** The log may not ask for a snapshot before this time; {@link Long#MAX_VALUE} if it may do so now. */
@@ -67,9 +65,7 @@ public final class SnapshotSchedule {
         this.log = log;
         this.applier = applier;
         this.zxid = zxid;
-        int half = Math.max(1, settings.requests() / 2);
-        this.requestsBetween = half + (int) Long.remainderUnsigned(coin, half);
-        this.requestsAtLast = applier.requests();
+        this.interval = new SnapshotInterval(settings, applier.requests(), coin);
     }
 
     public boolean isRunning() {
@@ -111,7 +107,7 @@ public final class SnapshotSchedule {
 
     /** A command of this length was applied. */
     public void onApplied(int commandBytes) {
-        logBytes += commandBytes;
+        interval.onApplied(commandBytes);
     }
 
     public void onBlockWritten() {
@@ -147,8 +143,8 @@ public final class SnapshotSchedule {
         if (now >= retryAt || isElected) {
             retryAt = Long.MAX_VALUE;
         }
-        if (snapshot == null && !saving && isDue(isDelayed) && applier.end() == null) {
-            begin();
+        if (snapshot == null && !saving && isDue(now, isDelayed) && applier.end() == null) {
+            begin(now);
         }
         int slices = log.needsSnapshot() ? URGENT_SLICES : 1;
         for (int i = 0; i < slices && snapshot != null && canAdvance(); i++) {
@@ -161,15 +157,13 @@ public final class SnapshotSchedule {
         }
     }
 
-    private boolean isDue(boolean isDelayed) {
-        boolean hasManyRequests = applier.requests() - requestsAtLast >= requestsBetween;
+    private boolean isDue(long now, boolean isDelayed) {
         boolean isNeeded = retryAt == Long.MAX_VALUE && log.needsSnapshot();
-        return wanted || isNeeded || (hasManyRequests && !isDelayed) || logBytes >= settings.logBytes();
+        return wanted || isNeeded || interval.isOver(now, applier.requests(), isDelayed);
     }
 
-    private void begin() {
-        requestsAtLast = applier.requests();
-        logBytes = 0;
+    private void begin(long now) {
+        interval.onBegun(now, applier.requests());
         wanted = false;
         snapshotSlot = applier.appliedSlot();
         long neededPosition = log.beginSnapshot();
@@ -183,6 +177,7 @@ public final class SnapshotSchedule {
     private void write(Bytes block) {
         pendingBlocks.addLast(block);
         pendingBytes += block.length();
+        interval.onWritten(block.length());
         disk.writeSnapshot(block);
     }
 }

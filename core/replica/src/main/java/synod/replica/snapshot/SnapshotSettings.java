@@ -5,7 +5,8 @@ import synod.replica.log.LogSettings;
 /**
  * The settings of the snapshots that a server takes of its state.
  *
- * @param requests a snapshot is taken after this many requests, at random between half and all of them
+ * @param requests a snapshot is taken after this many requests, at random between half and all of them; {@link
+ *     SnapshotInterval} has the exceptions
  * @param logBytes a snapshot is also taken after this many bytes of commands
  * @param sliceItems the number of znodes or other items that are written between two batches of inputs
  * @param retransmitNanos a piece of a peer's snapshot is asked for again after this time without an answer

@@ -1,0 +1,55 @@
+package synod.replica.snapshot;
+
+/**
+ * Decides whether enough has happened since the last snapshot to take another.
+ *
+ * <p>The number of requests alone would write a large tree all the time, and the cost of filling a tree would grow with the square of
+ * its size. So the log must also have a fair share of the last snapshot's length, and some time must have passed. This does not
+ * apply if the operator has lowered the number of requests.
+ */
+final class SnapshotInterval {
+    private static final int SNAPSHOT_TO_LOG = 4;
+    private static final long MIN_NANOS = 1_000_000_000L;
+
+    private final SnapshotSettings settings;
+    private final int requestsBetween;
+
+    private long requestsAtLast;
+    private long logBytes;
+    private long snapshotBytes;
+    private long notBefore = Long.MIN_VALUE;
+
+    /**
+     * @param requests the number of applied requests
+     * @param coin spreads the times at which the servers of an ensemble take their snapshots
+     */
+    SnapshotInterval(SnapshotSettings settings, long requests, long coin) {
+        this.settings = settings;
+        int half = Math.max(1, settings.requests() / 2);
+        this.requestsBetween = half + (int) Long.remainderUnsigned(coin, half);
+        this.requestsAtLast = requests;
+    }
+
+    void onApplied(int commandBytes) {
+        logBytes += commandBytes;
+    }
+
+    void onBegun(long now, long requests) {
+        requestsAtLast = requests;
+        logBytes = 0;
+        snapshotBytes = 0;
+        notBefore = now + MIN_NANOS;
+    }
+
+    void onWritten(int blockBytes) {
+        snapshotBytes += blockBytes;
+    }
+
+    /** @param isDelayed true if the number of requests alone is no reason for a snapshot now */
+    boolean isOver(long now, long requests, boolean isDelayed) {
+        boolean isLowered = settings.requests() < SnapshotSettings.DEFAULTS.requests();
+        boolean isWorthIt = isLowered || (now >= notBefore && logBytes >= snapshotBytes / SNAPSHOT_TO_LOG);
+        boolean hasManyRequests = requests - requestsAtLast >= requestsBetween;
+        return (hasManyRequests && isWorthIt && !isDelayed) || logBytes >= settings.logBytes();
+    }
+}

@@ -1,0 +1,48 @@
+package synod.replica.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class SnapshotIntervalTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int MIB = 1 << 20;
+
+    private static SnapshotInterval afterSnapshot(int snapCount, int snapshotBytes) {
+        SnapshotInterval interval = new SnapshotInterval(SnapshotSettings.DEFAULTS.withRequests(snapCount), 0, 0);
+        interval.onBegun(0, 0);
+        interval.onWritten(snapshotBytes);
+        return interval;
+    }
+
+    @Test
+    void aSmallTreeNeedsTheRequestsAndASecond() {
+        SnapshotInterval interval = afterSnapshot(100_000, MIB);
+        interval.onApplied(10 * MIB);
+        assertThat(interval.isOver(SECOND, 49_999, false)).isFalse();
+        assertThat(interval.isOver(SECOND - 1, 50_000, false)).isFalse();
+        assertThat(interval.isOver(SECOND, 50_000, true)).isFalse();
+        assertThat(interval.isOver(SECOND, 50_000, false)).isTrue();
+    }
+
+    @Test
+    void aLargeTreeWaitsForALogOfAQuarterOfItsLength() {
+        SnapshotInterval interval = afterSnapshot(100_000, 400 * MIB);
+        interval.onApplied(99 * MIB);
+        assertThat(interval.isOver(SECOND, 700_000, false)).isFalse();
+        interval.onApplied(MIB);
+        assertThat(interval.isOver(SECOND, 700_000, false)).isTrue();
+    }
+
+    @Test
+    void aLongLogIsEnough() {
+        SnapshotInterval interval = afterSnapshot(100_000, 2_000 * MIB);
+        interval.onApplied(256 * MIB);
+        assertThat(interval.isOver(0, 1, true)).isTrue();
+    }
+
+    @Test
+    void aLoweredNumberOfRequestsAlwaysCounts() {
+        assertThat(afterSnapshot(1_000, 400 * MIB).isOver(0, 500, false)).isTrue();
+    }
+}
