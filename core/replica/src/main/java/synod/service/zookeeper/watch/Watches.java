@@ -30,13 +30,14 @@ public final class Watches {
     /** The entries that connect a path and a connection, with the unused parts of their arrays. */
     private static final int PAIR_BYTES = 24;
 
-    private final Map<WatchedPath, WatchedPath> paths = new LinkedHashMap<>();
+    private final WatchedPaths paths = new WatchedPaths();
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private final WatchedPath probe = new WatchedPath(new byte[0]);
     private final LongList told = new LongList();
     private final LongList others = new LongList();
     private final LongList gone = new LongList();
     private int dataWatches;
+    private int dataPaths;
     private int childWatches;
     private int recursiveWatches;
     private long cleanUps;
@@ -54,7 +55,7 @@ public final class Watches {
         WatchedPath watched = find(path.array(), path.offset(), path.length());
         if (watched == null) {
             watched = probe.kept();
-            paths.put(watched, watched);
+            paths.add(watched);
             pathBytes += PATH_BYTES + watched.length();
         }
         if (!watched.isWatchedBy(connection)) {
@@ -67,6 +68,7 @@ public final class Watches {
         }
         if (inData != 0 && watched.data.add(connection, inData)) {
             dataWatches++;
+            dataPaths += watched.data.size() == 1 ? 1 : 0;
         }
         if (inChildren != 0 && watched.children.add(connection, inChildren)) {
             childWatches++;
@@ -163,6 +165,7 @@ public final class Watches {
         }
         if (inData != 0 && watched.data.remove(connection, inData)) {
             dataWatches--;
+            dataPaths -= watched.data.size() == 0 ? 1 : 0;
         }
         if (inChildren != 0 && watched.children.remove(connection, inChildren)) {
             childWatches--;
@@ -269,7 +272,9 @@ public final class Watches {
             told.sortDistinct();
         }
         if (watched != null) {
-            dataWatches -= consume(watched, watched.data);
+            int ended = consume(watched, watched.data);
+            dataWatches -= ended;
+            dataPaths -= ended > 0 && watched.data.size() == 0 ? 1 : 0;
         }
         for (int i = 0; i < told.size(); i++) {
             long connection = told.get(i);
@@ -401,23 +406,17 @@ public final class Watches {
                 connections++;
             }
         }
-        int watchedPaths = 0;
-        for (WatchedPath watched : paths.values()) {
-            if (watched.data.size() > 0) {
-                watchedPaths++;
-            }
-        }
-        return new Summary(connections, watchedPaths, dataWatches);
+        return new Summary(connections, dataPaths, dataWatches);
     }
 
-    /** Visits every data watch, grouped by path, for the command {@code wchp}. */
+    /** Visits every data watch, grouped by path, for the command {@code wchp}. The paths are in no special order. */
     public void eachByPath(Visitor visitor) {
-        for (WatchedPath watched : paths.values()) {
+        paths.forEach(watched -> {
             Bytes path = watched.path();
             for (int i = 0; i < watched.data.size(); i++) {
                 visitor.onWatch(path, watched.data.connection(i));
             }
-        }
+        });
     }
 
     /** Visits every data watch, grouped by connection, for the command {@code wchc}. */

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.access.Caller;
+import synod.service.zookeeper.tree.storage.MalformedSnapshotException;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
@@ -121,6 +122,15 @@ class GuardsTest {
 
         assertThat(FencePaths.isUsed(tree, FencePaths.of(LOCK), false)).isFalse();
         assertThat(send(new Request.Delete(LEAF, -1))).isEqualTo(ErrorCode.OK);
+    }
+
+    @Test
+    void snapshotRestoresEveryGuard() throws MalformedSnapshotException {
+        send(create("/synod/guards/b", LOCK));
+        send(create("/synod/guards/c", LOCK));
+        TreeLoader loader = new TreeLoader();
+        loader.accept(Bytes.wrap(SnapshotTest.image(tree)));
+        assertThat(loader.finish().guardedPaths()).containsExactly(Paths.of("/app"), Paths.of("/b"), Paths.of("/c"));
     }
 
     @Test

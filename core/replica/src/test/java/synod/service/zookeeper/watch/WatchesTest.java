@@ -222,7 +222,7 @@ final class WatchesTest {
         assertThat(watches.size()).isEqualTo(7);
         List<String> byPath = new ArrayList<>();
         watches.eachByPath((path, connection) -> byPath.add(Twin.text(path) + connection));
-        assertThat(byPath).containsExactly("/a1", "/a2", "/a3", "/b3");
+        assertThat(byPath).containsExactlyInAnyOrder("/a1", "/a2", "/a3", "/b3").containsSequence("/a1", "/a2", "/a3");
         List<String> byConnection = new ArrayList<>();
         watches.eachByConnection((path, connection) -> byConnection.add(connection + Twin.text(path)));
         assertThat(byConnection).containsExactly("1/a", "2/a", "3/a", "3/b");
@@ -372,6 +372,7 @@ final class WatchesTest {
                 }
             }
             assertThat(watches.size()).isEqualTo(slow.size());
+            assertThat(watches.summary().paths()).isEqualTo(slow.data.size());
             assertThat(watches.summary().paths()).isEqualTo(slow.data.size());
         }
         for (long connection = 0; connection < 12; connection++) {
