@@ -56,7 +56,7 @@ public final class BenchCommand {
                       Trials: heap, restart, snapshot, stalls, sessions, watchers, members (servers join and leave), and
                       three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,
                       then SIGCONT).
-                      Without arguments it runs all of them and rewrites the results in docs/reference/benchmarks.md.
+                      Without names it runs all of them.
               --baseline DIR      also measure another build of Synod; DIR is the root folder of its checkout
               --rounds N          interleaved rounds (5, of trials 3; quick 1)
               --seconds N         measured time of each scenario and round (6; quick 3)
@@ -80,7 +80,7 @@ public final class BenchCommand {
                       children (set and get with up to a million children of one znode); about 10 minutes a round.
                       Options: those above from --baseline to --warm-up, --payload, and from --systems on.
                       Default of --java-options: -Xms2g -Xmx2g -XX:+UseG1GC -XX:+AlwaysPreTouch.
-                      Without arguments it runs all of them and rewrites their tables in docs/reference/benchmarks.md.
+                      Without names it runs all of them.
             size      Measures Synod with trees of several sizes: heap, snapshot, start, rates of writes, catch-up of an empty
                       follower, and election. It takes about 5 minutes, and up to 18 GiB of memory.
                       --znodes N[,N]     sizes of the tree (10000,1000000,10000000)
@@ -405,9 +405,9 @@ public final class BenchCommand {
         return "bin/synod bench " + verb + (words.isEmpty() ? "" : " " + String.join(" ", words));
     }
 
-    /** Returns the file for the results: the value of {@code --output}, or docs/reference/benchmarks.md if there are no arguments. */
+    /** Returns the file for the results: the value of {@code --output}. */
     private static Optional<Path> output(Options options, Path home) {
-        String named = options.text("--output", options.isEmpty() ? "docs/reference/benchmarks.md" : "");
+        String named = options.text("--output", "");
         return named.isEmpty() ? Optional.empty() : Optional.of(home.resolve(named));
     }
 

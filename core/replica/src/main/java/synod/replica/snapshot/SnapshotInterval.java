@@ -8,7 +8,9 @@ package synod.replica.snapshot;
  * apply if the operator has lowered the number of requests.
  */
 final class SnapshotInterval {
-    private static final int SNAPSHOT_TO_LOG = 4;
+    /** A byte of the log takes about this many times as long to replay as a byte of a snapshot takes to load. */
+    private static final int SNAPSHOT_TO_LOG = 8;
+
     private static final long MIN_NANOS = 1_000_000_000L;
 
     private final SnapshotSettings settings;

@@ -26,8 +26,8 @@ class SnapshotIntervalTest {
     }
 
     @Test
-    void aLargeTreeWaitsForALogOfAQuarterOfItsLength() {
-        SnapshotInterval interval = afterSnapshot(100_000, 400 * MIB);
+    void aLargeTreeWaitsForALogOfAnEighthOfItsLength() {
+        SnapshotInterval interval = afterSnapshot(100_000, 800 * MIB);
         interval.onApplied(99 * MIB);
         assertThat(interval.isOver(SECOND, 700_000, false)).isFalse();
         interval.onApplied(MIB);
@@ -37,6 +37,7 @@ class SnapshotIntervalTest {
     @Test
     void aLongLogIsEnough() {
         SnapshotInterval interval = afterSnapshot(100_000, 2_000 * MIB);
+        interval.onWritten(2_000 * MIB);
         interval.onApplied(256 * MIB);
         assertThat(interval.isOver(0, 1, true)).isTrue();
     }
