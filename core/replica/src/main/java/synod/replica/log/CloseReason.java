@@ -41,7 +41,9 @@ public enum CloseReason {
     /** A {@code sync} at a mirror has waited too long for the source. */
     SOURCE_UNREACHABLE("sync: this mirror did not catch up with its source in time"),
     /** This server cannot find out any more whether the requests of the connection took effect. */
-    OUTCOME_UNKNOWN("this server does not know the outcome of the requests");
+    OUTCOME_UNKNOWN("this server does not know the outcome of the requests"),
+    /** The ensemble returns to ZAB, and the client gets or shows the password that Apache ZooKeeper computes. */
+    NEW_PASSWORD("the session needs the password of Apache ZooKeeper for the switch to ZAB");
 
     private final String text;
 

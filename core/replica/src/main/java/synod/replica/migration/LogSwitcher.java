@@ -33,8 +33,14 @@ import synod.zab.Zxid;
 /**
  * Switches from Multi-Paxos to ZAB. The switch ends the log, but the protocol continues until a quorum has applied it
  * durably. Without the others, a server could not learn which of its accepted values are chosen.
+ *
+ * <p>Sessions with random passwords would end with ZAB. If there are any, the leader first has their passwords exchanged, see {@link
+ * ZooKeeperState#isReturning}.
  */
 public final class LogSwitcher implements Switcher {
+    /** The time for which a request waits for sessions, unless it is repeated. It exceeds the usual session timeouts. */
+    static final long PATIENCE_NANOS = 60_000_000_000L;
+
     private final NodeId self;
     private final long diskId;
     private final @Nullable WayBack way;
@@ -48,6 +54,12 @@ public final class LogSwitcher implements Switcher {
 
     private long reportAt = Long.MIN_VALUE / 2;
     private boolean isRequested;
+
+    /** True from a request until the end of its batch, which has the time. */
+    private boolean isRequestNew;
+
+    private long giveUpAt;
+    private long returnCheckAt = Long.MIN_VALUE / 2;
     private Set<String> mayDrop = Collections.emptySet();
     private long proposedSlot;
     private @Nullable ProtocolSwitch applied;
@@ -117,6 +129,7 @@ public final class LogSwitcher implements Switcher {
     @Override
     public void begin(Set<String> dropped) {
         isRequested = true;
+        isRequestNew = true;
         mayDrop = dropped;
     }
 
@@ -132,7 +145,31 @@ public final class LogSwitcher implements Switcher {
 
     /** Returns true if the leader must not propose other commands now. */
     public boolean holdsProposals() {
-        return isRequested || proposedSlot > applier.appliedSlot() || applier.end() != null;
+        return (isRequested && !awaitsSessions()) || proposedSlot > applier.appliedSlot() || applier.end() != null;
+    }
+
+    private boolean awaitsSessions() {
+        return host.state.sessions().hashCount() > 0;
+    }
+
+    /**
+     * Keeps the exchange of passwords running exactly as long as this leader has a request. So it also ends if the leader that has
+     * begun it is gone.
+     */
+    private void steerReturn(long now) {
+        if (isRequestNew) {
+            isRequestNew = false;
+            giveUpAt = now + PATIENCE_NANOS;
+        }
+        boolean isReturning = host.state.isReturning();
+        if (!(isRequested || isReturning) || !log.isLeading() || holdsProposals() || now < returnCheckAt) {
+            return;
+        }
+        returnCheckAt = now + REPEAT_NANOS;
+        isRequested = isRequested && now < giveUpAt && obstacle(mayDrop) == null;
+        if (isRequested != isReturning) {
+            ZooKeeperCommands.setReturning(host.commands, isRequested);
+        }
     }
 
     /** A peer has sent its report. */
@@ -188,15 +225,17 @@ public final class LogSwitcher implements Switcher {
                 throw new UnusableStateException(
                         "the ensemble has switched to ZAB: start this server with synod.protocol=zab");
             }
+            steerReturn(now);
             return;
         }
         if (!log.isLeading()) {
             isRequested = false;
             proposedSlot = 0;
-        } else if (isRequested && isIdle && log.hasRoom()) {
+        } else if (isRequested && !awaitsSessions() && isIdle && log.hasRoom()) {
             isRequested = false;
             propose(now, way);
         }
+        steerReturn(now);
         Bytes end = applier.end();
         if (end != null && applied == null) {
             applied = decode(end);

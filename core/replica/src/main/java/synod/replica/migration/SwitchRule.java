@@ -21,7 +21,9 @@ public enum SwitchRule implements Rule {
             "SW13", "A server answers pings and reads until the next protocol serves, and no session ends."),
     LOG_ENDS("SW14", "Entries after a switch to ZAB have no effect, and a folder from before it counts as empty."),
     NOTHING_IS_DROPPED("SW15", "A switch to ZAB drops the state of the lock service only if the operator asks for it."),
-    PORTABLE_SESSIONS("SW16", "Until the migration is finished, new sessions get the passwords of Apache ZooKeeper."),
+    PORTABLE_SESSIONS(
+            "SW16",
+            "A switch to ZAB waits until the client of each session has shown the password of Apache ZooKeeper."),
     EXPORT_KEEPS_HISTORY(
             "SW17",
             "A server of Apache ZooKeeper that replaces a voter gets its snapshot, its whole log and both epochs.");

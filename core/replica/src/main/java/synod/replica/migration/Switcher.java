@@ -17,7 +17,10 @@ public interface Switcher {
     @Nullable
     String obstacle(Set<String> dropped);
 
-    /** Proposes the switch soon, if there is no {@link #obstacle} then. The request ends with the leadership. */
+    /**
+     * Proposes the switch soon, if there is no {@link #obstacle} then. The request ends with the leadership. A switch to ZAB waits
+     * for the sessions with random passwords, at most a minute after the last call.
+     */
     void begin(Set<String> dropped);
 
     /** Returns true if the ensemble can still go back to Apache ZooKeeper with its sessions. */

@@ -144,7 +144,7 @@ public final class ReplicaStart implements DiskReader {
         PaxosReplica replica = new PaxosReplica(new Wiring(ports, paxos, loaded, start).parts(opened.diskId()), start);
         ZooKeeperState zookeeper = services.zookeeper();
         if (state.isSeed() && zookeeper.isMigrating()) {
-            // A new ensemble has no way back to ZAB, so its sessions do not need the passwords of Apache ZooKeeper.
+            // A new ensemble has no way back to ZAB, so it needs none of the rules that keep this way open.
             replica.switcher().finish(new SessionSecrets(start.key()).nextEnsembleKey());
         }
         ports.note(new ReplicaNote.Restored(

@@ -7,10 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import synod.kernel.ByteReader;
+import synod.kernel.ByteWriter;
 import synod.kernel.FeatureLevel;
+import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.kernel.Turn;
 import synod.multipaxos.NodeNumbers;
 import synod.replica.log.AppliedBatches;
 import synod.replica.log.CommandLog;
@@ -22,9 +27,12 @@ import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.replica.wire.quorum.ServerProtocol;
+import synod.service.zookeeper.commands.RequestWriter;
 import synod.service.zookeeper.commands.ZooKeeperCommands;
 import synod.service.zookeeper.commands.ZooKeeperState;
+import synod.service.zookeeper.session.PasswordHash;
 import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.session.ZooKeeperPassword;
 import synod.service.zookeeper.tree.Tree;
 import synod.zab.ZabMembers;
 
@@ -33,6 +41,54 @@ class LogSwitcherTest {
     private static final Membership MEMBERS = members("a", "b");
     private static final NodeId OTHER = NodeId.of(2);
     private static final PeerMessage.SwitchReport READY = new PeerMessage.SwitchReport(7, true, true, false);
+
+    private static final PasswordHash RANDOM = new PasswordHash(1, 2);
+
+    private final ZooKeeperState state =
+            new ZooKeeperState(new Tree(), new Sessions(Sessions.ZOOKEEPER_SECRET), 0, 0).copyForSwitch(1);
+    private final ZooKeeperCommands commands = new ZooKeeperCommands(state);
+    private final ByteWriter submitted = new ByteWriter(64);
+    private int appliedBytes;
+
+    /** Applies the commands that were submitted since the last call. */
+    private void apply() throws MalformedBytesException {
+        ByteReader in = new ByteReader(submitted.toBytes().slice(appliedBytes, submitted.length() - appliedBytes));
+        appliedBytes = submitted.length();
+        while (in.remaining() > 0) {
+            commands.apply(stub(Turn.class, Map.of("timeMillis", 0L, "featureLevel", FeatureLevel.SECOND)), in);
+        }
+    }
+
+    private long createSession() throws MalformedBytesException {
+        Set<Long> before =
+                Set.copyOf(LongStream.of(state.sessions().ids()).boxed().toList());
+        RequestWriter.createSession(submitted, 4_000, 0, RANDOM);
+        apply();
+        return LongStream.of(state.sessions().ids())
+                .filter(id -> !before.contains(id))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private boolean attaches(long session, PasswordHash password) throws MalformedBytesException {
+        long before = state.attachments();
+        RequestWriter.attachSession(submitted, session, 4_000, password);
+        apply();
+        return state.attachments() > before;
+    }
+
+    private static PasswordHash ofApache(long session) {
+        return PasswordHash.of(ZooKeeperPassword.of(session));
+    }
+
+    private LogSwitcher returningLeader() throws MalformedBytesException {
+        LogSwitcher switcher = leader(MEMBERS);
+        switcher.begin(Set.of());
+        switcher.endOfBatch(0, true);
+        apply();
+        assertThat(state.isReturning()).isTrue();
+        return switcher;
+    }
 
     /** Returns a port whose methods have fixed results, by their names. */
     private static <T> T stub(Class<T> port, Map<String, Object> results) {
@@ -47,13 +103,11 @@ class LogSwitcherTest {
                 .membership();
     }
 
-    private static LogSwitcher leader(Membership inFile) {
+    private LogSwitcher leader(Membership inFile) {
         return leader(inFile, dropped -> List.of());
     }
 
-    private static LogSwitcher leader(Membership inFile, Function<Set<String>, List<String>> obstacles) {
-        ZooKeeperState state =
-                new ZooKeeperState(new Tree(), new Sessions(Sessions.ZOOKEEPER_SECRET), 0, 0).copyForSwitch(1);
+    private LogSwitcher leader(Membership inFile, Function<Set<String>, List<String>> obstacles) {
         ProtocolSwitch since =
                 new ProtocolSwitch(1, ServerProtocol.PAXOS, new ZabMembers(0, MEMBERS), NodeNumbers.NONE, 1);
         LogSwitcher switcher = new LogSwitcher(
@@ -64,14 +118,8 @@ class LogSwitcherTest {
                 stub(
                         OrderedLog.class,
                         Map.of("isLeading", true, "isVoting", true, "membership", MEMBERS, "durableUpTo", 0L)),
-                new LogApplier(
-                        StateMachines.of(new ZooKeeperCommands(state)),
-                        new AppliedBatches(),
-                        1,
-                        0,
-                        1,
-                        FeatureLevel.SUPPORTED),
-                new LogSwitcher.Host(state, stub(CommandLog.class, Map.of()), obstacles, () -> true));
+                new LogApplier(StateMachines.of(commands), new AppliedBatches(), 1, 0, 1, FeatureLevel.SUPPORTED),
+                new LogSwitcher.Host(state, stub(CommandLog.class, Map.of("begin", submitted)), obstacles, () -> true));
         switcher.endOfBatch(0, true);
         switcher.onReport(OTHER, READY);
         return switcher;
@@ -104,6 +152,52 @@ class LogSwitcherTest {
 
         assertThat(switcher.obstacle(Set.of())).isEqualTo("one is used. two is used");
         assertThat(switcher.obstacle(Set.of("both"))).isNull();
+    }
+
+    @Test
+    void switchWaitsUntilEachClientHasShownThePasswordOfApache() throws MalformedBytesException {
+        long session = createSession();
+        long silent = createSession();
+        LogSwitcher switcher = returningLeader();
+        assertThat(attaches(session, ofApache(session))).isFalse();
+        assertThat(state.sessions().hash(createSession()).isNone()).isTrue();
+        state.sessions().close(silent, 0);
+
+        assertThat(attaches(session, RANDOM)).isTrue();
+        assertThat(attaches(session, RANDOM)).as("after a lost reply").isTrue();
+        assertThat(switcher.holdsProposals()).isFalse();
+
+        assertThat(attaches(session, ofApache(session))).isTrue();
+        assertThat(switcher.holdsProposals()).isTrue();
+    }
+
+    @Test
+    void randomPasswordsReturnIfTheWayBackIsGivenUp() throws MalformedBytesException {
+        long answered = createSession();
+        long untouched = createSession();
+        LogSwitcher switcher = returningLeader();
+        assertThat(attaches(answered, RANDOM)).isTrue();
+
+        switcher.endOfBatch(LogSwitcher.PATIENCE_NANOS, true);
+        apply();
+
+        assertThat(state.sessions().isSecret(createSession())).isTrue();
+        assertThat(attaches(untouched, RANDOM)).isTrue();
+        assertThat(attaches(untouched, ofApache(untouched))).isFalse();
+        assertThat(attaches(answered, RANDOM)).isTrue();
+        assertThat(attaches(answered, ofApache(answered))).isTrue();
+    }
+
+    @Test
+    void obstacleEndsTheExchangeOfPasswords() throws MalformedBytesException {
+        createSession();
+        LogSwitcher switcher = returningLeader();
+
+        switcher.onLinkDown(OTHER);
+        switcher.endOfBatch(Switcher.REPEAT_NANOS, true);
+        apply();
+
+        assertThat(state.isReturning()).isFalse();
     }
 
     @Test

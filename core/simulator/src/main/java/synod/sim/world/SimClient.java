@@ -97,6 +97,11 @@ public final class SimClient implements SimConnection {
         return session;
     }
 
+    /** Returns the password of the last connect reply. */
+    public Bytes password() {
+        return password;
+    }
+
     /** Returns true for every fourth client, which sends only reads. A pending write would delay the later reads of its session. */
     public boolean isReader() {
         return number % 4 == 3;
@@ -282,6 +287,9 @@ public final class SimClient implements SimConnection {
         }
         isConnected = true;
         answers++;
+        if (session == reply.sessionId() && !password.equals(reply.password())) {
+            world.count("password exchanged");
+        }
         session = reply.sessionId();
         password = reply.password().compact();
         timeoutMillis = reply.timeoutMillis();

@@ -90,9 +90,9 @@ final class SwitchPlantedBugTest {
                                 "change.to() == ServerProtocol.PAXOS && zab.lastLogged() < change.zxid()"),
                 PlantedBug.of(
                         "SW16: sessions of the log get passwords that ZAB refuses",
-                        "SessionCreation",
-                        "if (state.isMigrating()) {\n            session",
-                        "if (false) {\n            session"));
+                        "LogSwitcher",
+                        "host.state.sessions().hashCount() > 0",
+                        "false"));
     }
 
     @ParameterizedTest

@@ -30,6 +30,7 @@ import synod.feature.migration.RollingReplacement;
 import synod.feature.migration.ServerReplacement;
 import synod.feature.migration.StoppedException;
 import synod.kernel.Json;
+import synod.kernel.JsonPart;
 import synod.server.Features;
 import synod.server.files.TransferException;
 
@@ -63,7 +64,7 @@ public final class MigrateVerb {
     private static final int TAKEOVER_SECONDS = 600;
     private static final String EFFECTS_OF_FINISH = """
             After this step, Apache ZooKeeper can get the data back only with a stop, and all sessions end then.
-            New sessions get random passwords, and mirrors become available.""";
+            Mirrors become available.""";
     private static final String PAXOS = "paxos";
     private static final String ZAB = "zab";
 
@@ -249,6 +250,9 @@ public final class MigrateVerb {
                 } else if (report.isLeader()) {
                     String obstacle = report.fields().textOrNull("obstacle");
                     state = obstacle == null ? "leads, and can switch" : "leads, and cannot switch: " + obstacle;
+                    if (obstacle == null && randomPasswords(report.fields()) != null) {
+                        state += " after it has waited for " + randomPasswords(report.fields());
+                    }
                 }
                 out().printf(
                                 "%s  server %s  %-5s  %s%n",
@@ -296,9 +300,15 @@ public final class MigrateVerb {
             Map<String, String> request = Map.of("to", to, "drop", drop);
             if (all.stream().noneMatch(report -> report.fields().is("protocol", to))) {
                 all.forEach(SwitchOptions.Report::requireRoom);
-                String obstacle = leaderOf(all).run("migration_switch", request).textOrNull("obstacle");
+                JsonPart answer = leaderOf(all).run("migration_switch", request);
+                String obstacle = answer.textOrNull("obstacle");
                 if (obstacle != null) {
                     throw new AdminException(AdminException.FAILED, "no switch: " + obstacle);
+                }
+                if (randomPasswords(answer) != null) {
+                    out().println(
+                                    "Waiting for " + randomPasswords(answer)
+                                            + ". Their clients reconnect twice, and get those of ZooKeeper. A session without a client must expire.");
                 }
             }
             servers.awaitAll(report -> report.servesWith(to), "migration_switch", request);
@@ -370,6 +380,13 @@ public final class MigrateVerb {
             throws InterruptedException {
         return run(() -> out().println("Wrote " + ServerReplacement.export(Features.ALL.parser(), file)
                 + ". Start Apache ZooKeeper now."));
+    }
+
+    /** Describes the sessions for which a switch to ZAB waits; null if there are none. */
+    private static @Nullable String randomPasswords(JsonPart status) {
+        return status.has("random_passwords") && !status.is("random_passwords", "0")
+                ? "the sessions with random passwords (" + status.shown("random_passwords") + ")"
+                : null;
     }
 
     private static SwitchOptions.Report leaderOf(List<SwitchOptions.Report> all) {

@@ -99,7 +99,7 @@ public enum FindingKind {
     UNFINISHED_MIGRATION(
             CheckArea.ACCESS,
             false,
-            "While the way back is open, sessions get ZooKeeper's passwords, which any client can compute from their ids."),
+            "While the way back is open, mirrors cannot begin. A switch to ZAB gives all sessions passwords that follow from their ids."),
     UNUSABLE_STORE(CheckArea.TLS, true, "The server does not start."),
     KEY_MISMATCH(CheckArea.TLS, true, "Every handshake fails."),
     CERTIFICATE_NOT_VALID(CheckArea.TLS, true, "Every handshake fails."),

@@ -76,6 +76,10 @@ final class MigrationCommands {
     private Map<String, @Nullable Object> status(Set<String> dropped) {
         Map<String, @Nullable Object> fields = state();
         fields.put("shortage", shortage());
+        Node replica = node.replica();
+        fields.put(
+                "random_passwords",
+                replica == null || isFinished() ? 0 : replica.sessions().hashCount());
         node.migrate(switcher -> fields.put("obstacle", switcher.obstacle(dropped)));
         return fields;
     }

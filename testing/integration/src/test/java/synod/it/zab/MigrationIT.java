@@ -71,6 +71,7 @@ class MigrationIT {
                 if (i == 0) {
                     assertSameDigests();
                     openSessions(idle);
+                    assertThat(idle).filteredOn(MigrationIT::hasPublicPassword).hasSize(3);
                 }
                 switchTo("zab", writers);
             }
@@ -89,6 +90,25 @@ class MigrationIT {
     }
 
     @Test
+    void sessionsWithRandomPasswordsSurviveTheWayBack() throws Exception {
+        startSynod("localSessionsEnabled=true", "localSessionsUpgradingEnabled=true");
+        steps.switchTo("paxos");
+        try (ZooKeeper client = Clients.connect(cluster.connectString(), 60_000, event -> {})) {
+            client.create("/owned", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            assertThat(hasPublicPassword(client)).isFalse();
+            steps.awaitReady();
+
+            Commands.Outcome back = admin("switch", "--to=zab");
+
+            assertThat(back.code()).as(back.err()).isZero();
+            assertThat(back.out()).contains("the sessions with random passwords (1)");
+            assertThat(hasPublicPassword(client)).isTrue();
+            assertThat(Clients.reconnected(client).setData("/owned", null, 0).getEphemeralOwner())
+                    .isEqualTo(client.getSessionId());
+        }
+    }
+
+    @Test
     void finishEndsTheWayBack() throws Exception {
         startSynod();
         assertThat(admin("finish").err()).contains("run synod migrate switch first");
@@ -99,7 +119,7 @@ class MigrationIT {
 
             assertThat(admin("switch", "--to=zab").err()).contains("the migration is finished");
             try (ZooKeeper late = Clients.connect(first.address(), 60_000, event -> {})) {
-                assertThat(hasPublicPassword(early)).isTrue();
+                assertThat(hasPublicPassword(early)).isFalse();
                 assertThat(hasPublicPassword(late)).isFalse();
                 assertThat(steps.findings(cluster.servers().get(1)))
                         .contains("\"access\"")

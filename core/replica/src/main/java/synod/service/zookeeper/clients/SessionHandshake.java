@@ -154,18 +154,17 @@ final class SessionHandshake {
         return PasswordHash.of(passwordOf(request));
     }
 
-    /** Returns the stored hash of a session of this server or of the ensemble. */
-    private PasswordHash storedHash(long session) {
-        return locals.contains(session)
-                ? locals.hash(session)
-                : state.sessions().hash(session);
+    private boolean hasPassword(ConnectRequest request) {
+        PasswordHash local = locals.hash(request.sessionId());
+        return local.isNone()
+                ? state.sessions().isPassword(request.sessionId(), hashOf(request))
+                : local.matches(hashOf(request));
     }
 
-    private boolean hasPassword(ConnectRequest request) {
-        PasswordHash stored = storedHash(request.sessionId());
-        return stored.isNone()
-                ? state.sessions().isPassword(request.sessionId(), passwordOf(request))
-                : stored.matches(hashOf(request));
+    /** Returns the password for the reply. Only the request has a random one. */
+    private Bytes nextPassword(ConnectRequest request, long session) {
+        boolean isInRequest = !locals.hash(session).isNone() || state.sessions().isSecret(session);
+        return isInRequest ? passwordOf(request) : state.sessions().password(session);
     }
 
     private static Bytes passwordOf(ConnectRequest request) {
@@ -188,8 +187,8 @@ final class SessionHandshake {
         if (session == 0) {
             session = locals.create(
                     timeoutMillis, isReadOnly, server.now, hasHashes() ? hashOf(request) : PasswordHash.NONE);
-            if (hasHashes() && state.isMigrating()) {
-                // After an upgrade, the session can return to ZAB.
+            if (state.isReturning()) {
+                // After an upgrade, the switch to ZAB would have to wait for this session.
                 request = request.withPassword(ZooKeeperPassword.of(session));
                 locals.changePassword(session, hashOf(request));
             }
@@ -226,7 +225,8 @@ final class SessionHandshake {
             clients.closeOlder(session);
             connection.isLocal = true;
             open(connection, request, session, timeoutMillis, false);
-        } else if (state.sessions().contains(session) && storedHash(session).isNone()) {
+        } else if (state.sessions().contains(session)
+                && state.sessions().hash(session).isNone()) {
             // The source may have a hash, which a mirror drops at feature level 1.
             clients.close(connection, CloseReason.SESSION_UNKNOWN_HERE);
         } else if (state.sessions().wasPassword(session, hashOf(request))) {
@@ -251,12 +251,7 @@ final class SessionHandshake {
         }
         clients.bind(connection, session);
         ReplyEncoder.connected(
-                replies.to(connection),
-                request,
-                timeoutMillis,
-                session,
-                storedHash(session).isNone() ? state.sessions().password(session) : passwordOf(request),
-                isReadOnly);
+                replies.to(connection), request, timeoutMillis, session, nextPassword(request, session), isReadOnly);
     }
 
     /**

@@ -15,6 +15,7 @@ final class SessionLifetimes {
     private final ClientTable clients;
     private final SessionTouches touches;
     private final LeaderDuties duties;
+    private final PasswordExchange passwords;
     private long touchedAtNanos;
     private Consumer<long[]> touched = sessions -> {};
 
@@ -23,6 +24,7 @@ final class SessionLifetimes {
         this.clients = connections.clients();
         this.touches = connections.touches();
         this.duties = new LeaderDuties(server.settings, server.state, server.log, server.held);
+        this.passwords = new PasswordExchange(server, clients);
         this.touchedAtNanos = server.now;
     }
 
@@ -68,6 +70,7 @@ final class SessionLifetimes {
                 clients.close(connection, CloseReason.SESSION_EXPIRED);
             }
         });
+        passwords.onTick();
     }
 
     /** See {@link ZooKeeperClients#expire}. */
@@ -90,6 +93,6 @@ final class SessionLifetimes {
 
     long deadline() {
         long due = Math.min(touchedAtNanos + server.settings.touchNanos(), duties.deadline(server.now));
-        return Math.min(due, server.locals.deadline());
+        return Math.min(due, Math.min(server.locals.deadline(), passwords.deadline()));
     }
 }

@@ -29,7 +29,9 @@ enum RequestKind {
     /** Like {@link #ATTACH_SESSION}, with the hash in place of the password. Needs feature level 2. */
     ATTACH_WITH_HASH(12),
     /** Like {@link #UPGRADE_SESSION}, with the hash of a random password. Needs feature level 2. */
-    UPGRADE_WITH_HASH(13);
+    UPGRADE_WITH_HASH(13),
+    /** The leader begins or gives up the exchange of passwords before a switch to ZAB. Needs feature level 2. */
+    SET_RETURNING(14);
 
     private static final RequestKind[] BY_CODE = byCode();
 

@@ -21,6 +21,7 @@ import synod.service.zookeeper.session.PasswordHash;
  * create, hash   = 11:1 timeoutMillis:4  range:4  hash:16
  * attach, hash   = 12:1 session:8  timeoutMillis:4  hash:16
  * upgrade, hash  = 13:1 session:8  timeoutMillis:4  hash:16
+ * set returning  = 14:1 isReturning:1
  * sized          = length:4  bytes:length
  * </pre>
  *

@@ -31,7 +31,8 @@ final class SessionCreation extends TreeTransaction {
         Sessions sessions = state.sessions();
         long attachment = state.nextAttachment();
         if (state.isMigrating()) {
-            session = sessions.createPortable(timeoutMillis, attachment, zxid, range);
+            session = sessions.createPortable(
+                    timeoutMillis, attachment, zxid, range, state.isReturning() ? PasswordHash.NONE : hash);
         } else if (hash.isNone()) {
             session = sessions.create(timeoutMillis, attachment, zxid);
         } else {

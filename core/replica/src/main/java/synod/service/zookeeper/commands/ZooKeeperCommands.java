@@ -93,6 +93,14 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
         log.submit(0);
     }
 
+    /** Submits the command that sets {@link ZooKeeperState#isReturning}. */
+    public static void setReturning(CommandLog log, boolean isReturning) {
+        ByteWriter out = log.begin();
+        out.writeByte(RequestKind.SET_RETURNING.code());
+        out.writeBoolean(isReturning);
+        log.submit(0);
+    }
+
     /** Registers the receiver of the results of log shipping. */
     public void observe(ShippingObserver observer) {
         shipping.observe(observer);
@@ -145,6 +153,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             case OPERATION -> operation.apply(turn, command, false);
             case BOUNDED_OPERATION -> operation.apply(turn, command, true);
             case FINISH_MIGRATION -> endMigration(command.readSized());
+            case SET_RETURNING -> state.setReturning(command.readBoolean());
             case SHIPPING -> shipping.apply(turn, command.readLong(), ShippingCommand.read(command));
             case REMOVE_LAPSED -> removal.apply(turn, command);
             case CREATE_SESSION -> creation.apply(turn, command.readInt(), 0, PasswordHash.NONE);
@@ -231,6 +240,7 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
             state.results().onSessionRefused();
             return;
         }
+        sessions.onPasswordShown(session, password, state.isReturning());
         long attachment = state.nextAttachment();
         sessions.attach(session, timeoutMillis, attachment, state.zxid());
         state.results().onSessionAttached(session, timeoutMillis, attachment);

@@ -29,7 +29,7 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
     private Part part = Part.HEAD;
     private long zxid;
     private long attachments;
-    private boolean isMigrating;
+    private int migration = ZooKeeperSection.FINISHED;
     private Bytes key = Bytes.EMPTY;
 
     /** @param sessionSecret the key of the sessions' passwords */
@@ -56,7 +56,10 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
                     ByteReader in = new ByteReader(block);
                     zxid = in.readLong();
                     attachments = in.readLong();
-                    isMigrating = in.remaining() > 0 && in.readBoolean();
+                    migration = in.remaining() > 0 ? in.readByte() : ZooKeeperSection.FINISHED;
+                    if (migration < 0 || migration > ZooKeeperSection.RETURNING) {
+                        throw new MalformedBytesException("unknown state of the migration " + migration);
+                    }
                     key = Bytes.wrap(in.readBytes(in.remaining()).toArray());
                     part = Part.SESSIONS;
                 }
@@ -87,7 +90,8 @@ public final class ZooKeeperLoader implements SectionLoader<ZooKeeperCommands> {
         }
         try {
             ZooKeeperState state = new ZooKeeperState(tree.finish(), sessions.finish(), zxid, attachments, shipping);
-            state.setMigrating(isMigrating);
+            state.setMigrating(migration != ZooKeeperSection.FINISHED);
+            state.setReturning(migration == ZooKeeperSection.RETURNING);
             state.sessions().useKey(key);
             return new ZooKeeperCommands(state);
         } catch (MalformedSnapshotException e) {

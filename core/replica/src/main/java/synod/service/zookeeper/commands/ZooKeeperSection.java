@@ -13,11 +13,16 @@ import synod.service.zookeeper.tree.SnapshotCursor;
  * The section of the ZooKeeper service in a snapshot.
  *
  * <pre>
- * first block  = zxid:8  attachments:8, and after a switch of the protocol: is migrating:1 key of passwords
+ * first block  = zxid:8  attachments:8, and after a switch of the protocol: migration:1 key of passwords
+ * migration    = 0 finished, 1 open, 2 on the way back to ZAB (only from feature level 2 on)
  * then         = the snapshot of the sessions, that of the tree, and the blocks of ShippingSection
  * </pre>
  */
 final class ZooKeeperSection implements SnapshotSection {
+    static final int FINISHED = 0;
+    static final int OPEN = 1;
+    static final int RETURNING = 2;
+
     private final Sessions.Snapshot sessions;
     private final SnapshotCursor tree;
     private final ShippingSection shipping;
@@ -30,7 +35,7 @@ final class ZooKeeperSection implements SnapshotSection {
         out.writeLong(state.zxid());
         out.writeLong(state.attachments());
         if (state.isMigrating() || state.sessions().key().length() > 0) {
-            out.writeBoolean(state.isMigrating());
+            out.writeByte(state.isReturning() ? RETURNING : state.isMigrating() ? OPEN : FINISHED);
             out.write(state.sessions().key());
         }
         first = out.toBytes();

@@ -27,6 +27,7 @@ public final class ZooKeeperState {
     private long zxid;
     private long attachments;
     private boolean isMigrating;
+    private boolean isReturning;
 
     public ZooKeeperState(Tree tree, Sessions sessions, long zxid, long attachments) {
         this(tree, sessions, zxid, attachments, new ShippingState());
@@ -131,7 +132,7 @@ public final class ZooKeeperState {
         long digest = tree.digest();
         digest = 31 * digest + sessions.digest();
         digest = 31 * digest + zxid;
-        digest = 31 * digest + attachments + shipping.digest();
+        digest = 31 * digest + attachments + shipping.digest() + (isReturning ? 1 : 0);
         return isMigrating ? ~digest : digest;
     }
 
@@ -140,13 +141,23 @@ public final class ZooKeeperState {
         return history;
     }
 
-    /** Returns true from a switch to Multi-Paxos until the migration is finished. Apache ZooKeeper can then continue all sessions. */
+    /** Returns true from a switch to Multi-Paxos until the migration is finished. The ensemble can then return to ZAB. */
     public boolean isMigrating() {
         return isMigrating;
     }
 
     void setMigrating(boolean migrates) {
         isMigrating = migrates;
+        isReturning &= migrates;
+    }
+
+    /** Returns true while a switch to ZAB waits until all sessions have the passwords of Apache ZooKeeper. */
+    public boolean isReturning() {
+        return isReturning;
+    }
+
+    void setReturning(boolean returns) {
+        isReturning = returns && isMigrating;
     }
 
     /**

@@ -15,7 +15,8 @@ import synod.tree.Hash64;
  * session belongs to. The last attachment counts.
  *
  * <p>A session has a random password, of which the table stores the hash. Sessions without a hash come from feature level 1 or from
- * Apache ZooKeeper, or must be able to return to it. Their passwords follow from their ids.
+ * Apache ZooKeeper, or must be able to return to it. Their passwords follow from their ids. On the way back to ZAB, a session has both
+ * passwords for some time, see {@link #onPasswordShown}.
  */
 public final class Sessions {
     /** The length of a password in bytes. */
@@ -41,7 +42,7 @@ public final class Sessions {
     /** The bits of an id without a range that depend on the secret. */
     private static final long ENSEMBLE_MASK = 0x7fffL << 40;
 
-    /** The mark of an imported session in its timeout. Its password is that of ZooKeeper. */
+    /** The mark of an imported session in its timeout. It has the password of ZooKeeper, also if it has a hash. */
     private static final int IMPORTED = Integer.MIN_VALUE;
 
     private final byte[] secret;
@@ -55,6 +56,7 @@ public final class Sessions {
     private long[] hashes = new long[2 * slots.capacity()];
 
     private Bytes key = Bytes.EMPTY;
+    private int hashCount;
     private long created;
     private long digest = Hash64.SEED;
 
@@ -115,17 +117,25 @@ public final class Sessions {
     }
 
     /**
-     * Creates a session that servers of Apache ZooKeeper can continue, and returns its id. Its password is theirs. The id
+     * Creates a session with an id that servers of Apache ZooKeeper can continue, and returns it. The id
      * comes from the zxid, because the number of created sessions does not survive a switch of the protocol.
      *
      * @param range random bits for the id; 0 at feature level 1
+     * @param hash none for the password of Apache ZooKeeper
      */
-    public long createPortable(int timeoutMillis, long attachment, long zxid, int range) {
+    public long createPortable(int timeoutMillis, long attachment, long zxid, int range, PasswordHash hash) {
         long id = PORTABLE | (zxid ^ bitsOf(range));
         while (contains(id)) {
             id++;
         }
-        open(id, timeoutMillis, attachment, zxid);
+        if (hash.isNone()) {
+            open(id, timeoutMillis, attachment, zxid);
+        } else {
+            created++;
+            put(id, timeoutMillis, attachment, hash);
+            fold(1, zxid, id, timeoutMillis, attachment);
+            fold(hash);
+        }
         return id;
     }
 
@@ -140,8 +150,33 @@ public final class Sessions {
         return slot >= 0;
     }
 
+    /**
+     * Takes the next step from a random password to that of Apache ZooKeeper. First a session gets that password in addition, because
+     * the reply with it can be lost. It loses the random one when its client shows the other. No step is taken back: the client may
+     * have stored the new password.
+     *
+     * @param shown has passed {@link #isPassword}
+     * @param mayBegin true on the way back to ZAB
+     */
+    public void onPasswordShown(long id, PasswordHash shown, boolean mayBegin) {
+        PasswordHash stored = hash(id);
+        if (stored.isNone()) {
+            return;
+        }
+        int slot = slots.find(id);
+        if (!shown.matches(stored)) {
+            Arrays.fill(hashes, 2 * slot, 2 * slot + 2, 0);
+            hashCount--;
+            fold(8, 0, id, 0, 0);
+        } else if (mayBegin) {
+            timeouts[slot] |= IMPORTED;
+            fold(7, 0, id, 0, 0);
+        }
+    }
+
     /** Ends a session. Returns false if it does not exist. */
     public boolean close(long id, long zxid) {
+        hashCount -= hash(id).isNone() ? 0 : 1;
         boolean lived = slots.remove(id) >= 0;
         fold(3, zxid, id, lived ? 1 : 0, 0);
         return lived;
@@ -158,6 +193,7 @@ public final class Sessions {
             attachments = Arrays.copyOf(attachments, slots.capacity());
             hashes = Arrays.copyOf(hashes, 2 * slots.capacity());
         }
+        hashCount += hash.isNone() ? 0 : 1;
         hashes[2 * slot] = hash.high();
         hashes[2 * slot + 1] = hash.low();
         timeouts[slot] = timeoutMillis;
@@ -174,7 +210,12 @@ public final class Sessions {
         if (isNew) {
             // It counts as created, because the loader refuses snapshots with more sessions than were created.
             created++;
-            put(id, timeoutMillis, attachment, hash);
+            if (!hash.isNone() && hash.matches(PasswordHash.of(ZooKeeperPassword.of(id)))) {
+                // It has begun on the way back to ZAB, which must not wait for it.
+                put(id, timeoutMillis | IMPORTED, attachment, PasswordHash.NONE);
+            } else {
+                put(id, timeoutMillis, attachment, hash);
+            }
             fold(4, zxid, id, timeoutMillis, attachment);
             fold(hash);
         }
@@ -220,7 +261,17 @@ public final class Sessions {
         return slot < 0 ? PasswordHash.NONE : new PasswordHash(hashes[2 * slot], hashes[2 * slot + 1]);
     }
 
-    /** Returns the password of a session without a hash, whether or not it exists: the first 16 bytes of SHA-256 of secret and id. */
+    /** Returns the number of sessions with a hash. Their clients may lack the password that Apache ZooKeeper computes. */
+    public int hashCount() {
+        return hashCount;
+    }
+
+    /** Returns true if a session exists, and has only a random password. */
+    public boolean isSecret(long id) {
+        return !hash(id).isNone() && (timeouts[slots.find(id)] & IMPORTED) == 0;
+    }
+
+    /** Returns the password of a session that is not secret, whether or not it exists: the first 16 bytes of SHA-256 of secret and id. */
     public Bytes password(long id) {
         int slot = slots.find(id);
         if (isZooKeeper || (slot >= 0 && (timeouts[slot] & IMPORTED) != 0)) {
@@ -248,7 +299,8 @@ public final class Sessions {
     /** Returns true if this is the hash of the password of the id. */
     public boolean isPassword(long id, PasswordHash offered) {
         PasswordHash stored = hash(id);
-        return offered.matches(stored.isNone() ? PasswordHash.of(password(id)) : stored);
+        return (!stored.isNone() && offered.matches(stored))
+                || (!isSecret(id) && offered.matches(PasswordHash.of(password(id))));
     }
 
     /** Returns true if a session has come from Apache ZooKeeper, and this is the hash of the password that it had there. */

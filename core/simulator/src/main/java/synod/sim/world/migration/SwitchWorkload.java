@@ -9,12 +9,17 @@ import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.Status;
 import synod.replica.migration.ProtocolEnd;
+import synod.replica.migration.SwitchRule;
 import synod.replica.paxos.PaxosReplica;
+import synod.replica.wire.quorum.ServerProtocol;
 import synod.replica.zab.ZabMemory;
 import synod.replica.zab.ZabReplicaSettings;
+import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.session.Sessions;
+import synod.service.zookeeper.session.ZooKeeperPassword;
 import synod.sim.host.ServerProtocols;
 import synod.sim.host.SimServer;
+import synod.sim.world.SimClient;
 import synod.sim.world.Workload;
 import synod.sim.world.World;
 import synod.sim.zab.SwitchOperator;
@@ -102,6 +107,22 @@ public final class SwitchWorkload implements Workload {
     @Override
     public void onLeft(SimServer node, ProtocolEnd end) {
         operator().onLeft(node, end);
+        ZooKeeperState last = end.state();
+        if (last != null && end.change().to() == ServerProtocol.ZAB) {
+            requireNoSessionEnds(last.sessions());
+        }
+    }
+
+    /** Faults end sessions too, so this looks at the clients: ZAB refuses every other password. */
+    private void requireNoSessionEnds(Sessions sessions) {
+        for (SimClient client : Objects.requireNonNull(created).clients()) {
+            long session = client.session();
+            if (session != 0
+                    && sessions.contains(session)
+                    && !client.password().equals(ZooKeeperPassword.of(session))) {
+                throw SwitchRule.PORTABLE_SESSIONS.broken("the switch to ZAB ends the session of " + client);
+            }
+        }
     }
 
     @Override

@@ -20,7 +20,14 @@ final class SwitchWorkloadTest {
 
     @Test
     void clientsSeeOneHistoryAcrossSwitchesInBothDirections() {
-        assertEffects(3, "switch to ZAB", "late server", "replacement", "migration finished", "local sessions");
+        assertEffects(
+                3,
+                "switch to ZAB",
+                "late server",
+                "replacement",
+                "migration finished",
+                "local sessions",
+                "password exchanged");
     }
 
     @Test
