@@ -42,7 +42,7 @@ public final class BenchCommand {
                    bin/synod bench grow [OPTIONS] [AXIS...]
                    bin/synod bench size [OPTIONS]
                    bin/synod bench flow|top [OPTIONS] [get|set|mix]
-                   bin/synod bench pages [OPTIONS]
+                   bin/synod bench pages|threads [OPTIONS]
                    bin/synod bench locks [OPTIONS] [compare|fail-over]
                    bin/synod bench mirror [OPTIONS] lag|cost
                    bin/synod bench abuse [OPTIONS] [KIND...]
@@ -99,6 +99,10 @@ public final class BenchCommand {
             top       The same for the samples and figures behind synod top, while it watches. The default rate is 20000.
             pages     Measures the processor time of an idle server with and without ten open pages of the console.
                       Options: --rounds, --seconds, --warm-up, --java-options and --folder.
+            threads   Measures the processor time of the event loop per request, without and with I/O threads, and the rate
+                      that this time allows; about 100 seconds.
+                      --threads N        I/O threads (half of the cores minus 1, at least 1)
+                      Also --rounds (4), --seconds (2), --payload, --java-options and --folder.
             mirror    lag: the time from a write at a source to its event at a mirror. cost: the source with a mirror that is
                       slow, stopped or gone, and without one. They take about 3 and 7 minutes.
                       --rate N           writes per second (20000)
@@ -170,6 +174,7 @@ public final class BenchCommand {
                 case "size" -> size(rest, out);
                 case "mirror" -> mirror(rest, out);
                 case "flow", "top", "pages" -> cost(words.isEmpty() ? "" : words.get(0), rest, out);
+                case "threads" -> threads(rest, out);
                 case "locks" -> locks(rest, out);
                 case "abuse" -> abuse(rest, out);
                 case "load" -> load(rest, out);
@@ -236,6 +241,28 @@ public final class BenchCommand {
         } else {
             new FlowCost(settings, options.count("--rate", 0)).run(out);
         }
+        return OK;
+    }
+
+    private static int threads(List<String> words, PrintStream out) throws IOException, InterruptedException {
+        Options options = Options.parse(
+                words,
+                Set.of("--threads", "--rounds", "--seconds", "--payload", "--java-options", "--folder", "--home"),
+                Set.of());
+        if (!options.words().isEmpty()) {
+            throw new IllegalArgumentException("threads takes only options");
+        }
+        Contender synod = new Contender(Contender.Kind.SYNOD, home(options));
+        synod.checkBuilt();
+        Comparison.Settings settings = settings(
+                options,
+                List.of(synod),
+                List.of(LoadScenario.GET, LoadScenario.SET),
+                options.count("--rounds", 4),
+                options.text("--java-options", COST_OPTIONS));
+        int threads =
+                options.count("--threads", Math.max(1, Runtime.getRuntime().availableProcessors() / 2 - 1));
+        new ThreadsCost(settings, threads, options.count("--seconds", 2)).run(out);
         return OK;
     }
 

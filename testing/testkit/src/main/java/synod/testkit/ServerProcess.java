@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -181,6 +182,11 @@ public final class ServerProcess {
         } catch (IOException e) {
             throw new UncheckedIOException("server " + id + " cannot receive the fault '" + fault + "'", e);
         }
+    }
+
+    /** Returns the id of the process, which must have been started. */
+    public long pid() {
+        return Objects.requireNonNull(process, "the server was not started").pid();
     }
 
     /** Allows the process to end by itself from now on. */

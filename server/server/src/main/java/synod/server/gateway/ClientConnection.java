@@ -465,7 +465,8 @@ final class ClientConnection implements FrameCutter.Sink {
         }
     }
 
-    private void writePending() {
+    /** Passes the collected replies to the socket, without a flush. */
+    void writePending() {
         ByteBuf out = pending;
         if (out != null) {
             pending = null;

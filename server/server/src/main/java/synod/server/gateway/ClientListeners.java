@@ -60,8 +60,16 @@ final class ClientListeners {
         this.marks = new WriteBufferWaterMark(settings.highWaterBytes() / 2, settings.highWaterBytes());
     }
 
+    void use(SocketBatches batches) {
+        epollSockets.use(batches);
+    }
+
     /** See {@link ClientGateway#start}. */
     OpenPorts start() throws IOException {
+        SocketBatches batches = epollSockets.batches();
+        if (batches != null) {
+            batches.threads().start();
+        }
         SecurePort tls = secure;
         int plainPort = OpenPorts.NONE;
         int securePort = OpenPorts.NONE;
@@ -98,13 +106,17 @@ final class ClientListeners {
         return ((InetSocketAddress) bound.channel().localAddress()).getPort();
     }
 
-    /** Stops accepting connections; the open ones stay. Not for the event loop. */
+    /** See {@link ClientGateway#stopAccepting}. */
     void stop() {
         listeners.forEach(Sockets::closeAndWait);
         listeners.clear();
         ScheduledFuture<?> timer = sweep;
         if (timer != null) {
             timer.cancel(false);
+        }
+        SocketBatches batches = epollSockets.batches();
+        if (batches != null) {
+            batches.threads().close();
         }
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Events are level-triggered: epoll repeats an event until all bytes are read or written. An event alone never
  * closes the socket, because it may belong to an earlier socket with the same file descriptor. Only the result of a
  * read or a write closes it.
+ *
+ * <p>An I/O thread may call {@link #receive(ByteBuffer, int, int)} and {@link #sendHead}, while the event loop waits in
+ * {@link SocketBatches}. All other methods are for the event loop.
  */
 // Ignore these futures: the tasks report their results themselves.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -43,7 +47,11 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
 
     private @Nullable ArrayDeque<ByteBuf> rest;
     private int unsent;
-    private int interest;
+    private byte interest;
+
+    /** True while {@link SocketBatches} has a read of this socket ahead. */
+    private boolean isQueued;
+
     private boolean isReading = true;
     private boolean isAboveMark;
     private boolean isClosing;
@@ -93,11 +101,51 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
             if ((ops & (WRITE | ERROR)) != 0 && head != null) {
                 flush();
             }
-            if ((ops & ~WRITE) != 0) {
+            SocketBatches batches = shared.batches();
+            if (batches != null && (ops & ~WRITE) == READ) {
+                if (!isQueued) {
+                    batches.readLater(this);
+                    isQueued = true;
+                }
+            } else if ((ops & ~WRITE) != 0) {
                 read((ops & ~(WRITE | READ)) != 0);
             }
         } catch (Throwable e) {
-            connection.onFailure(e);
+            onFailure(e);
+        }
+    }
+
+    void onFailure(Throwable cause) {
+        connection.onFailure(cause);
+    }
+
+    void onDequeued() {
+        isQueued = false;
+    }
+
+    /** Reads without I/O threads. */
+    void readNow() {
+        try {
+            read(false);
+        } catch (Throwable e) {
+            onFailure(e);
+        }
+    }
+
+    /** Returns the maximum length of the next read; 0 if the socket must not be read now. */
+    int wantedBytes() {
+        return isClosed || !isReading ? 0 : connection.readBytes();
+    }
+
+    /**
+     * Takes the bytes of a read of a batch.
+     *
+     * @param mayHaveMore true if they have filled their space
+     */
+    void onReceived(ByteBuf in, boolean mayHaveMore) throws IOException {
+        connection.onBytes(in);
+        if (mayHaveMore) {
+            read(false);
         }
     }
 
@@ -132,7 +180,12 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
             return socket.recvAddress(in.memoryAddress(), 0, capacity);
         }
         ByteBuffer window = in.internalNioBuffer(0, capacity);
-        return socket.recv(window, window.position(), window.limit());
+        return receive(window, window.position(), window.limit());
+    }
+
+    /** Reads into a range of a direct buffer, and changes neither its position nor its limit. */
+    int receive(ByteBuffer into, int from, int to) throws IOException {
+        return socket.recv(into, from, to);
     }
 
     @Override
@@ -159,18 +212,9 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
     @Override
     public void flush() {
         try {
-            ByteBuf next = head;
-            while (next != null) {
-                int count = send(next);
-                unsent -= count;
-                connection.onSent(count);
-                next.skipBytes(count);
-                if (next.isReadable()) {
-                    break;
-                }
-                next.release();
-                next = rest == null ? null : rest.pollFirst();
-                head = next;
+            boolean hasRoom = true;
+            while (head != null && hasRoom) {
+                hasRoom = onHeadSent(sendHead());
             }
         } catch (IOException e) {
             connection.onFailure(e);
@@ -190,7 +234,27 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
         }
     }
 
-    private int send(ByteBuf out) throws IOException {
+    /** Returns true if a buffer waits, and the last write has not filled the socket. */
+    boolean canSend() {
+        return head != null && (interest & WRITE) == 0;
+    }
+
+    /** Takes the result of {@link #sendHead}. Returns true if the whole buffer has left. */
+    boolean onHeadSent(int count) {
+        ByteBuf out = Objects.requireNonNull(head);
+        unsent -= count;
+        connection.onSent(count);
+        if (out.skipBytes(count).isReadable()) {
+            return false;
+        }
+        out.release();
+        head = rest == null ? null : rest.pollFirst();
+        return true;
+    }
+
+    /** Sends as much of the oldest buffer as the socket takes, and returns the number of bytes. It changes no field. */
+    int sendHead() throws IOException {
+        ByteBuf out = Objects.requireNonNull(head);
         if (out.hasMemoryAddress()) {
             return socket.sendAddress(out.memoryAddress(), out.readerIndex(), out.writerIndex());
         }
@@ -254,7 +318,7 @@ final class EpollSocket implements ClientSocket, EpollIoHandle {
     private void update(boolean isWriting) {
         int wanted = ERROR | (isReading ? READ : 0) | (isWriting ? WRITE : 0);
         if (wanted != interest && !isClosed && registration != null) {
-            interest = wanted;
+            interest = (byte) wanted;
             registration.submit(EpollIoOps.valueOf(wanted));
         }
     }

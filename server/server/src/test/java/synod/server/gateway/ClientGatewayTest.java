@@ -24,7 +24,7 @@ import synod.server.net.Sockets;
 import synod.testkit.FourLetters;
 
 @Timeout(60)
-final class ClientGatewayTest {
+class ClientGatewayTest {
     private static final byte[] CONNECT = new byte[45];
     private static final HostPort LOCAL = new HostPort("127.0.0.1", 0);
 
@@ -41,8 +41,12 @@ final class ClientGatewayTest {
     private void start(GatewaySettings settings) throws IOException {
         gateway = new ClientGateway(sockets, settings, node, node);
         node.connect(gateway);
+        prepare(gateway);
         port = gateway.start().plain();
     }
+
+    /** Lets a subclass change a gateway before it starts. */
+    void prepare(ClientGateway unstarted) {}
 
     @AfterEach
     void stop() {

@@ -20,7 +20,7 @@ import synod.tree.Identity;
 /**
  * Node for tests. It answers the first frame of a connection with a connect response, and every other frame with a
  * reply that has the same xid. A test can switch the replies off. After the reply to a request of type 99 it closes the
- * connection.
+ * connection. A request of type 98 closes all connections at once.
  */
 final class EchoNode implements ClientEvents, FourLetterData {
     private final Sockets sockets;
@@ -75,8 +75,11 @@ final class EchoNode implements ClientEvents, FourLetterData {
         ByteBuffer out = ByteBuffer.allocate(4 + replyBytes);
         out.putInt(replyBytes).putInt(in.getInt()).putLong(7).putInt(0);
         clients.reply(connection, out.array(), 0, out.capacity());
-        if (in.getInt() == 99) {
+        int type = in.getInt();
+        if (type == 99) {
             clients.close(connection, CloseReason.SESSION_CLOSED);
+        } else if (type == 98) {
+            clients.closeAll();
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Processor time and memory of processes, from {@code /proc} of Linux. */
 public final class ProcessUsage {
@@ -33,10 +34,20 @@ public final class ProcessUsage {
      * idle, unless it has the option {@code -XX:-UseDynamicNumberOfCompilerThreads}.
      */
     public static double compilerSeconds(long pid) {
+        // The sweeper of Java 17 removes the code that the compiler has replaced.
+        return threadSeconds(pid, name -> name.contains("CompilerThre") || name.startsWith("Sweeper thread"));
+    }
+
+    /** Returns the processor time of the threads whose names start with this text. Linux keeps 15 characters of a name. */
+    public static double threadSeconds(long pid, String prefix) {
+        return threadSeconds(pid, name -> name.startsWith(prefix));
+    }
+
+    private static double threadSeconds(long pid, Predicate<String> isCounted) {
         double seconds = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc", String.valueOf(pid), "task"))) {
             for (Path thread : threads) {
-                seconds += compilerSeconds(thread);
+                seconds += threadSeconds(thread, isCounted);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list the threads of process " + pid + ": has it ended?", e);
@@ -44,11 +55,9 @@ public final class ProcessUsage {
         return seconds;
     }
 
-    private static double compilerSeconds(Path thread) throws IOException {
+    private static double threadSeconds(Path thread, Predicate<String> isCounted) throws IOException {
         try {
-            String name = Files.readString(thread.resolve("comm"));
-            // The sweeper of Java 17 removes the code that the compiler has replaced.
-            return name.contains("CompilerThre") || name.startsWith("Sweeper thread")
+            return isCounted.test(Files.readString(thread.resolve("comm")))
                     ? Long.parseLong(Files.readString(thread.resolve("schedstat"))
                                     .split(" ", -1)[0])
                             / 1e9
