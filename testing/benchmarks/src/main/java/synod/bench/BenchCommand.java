@@ -50,9 +50,9 @@ public final class BenchCommand {
                    bin/synod bench micro [--quick] [PATTERN]
                    bin/synod bench storm [--pictures DIR] [--seeds N] [SCENARIO...]
 
-            compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about 70 minutes, 11 with --quick.
-                      Scenarios of load: set, set-64, set-8, set-large, get, mix, one, far, peek, create, create-64, and the two
-                      workloads of ClickHouse's keeper-bench-suite: multi-write, multi-read.
+            compare   Compares Synod with Apache ZooKeeper on this machine, in turns; about two hours, or 20 minutes with --quick.
+                      Scenarios of load: set, set-64, set-8, set-large, get, mix, one, far, peek, create, create-64,
+                      and the two workloads of ClickHouse's keeper-bench-suite: multi-write, multi-read.
                       Trials: heap, restart, snapshot, stalls, sessions, watchers, members (servers join and leave), and
                       three ways to lose the leader: kill (SIGKILL), terminate (SIGTERM, a clean stop), stop (SIGSTOP,
                       then SIGCONT).
@@ -62,8 +62,8 @@ public final class BenchCommand {
               --seconds N         measured time of each scenario and round (6; quick 3)
               --warm-up N         seconds of load after each start (15; quick 6)
               --nodes N[,N]       ensemble sizes of the scenarios (1,3)
-              --connections N     connections of the scenarios (12, or 1 with one outstanding request);
-                                  256 requests stay outstanding
+              --connections N     connections of the scenarios (12, or fewer with fewer outstanding requests);
+                                  their number of outstanding requests stays
               --payload BYTES     size of the scenarios' values (100)
               --znodes N          size of the large tree (1000000; quick 100000)
               --sessions N        idle sessions, and watching sessions (10000; quick 1000)

@@ -43,11 +43,6 @@ final class Options {
         return options;
     }
 
-    /** Returns true if there are no arguments. */
-    boolean isEmpty() {
-        return values.isEmpty() && words.isEmpty();
-    }
-
     boolean has(String flag) {
         return values.containsKey(flag);
     }
