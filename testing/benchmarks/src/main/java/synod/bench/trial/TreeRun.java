@@ -85,7 +85,7 @@ final class TreeRun implements TrialRun {
             case STALLS ->
                 String.format(
                         Locale.ROOT,
-                        "One server (`%s`) with %,d znodes and default settings receives %,d setData per second over %d connections,"
+                        "One server (`%s`) with %,d znodes receives %,d setData per second over %d connections,"
                                 + " at fixed times. The latency of a write starts when it was due. The load lasts until a snapshot"
                                 + " is complete, and at least %d s.",
                         heap,
