@@ -61,7 +61,7 @@ public interface Writes {
                     in.readLong();
                     writes.expireSession(in.readLong());
                 }
-                case FINISH_MIGRATION, SHIPPING, CREATE_WITH_HASH, ATTACH_WITH_HASH, UPGRADE_WITH_HASH ->
+                case FINISH_MIGRATION, SET_RETURNING, SHIPPING, CREATE_WITH_HASH, ATTACH_WITH_HASH, UPGRADE_WITH_HASH ->
                     throw new MalformedBytesException("only Multi-Paxos has this command");
                 case REMOVE_LAPSED -> writes.removeExpired(in.readSized());
                 case UPGRADE_SESSION -> writes.upgradeSession(in.readLong(), in.readInt());
