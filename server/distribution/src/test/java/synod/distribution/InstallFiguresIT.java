@@ -5,7 +5,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Prints the figures of installed releases for {@code docs/reference/benchmarks.md}. It runs only with {@code -Dsynod.measure=true}. */
+/** Prints the figures of installed releases. It runs only with {@code -Dsynod.measure=true}. */
 @EnabledIfSystemProperty(named = "synod.measure", matches = "true")
 final class InstallFiguresIT extends PodTestCase {
     private static final int RUNS = 3;

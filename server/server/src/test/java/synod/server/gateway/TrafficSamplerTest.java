@@ -128,7 +128,7 @@ final class TrafficSamplerTest {
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10_000);
     }
 
-    /** Prints the figures for {@code docs/reference/benchmarks.md}. */
+    /** Prints the figures. */
     @Test
     @Tag("full")
     void costOfSamplesAndTables() {

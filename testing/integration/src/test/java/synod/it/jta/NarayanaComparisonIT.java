@@ -36,7 +36,7 @@ import synod.jta.SynodTransactions;
 import synod.jta.TransactionSettings;
 
 /**
- * Compares this manager with Narayana on the same two databases, and prints the tables of {@code docs/reference/benchmarks.md}. Without
+ * Compares this manager with Narayana on the same two databases, and prints tables of the results. Without
  * {@code -Dsynod.measure=true} it only shows briefly that the comparison works.
  */
 @Tag("full")
