@@ -117,7 +117,7 @@ public final class Alerts {
                     "DigestMismatch",
                     true,
                     "The data of this server differs from that of another server.",
-                    "Keep its log and its files, and start it with an empty data directory."));
+                    "Delete no data: this server may be right. Keep the logs of all servers, and report a bug."));
         }
         String moreSpace = "Free space, or move the data to a larger disk.";
         if (now.values("synod_disk_state", "state", "reserve|full").sum() > 0) {
