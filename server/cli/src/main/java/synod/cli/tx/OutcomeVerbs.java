@@ -67,7 +67,7 @@ final class OutcomeVerbs {
                                         + RegistryRequest.REALMS;
                             case NO_AUTH ->
                                 "no permission on " + e.path()
-                                        + ": list and show need r, resolve and forget need a. Log in with --auth";
+                                        + ": list and show need r, resolve needs a, forget both. Log in with --auth";
                             case UNIMPLEMENTED -> "the outcome registry needs Synod servers with synod.protocol=paxos";
                             default -> String.valueOf(e.getMessage());
                         });
