@@ -114,8 +114,12 @@ public sealed interface LogNote extends Note {
         }
     }
 
-    /** The state of another server differs from the state of this one at a slot, and no majority shows which one is right. */
-    record DigestsDiffer(NodeId peer, long slot, long mine, long theirs) implements LogNote {
+    /**
+     * The state of another server differs from the state of this one at a slot, and no majority has the other state.
+     *
+     * @param isMineRight true if a majority has reported the digest of this server; false if there is no majority so far
+     */
+    record DigestsDiffer(NodeId peer, long slot, long mine, long theirs, boolean isMineRight) implements LogNote {
         @Override
         public Kind kind() {
             return Kind.DIGESTS_DIFFER;
@@ -124,12 +128,15 @@ public sealed interface LogNote extends Note {
         @Override
         public LogLine logLine() {
             return LogLine.error(
-                    "this server and server {} have different data at slot {} (digests {} and {}), and no majority"
-                            + " shows which is right. Start the other servers, so that they can decide",
+                    "this server and server {} have different data at slot {} (digests {} and {}), and {}",
                     peer.value(),
                     slot,
                     Long.toHexString(mine),
-                    Long.toHexString(theirs));
+                    Long.toHexString(theirs),
+                    isMineRight
+                            ? "a majority shows that this server is right. See the log of the other one"
+                            : "no majority shows yet which is right. If voters are down, start them, so that they can"
+                                    + " decide");
         }
     }
 }

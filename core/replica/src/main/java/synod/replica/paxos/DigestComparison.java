@@ -58,30 +58,33 @@ public final class DigestComparison {
     /** Takes the digest of a peer's state. Returns false if a majority has another state than this server. */
     public boolean onReported(NodeId peer, long slot, long digest, Membership membership) {
         keep(peer, slot, digest);
-        long own = find(self, slot, digest);
-        return agrees(slot, own, membership);
+        // Without a digest of its own, this server has nothing to compare. If it is behind, onApplied compares later.
+        return !hasReported(self, slot) || agrees(slot, find(self, slot, digest), membership);
     }
 
     private boolean agrees(long slot, long own, Membership membership) {
-        int voters = membership.voters().size();
         for (NodeId peer : members(membership)) {
             long theirs = find(peer, slot, own);
             if (theirs == own) {
                 continue;
             }
-            int same = 0;
-            for (var voter : membership.voters()) {
-                if (!voter.id().equals(self) && find(voter.id(), slot, own) == theirs) {
-                    same++;
-                }
-            }
-            if (same > voters / 2) {
+            if (hasMajority(slot, theirs, membership)) {
                 notes.accept(new LogNote.Diverged(slot, own, theirs, peer));
                 return false;
             }
-            notes.accept(new LogNote.DigestsDiffer(peer, slot, own, theirs));
+            notes.accept(new LogNote.DigestsDiffer(peer, slot, own, theirs, hasMajority(slot, own, membership)));
         }
         return true;
+    }
+
+    private boolean hasMajority(long slot, long digest, Membership membership) {
+        int same = 0;
+        for (var voter : membership.voters()) {
+            if (hasReported(voter.id(), slot) && find(voter.id(), slot, digest) == digest) {
+                same++;
+            }
+        }
+        return same > membership.voters().size() / 2;
     }
 
     private static List<NodeId> members(Membership membership) {
@@ -93,18 +96,22 @@ public final class DigestComparison {
 
     private void keep(NodeId node, long slot, long digest) {
         Reported last = reported.computeIfAbsent(node, any -> new Reported());
-        int place = (int) (slot / interval % KEPT);
-        last.slots[place] = slot;
-        last.digests[place] = digest;
+        last.slots[place(slot)] = slot;
+        last.digests[place(slot)] = digest;
+    }
+
+    private boolean hasReported(NodeId node, long slot) {
+        Reported last = reported.get(node);
+        return last != null && last.slots[place(slot)] == slot;
     }
 
     /** Returns the digest that a server reported for a slot, or {@code otherwise}. */
     private long find(NodeId node, long slot, long otherwise) {
         Reported last = reported.get(node);
-        if (last == null) {
-            return otherwise;
-        }
-        int place = (int) (slot / interval % KEPT);
-        return last.slots[place] == slot ? last.digests[place] : otherwise;
+        return last != null && last.slots[place(slot)] == slot ? last.digests[place(slot)] : otherwise;
+    }
+
+    private int place(long slot) {
+        return (int) (slot / interval % KEPT);
     }
 }

@@ -85,7 +85,7 @@ final class NodeStatsTest {
         stats.onNote(new SnapshotNote.SnapshotBegun(5, 6), 0);
         stats.onNote(new SnapshotNote.SnapshotSaved(5), 9 * MILLI);
         stats.onNote(new ClientNote.SessionSilent(7, 1_000, 2_000), 0);
-        stats.onNote(new LogNote.DigestsDiffer(OTHER, 5, 1, 2), 0);
+        stats.onNote(new LogNote.DigestsDiffer(OTHER, 5, 1, 2, true), 0);
         stats.onNote(new LogNote.Diverged(5, 1, 2, OTHER), 0);
         stats.onNote(new ConsensusNote.SteppedDown(new Ballot(1, 1), StepDownReason.PREEMPTED), 0);
         stats.onNote(new ConsensusNote.SteppedDown(new Ballot(2, 1), StepDownReason.QUORUM_LOST), 0);
