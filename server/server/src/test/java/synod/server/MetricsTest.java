@@ -107,7 +107,9 @@ final class MetricsTest extends ServersTestCase {
             }
             assertThat(text).contains("\nquorum_size 3\n", "\nznode_count ");
             if (leads) {
-                assertThat(text).contains("\nsynod_failures_tolerated 1\n", "\nsynced_followers 2\n");
+                assertThat(text).contains("\nsynced_followers 2\n");
+                // The last voter may still recover.
+                awaitLine(server, "\nsynod_failures_tolerated 1\n");
             }
         }
         assertThat(leaders).isEqualTo(1);

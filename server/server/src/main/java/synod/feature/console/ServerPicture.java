@@ -106,7 +106,7 @@ final class ServerPicture {
                 .with(
                         "silentVoters",
                         state.silentVoters().stream().map(NodeId::value).toList())
-                .with("mayFail", mayFail(state))
+                .with("mayFail", state.mayFail())
                 .with("ids", ids.isEmpty() ? List.of(node.self().value()) : ids);
         feed.publish(JsonObject.of("timeMillis", wallMillis)
                 .with("server", server(state).with("heapBytes", heapBytes))
@@ -172,20 +172,6 @@ final class ServerPicture {
                 .with("outstanding", status.outstanding());
     }
 
-    /** Returns the number of further voters that may fail; null if it is unknown, or depends on which of them fail. */
-    private static @Nullable Integer mayFail(PublishedState state) {
-        Status status = state.status();
-        if (status == null || !state.servers().groups().isEmpty()) {
-            return null;
-        }
-        long recovering = state.lags().stream()
-                .filter(lag -> !lag.isVoting() && state.servers().voters().contains(lag.peer()))
-                .count();
-        boolean recoversItself = !status.voting() && status.role() != Status.Role.OBSERVER;
-        long voting = status.voters() - state.silentVoters().size() - recovering - (recoversItself ? 1 : 0);
-        return (int) Math.max(0, voting - (status.voters() / 2 + 1));
-    }
-
     private List<JsonObject> attention(PublishedState state, HealthPages.@Nullable Problem problem) {
         List<JsonObject> all = new ArrayList<>();
         if (problem != null) {
@@ -199,7 +185,7 @@ final class ServerPicture {
                     "This server is not ready: " + problem.text() + ".",
                     advice));
         }
-        boolean isLast = node.membership().voters().size() >= 3 && Objects.equals(mayFail(state), 0);
+        boolean isLast = node.membership().voters().size() >= 3 && Objects.equals(state.mayFail(), 0);
         state.silentVoters().forEach(voter -> all.add(silent(voter, isLast)));
         Status status = state.status();
         // Only the leader of Multi-Paxos has a link to each observer.

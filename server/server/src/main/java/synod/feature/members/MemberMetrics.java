@@ -61,10 +61,9 @@ final class MemberMetrics {
             }
         }
         ofLags(text, latest.lags());
-        // With groups of voters, the number depends on which of them fail.
-        if (status.role() == Status.Role.LEADER && servers.groups().isEmpty()) {
-            int running = status.voters() - latest.silentVoters().size();
-            text.one(FAILURES_TOLERATED, Math.max(0, running - (status.voters() / 2 + 1)));
+        Integer mayFail = latest.mayFail();
+        if (status.role() == Status.Role.LEADER && mayFail != null) {
+            text.one(FAILURES_TOLERATED, mayFail);
         }
     }
 

@@ -62,4 +62,20 @@ public record PublishedState(
                 LimitNames.NONE,
                 0);
     }
+
+    /**
+     * Returns the number of further voters that may fail; null if it is unknown, or depends on which of them fail. A voter that
+     * recovers counts as failed.
+     */
+    public @Nullable Integer mayFail() {
+        if (status == null || !servers.groups().isEmpty()) {
+            return null;
+        }
+        long recovering = lags.stream()
+                .filter(lag -> !lag.isVoting() && servers.voters().contains(lag.peer()))
+                .count();
+        boolean recoversItself = !status.voting() && status.role() != Status.Role.OBSERVER;
+        long voting = status.voters() - silentVoters.size() - recovering - (recoversItself ? 1 : 0);
+        return (int) Math.max(0, voting - (status.voters() / 2 + 1));
+    }
 }
