@@ -167,7 +167,7 @@ record TopReport(long timeMillis, TopQuery query, List<Member> members, List<Row
                 hidden);
     }
 
-    /** Returns the line of {@code --json}. Scripts rely on its fields, see {@code docs/reference/http-api.md}. */
+    /** Returns the line of {@code --json}. Scripts rely on its fields, see {@code docs/reference/commands.md}. */
     String json() {
         JsonObject all = JsonObject.of("timeMillis", timeMillis)
                 .with("by", query.by())

@@ -70,7 +70,7 @@ class TopVerbTest {
                 .doesNotContain("Server 2");
     }
 
-    /** Item 125: {@code docs/reference/http-api.md} describes these fields. */
+    /** Item 125: {@code docs/reference/commands.md} describes these fields. */
     @Test
     void jsonSumsAllServersAndIsStable() {
         assertThat(run("--once --json --by paths --limit 1")).isZero();
