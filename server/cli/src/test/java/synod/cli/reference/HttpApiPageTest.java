@@ -17,7 +17,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -355,9 +354,6 @@ final class HttpApiPageTest {
             }
         });
         assertThat(PAGE.sentence("With `member=N`").names()).isEqualTo(ofMembers);
-        // These routes read an argument that they do not declare.
-        Objects.requireNonNull(declared.get("DELETE tree")).add("atomic");
-        Objects.requireNonNull(declared.get("GET guards")).add("after");
         assertThat(documentedArguments()).containsExactlyInAnyOrderEntriesOf(declared);
     }
 

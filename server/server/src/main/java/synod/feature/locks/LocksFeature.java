@@ -88,7 +88,7 @@ public final class LocksFeature implements Feature {
                                     port.api().handler(locks::answer))
                             .always(),
                     Route.of(
-                                    "/api/v1/guards limit=200",
+                                    "/api/v1/guards after=/synod/guards limit=200",
                                     RouteRole.LOGIN,
                                     "Lists the guarded subtrees with their locks",
                                     port.api().handler(locks::guards))

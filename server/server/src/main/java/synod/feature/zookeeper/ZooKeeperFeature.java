@@ -103,7 +103,7 @@ public final class ZooKeeperFeature implements Feature {
                             "Reads the znode after the prefix; op is read, children, search, count, export or recipes",
                             api.handler(new TreeReads(api.work())::answer))
                     .method(
-                            "delete version=0 recursive=false count=1",
+                            "delete version=0 recursive=false count=1 atomic=false",
                             RouteRole.OPERATOR,
                             "Deletes a znode, or one piece of a subtree",
                             writes)
