@@ -24,7 +24,9 @@ final class TreeRun implements TrialRun {
     private static final int WRITES_PER_SECOND = 1_000;
     private static final int WRITERS = 4;
     private static final int MIN_SECONDS = 30;
-    private static final int MAX_SECONDS = 90;
+
+    /** The wait for a snapshot grows with the tree, because a server takes those of a large tree less often. */
+    private static final int MAX_SECONDS_PER_MILLION = 90;
 
     private static final int STALLS_WRITES_PER_SECOND = 4_000;
     private static final int STALLS_MIN_SECONDS = 15;
@@ -163,6 +165,7 @@ final class TreeRun implements TrialRun {
         WarmUp.run(ensemble);
         SnapshotFiles.awaitQuiet(ensemble.data(SERVER), START_LIMIT_NANOS);
         SnapshotFiles snapshots = new SnapshotFiles(ensemble.data(SERVER));
+        int maxSeconds = MAX_SECONDS_PER_MILLION * Math.max(1, tree.znodes() / 1_000_000);
         List<Histogram> seconds = PacedLoad.run(
                 ensemble.address(SERVER),
                 WRITERS,
@@ -170,7 +173,7 @@ final class TreeRun implements TrialRun {
                 count -> LargeTree.path((int) (count * STRIDE % tree.znodes())),
                 second -> {
                     snapshots.look();
-                    return second < minSeconds || (snapshots.count() == 0 && second < MAX_SECONDS);
+                    return second < minSeconds || (snapshots.count() == 0 && second < maxSeconds);
                 });
         if (snapshots.count() == 0) {
             throw new IOException("no snapshot was completed within " + seconds.size() + " s of paced writes");
