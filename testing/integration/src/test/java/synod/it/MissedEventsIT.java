@@ -38,7 +38,7 @@ class MissedEventsIT {
     @ParameterizedTest
     @EnumSource(names = {"APACHE", "SYNOD"})
     void missedEventsArriveInOrderOnSynodOnly(Product product) throws Exception {
-        try (Cluster cluster = Cluster.start(new Shape(product, 3))) {
+        try (Cluster cluster = Cluster.start(new Shape(product, 3), 500, List.of(Clients.LONG_SESSIONS))) {
             ServerProcess first = cluster.awaitFollower();
             ServerProcess next = cluster.servers().stream()
                     .filter(server -> server != first)
@@ -46,7 +46,7 @@ class MissedEventsIT {
                     .orElseThrow();
             CountDownLatch isCut = new CountDownLatch(1);
             Events events = new Events();
-            ZooKeeper watching = Clients.connect(first.address(), Clients.TIMEOUT_MILLIS, event -> {
+            ZooKeeper watching = Clients.connect(first.address(), Clients.LONG_TIMEOUT_MILLIS, event -> {
                 if (event.getState() == Watcher.Event.KeeperState.Disconnected) {
                     isCut.countDown();
                 }

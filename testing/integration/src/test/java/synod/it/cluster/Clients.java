@@ -15,6 +15,15 @@ public final class Clients {
     /** A session timeout that is longer than an election. With a tick of 500 ms, servers grant at most 10 s. */
     public static final int TIMEOUT_MILLIS = 10_000;
 
+    /**
+     * The session timeout for a client that has no server while the test does other steps, such as the start of a server. The
+     * client ends its session by itself after 4/3 of the timeout without a server. The servers need {@link #LONG_SESSIONS}.
+     */
+    public static final int LONG_TIMEOUT_MILLIS = (int) Cluster.MAX_WAIT.toMillis();
+
+    /** The line of the configuration with which servers grant {@link #LONG_TIMEOUT_MILLIS}. */
+    public static final String LONG_SESSIONS = "maxSessionTimeout=" + LONG_TIMEOUT_MILLIS;
+
     private Clients() {}
 
     /** Connects a client with a new session to one of the servers. */

@@ -227,10 +227,10 @@ class AclIT extends RawSessionTestCase {
 
     @Test
     void item173ClientSendsIdentitiesAgainAfterReconnect() throws Exception {
-        Cluster own = Cluster.start(shape());
+        Cluster own = Cluster.start(shape(), TICK_MILLIS, List.of(Clients.LONG_SESSIONS));
         ServerProcess server = own.servers().get(0);
         server.kill();
-        ZooKeeper client = new ZooKeeper(own.connectString(), Clients.TIMEOUT_MILLIS, event -> {});
+        ZooKeeper client = new ZooKeeper(own.connectString(), Clients.LONG_TIMEOUT_MILLIS, event -> {});
         try {
             client.addAuthInfo("digest", bytes("user1:pass1"));
             server.start();
