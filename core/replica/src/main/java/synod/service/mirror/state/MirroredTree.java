@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.service.zookeeper.access.BytesComparator;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeRows;
@@ -80,7 +81,8 @@ public final class MirroredTree {
     /** Returns the reason why the rows of an entry cannot be applied, or null. Changes nothing. */
     @Nullable
     String misfit(List<ZnodeRow> entry) {
-        TreeMap<Bytes, Shape> changed = new TreeMap<>(Paths::compare);
+        // The order of the tree would hash two names in each comparison, and an entry can have thousands of long ones.
+        Map<Bytes, Shape> changed = new TreeMap<>(BytesComparator.BY_BYTES);
         for (ZnodeRow row : entry) {
             Bytes path = row.path();
             if (!filter.covers(path)) {
