@@ -6,10 +6,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import synod.testkit.Cluster;
 
 /** Simple client for tests: a blocking socket that sends and receives frames. */
 public final class Wire implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int PATIENCE_MILLIS = (int) Cluster.MAX_WAIT.toMillis();
+
+    /** Short, because a server also closes a connection that is only silent for long. */
+    private static final int CLOSE_MILLIS = 10_000;
 
     private final Socket socket;
     private final DataInputStream in;
@@ -64,6 +68,7 @@ public final class Wire implements AutoCloseable {
     /** Returns true if the server closes the connection without sending another byte. */
     public boolean isClosedByServer() throws IOException {
         try {
+            socket.setSoTimeout(CLOSE_MILLIS);
             return in.read() < 0;
         } catch (java.net.SocketException e) {
             // A reset connection is closed too.
