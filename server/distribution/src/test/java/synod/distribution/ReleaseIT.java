@@ -128,6 +128,12 @@ final class ReleaseIT extends PodTestCase {
                 .filter(block -> block.group(1).isEmpty())
                 .forEach(block -> commands.append(block.group(2)));
         assertThat(commands).isNotEmpty();
-        machine().succeed("export SYNOD_CACHE=; set -x -o pipefail\n" + commands);
+        // A reader leaves the server in its own terminal.
+        String script = commands.toString().replace("synod server zoo.cfg\n", """
+                synod server zoo.cfg > log 2>&1 &
+                trap 'kill $(cat synod/lock) && wait' EXIT
+                until grep 'ready:' log; do kill -0 $!; sleep 0.2; done
+                """);
+        machine().succeed("export SYNOD_CACHE=; set -x -o pipefail\n" + script);
     }
 }

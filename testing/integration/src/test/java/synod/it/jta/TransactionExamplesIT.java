@@ -19,6 +19,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class TransactionExamplesIT {
     private static final Pattern TESTED = Pattern.compile("<!-- test: (\\w+) -->\\s*```\\n([^`]+)```");
 
+    /** A reader kills the program from another terminal. */
+    private static final String RUN_AND_KILL = """
+            DerbyTransfer.java run > transfers.txt &
+            until grep -qs 'transfer 20' transfers.txt; do kill -0 $!; sleep 1; done
+            kill -9 $!
+            wait
+            """;
+
     private static String run(String name) throws Exception {
         Machines machines = Machines.get();
         Path folder = Files.createDirectory(machines.folder.resolve(machines.name(name)));
@@ -27,6 +35,7 @@ final class TransactionExamplesIT {
                 .results()
                 .filter(block -> block.group(1).equals(name))
                 .map(block -> block.group(2).replace("bin/synod", Machines.synodCommand()))
+                .map(commands -> commands.replace("DerbyTransfer.java run\n", RUN_AND_KILL))
                 .collect(Collectors.joining());
         assertThat(script).isNotEmpty();
         Map<String, String> environment = Map.of(
