@@ -69,8 +69,9 @@ final class PublicConfigurationsTest {
                 .replaceAll("zoo([0-9])\\.example", "127.0.0.1$1")
                 .replace("0.0.0.0:2888", "127.0.0.1:2888")
                 .replaceAll(";(0\\.0\\.0\\.0:)?2181", ";127.0.0.1:2181")
-                .replace("2181", Integer.toString(clientPort))
-                .replace("2888", Integer.toString(Ports.free()))
+                // Only whole numbers, because a free port can contain these digits.
+                .replaceAll("\\b2181\\b", Integer.toString(clientPort))
+                .replaceAll("\\b2888\\b", Integer.toString(Ports.free()))
                 .replace("/data", folder.toString());
         Matcher myid = MYID.matcher(text);
         if (myid.find()) {
