@@ -31,15 +31,16 @@
     </dependency>
     <dependency>
       <groupId>synod</groupId>
-      <artifactId>commit</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>synod</groupId>
       <artifactId>resilience</artifactId>
     </dependency>
     <dependency>
       <groupId>synod</groupId>
       <artifactId>code-rules</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

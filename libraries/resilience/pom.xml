@@ -51,5 +51,10 @@
       <artifactId>code-rules</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -86,6 +86,11 @@
       <artifactId>code-rules</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -15,6 +15,10 @@
       <groupId>synod</groupId>
       <artifactId>simulator</artifactId>
     </dependency>
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>commit</artifactId>
+    </dependency>
     <!-- Only the build of the site needs these libraries. -->
     <dependency>
       <groupId>org.teavm</groupId>
@@ -61,6 +65,11 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>code-rules</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -21,14 +21,27 @@ public enum Part {
     REPLICA(List.of("synod.replica"), Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES")),
     /** Commit protocols and transactional stores. */
     COMMIT(List.of("synod.commit", "synod.transactions"), Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE")),
+    /** Simulations of the commit protocols. The first match counts, so it comes before the simulator. */
+    COMMIT_SIMULATOR(
+            List.of("synod.sim.commit", "synod.sim.transactions"),
+            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "COMMIT", "SIMULATOR")),
     /** Simulated clusters and their checkers. */
     SIMULATOR(
             List.of("synod.sim", "synod.check"),
-            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES", "REPLICA", "COMMIT", "RESILIENCE")),
+            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES", "REPLICA", "RESILIENCE")),
     /** The lab, which draws runs of the protocols. */
     LAB(
             List.of("synod.lab"),
-            Set.of("KERNEL", "PROTOCOL", "CONSENSUS", "STORAGE", "SERVICES", "REPLICA", "COMMIT", "SIMULATOR")),
+            Set.of(
+                    "KERNEL",
+                    "PROTOCOL",
+                    "CONSENSUS",
+                    "STORAGE",
+                    "SERVICES",
+                    "REPLICA",
+                    "COMMIT",
+                    "COMMIT_SIMULATOR",
+                    "SIMULATOR")),
     /** The playground and the build of the site. Other parts use only the finished files. */
     PLAYGROUND(List.of("synod.playground"), Set.of("SIMULATOR", "LAB")),
     /** Protection of callers. It needs no other part, so that any application can use it. */
@@ -120,9 +133,9 @@ public enum Part {
                                 || user.get().uses.contains(used.get().name())));
     }
 
-    /** Checks that this part must be deterministic. That is true for all parts above {@link #SIMULATOR} in this list. */
+    /** Checks that this part must be deterministic. That is true for all parts up to {@link #COMMIT} in this list. */
     public boolean isDeterministic() {
-        return compareTo(SIMULATOR) < 0;
+        return compareTo(COMMIT) <= 0;
     }
 
     private static boolean isSynod(String name) {

@@ -57,7 +57,7 @@ public final class SimMain {
         REGISTRY,
         /** Complete servers with little memory and greedy clients. */
         MEMORY,
-        /** The commit protocols. */
+        /** The commit protocols. Their module has the campaign, so {@link SimMain#run} refuses this subject. */
         COMMIT,
         /** Complete servers with any set of workloads. */
         ALL;
@@ -110,9 +110,6 @@ public final class SimMain {
      * @return the exit code: 0 if no rule was broken, otherwise 1
      */
     public static int run(Options options, PrintStream out) {
-        if (options.subject == Subject.COMMIT) {
-            return CommitCampaign.run(options.firstSeed, options.seeds, options.trace, out);
-        }
         SimMain main = new SimMain(options, out);
         return options.subject == Subject.PAXOS ? main.search() : main.campaign();
     }
@@ -207,12 +204,13 @@ public final class SimMain {
         return failures.isEmpty() ? 0 : 1;
     }
 
-    static String count(int number, String noun) {
+    /** Returns a number with its noun, in the plural if necessary. */
+    public static String count(int number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     /** Prints the commands that repeat the failed runs. */
-    static void printReplays(List<String> commands, PrintStream out) {
+    public static void printReplays(List<String> commands, PrintStream out) {
         commands.forEach(command -> out.println("replay a failure: " + command));
     }
 

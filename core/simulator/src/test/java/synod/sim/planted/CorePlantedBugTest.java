@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /**
  * Removes one rule of Multi-Paxos or of single-decree Paxos at a time from the sources. A simulation of the protocol alone must
@@ -140,13 +141,13 @@ final class CorePlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugsOfTheLog")
     void isFoundInTheLog(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("log", bug);
+        Hunt.SEARCH.assertFound("log", bug);
     }
 
     @ParameterizedTest
     @MethodSource("bugsOfTheDecree")
     void isFoundInTheDecree(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("decree", bug);
+        Hunt.SEARCH.assertFound("decree", bug);
     }
 
     /** The simulations find no error in the correct sources. */
@@ -154,7 +155,7 @@ final class CorePlantedBugTest {
     void theHealthySourcesPass() throws Exception {
         PlantedBug nothing =
                 PlantedBug.of("nothing", "ProposalWindow", "    boolean isEmpty() {", "    boolean isEmpty( ) {");
-        BugSearch.assertNothingFound("log", nothing, 10);
-        BugSearch.assertNothingFound("decree", nothing, 1);
+        Hunt.SEARCH.assertNothingFound("log", nothing, 10);
+        Hunt.SEARCH.assertNothingFound("decree", nothing, 1);
     }
 }

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Removes rules of the lock service in turn. Simulated clients with a fenced resource must then fail. */
 @Tag("full")
@@ -157,7 +158,7 @@ final class LockPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("locks", bug);
+        Hunt.SEARCH.assertFound("locks", bug);
     }
 
     /** The unchanged sources pass. */
@@ -168,6 +169,6 @@ final class LockPlantedBugTest {
                 MASTER,
                 "    void onOpened(LockSession session, long now) {",
                 "    void onOpened(LockSession session, long now ) {");
-        BugSearch.assertNothingFound("locks", nothing, 5);
+        Hunt.SEARCH.assertNothingFound("locks", nothing, 5);
     }
 }

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /**
  * Removes rules for changes of the membership in turn. Simulations with changing members must then fail. The
@@ -129,7 +130,7 @@ final class MembershipPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("membership", bug);
+        Hunt.SEARCH.assertFound("membership", bug);
     }
 
     /** The unchanged sources pass. */
@@ -137,6 +138,6 @@ final class MembershipPlantedBugTest {
     void findsNothingWithoutBug() throws Exception {
         PlantedBug nothing =
                 PlantedBug.of("nothing", "ProposalWindow", "    boolean isEmpty() {", "    boolean isEmpty( ) {");
-        BugSearch.assertNothingFound("membership", nothing, 20);
+        Hunt.SEARCH.assertNothingFound("membership", nothing, 20);
     }
 }

@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Removes each limit of the clients' memory in turn. The simulation of greedy clients must then fail. */
 @Tag("full")
@@ -52,6 +53,6 @@ final class MemoryPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("memory", bug);
+        Hunt.SEARCH.assertFound("memory", bug);
     }
 }

@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Removes each safety rule of log shipping in turn. The simulation of mirrors must then fail. */
 @Tag("full")
@@ -130,18 +131,18 @@ final class MirrorPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugsOfLocks")
     void isFoundWithLocks(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("siteLocks", bug);
+        Hunt.SEARCH.assertFound("siteLocks", bug);
     }
 
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("mirrors", bug);
+        Hunt.SEARCH.assertFound("mirrors", bug);
     }
 
     @ParameterizedTest
     @MethodSource("bugsOfScripts")
     void isFoundByScript(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("mirrorScripts", bug);
+        Hunt.SEARCH.assertFound("mirrorScripts", bug);
     }
 }

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Removes one rule of the replica at a time from the sources. A simulation of whole replicas must then find an error. */
 @Tag("full")
@@ -155,13 +156,13 @@ final class ReplicaPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("world", bug);
+        Hunt.SEARCH.assertFound("world", bug);
     }
 
     /** The simulation finds no error in the correct sources. */
     @Test
     void theHealthySourcesPass() throws Exception {
         PlantedBug nothing = PlantedBug.of("nothing", "Outbox", " int size() {", " int size( ) {");
-        BugSearch.assertNothingFound("world", nothing, 5);
+        Hunt.SEARCH.assertNothingFound("world", nothing, 5);
     }
 }

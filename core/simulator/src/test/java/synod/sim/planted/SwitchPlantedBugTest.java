@@ -4,6 +4,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Takes the rules of a migration out of the sources. The simulation of switching servers must notice each. */
 @Tag("full")
@@ -98,6 +99,6 @@ final class SwitchPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("switches", bug);
+        Hunt.SEARCH.assertFound("switches", bug);
     }
 }

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Removes each rule of the feature level in turn. Simulated rolling upgrades must then fail. */
 @Tag("full")
@@ -36,7 +37,7 @@ final class UpgradePlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("upgrade", bug);
+        Hunt.SEARCH.assertFound("upgrade", bug);
     }
 
     /** The unchanged sources pass. */
@@ -44,6 +45,6 @@ final class UpgradePlantedBugTest {
     void findsNothingWithoutBug() throws Exception {
         PlantedBug nothing = PlantedBug.of(
                 "nothing", "LevelSchedule", "    public void onProposed() {", "    public void onProposed( ) {");
-        BugSearch.assertNothingFound("upgrade", nothing, 5);
+        Hunt.SEARCH.assertNothingFound("upgrade", nothing, 5);
     }
 }

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Removes rules of the outcome registry and of the transaction manager in turn, together with their assertions. */
 @Tag("full")
@@ -171,7 +172,7 @@ final class XaPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("xa", bug);
+        Hunt.SEARCH.assertFound("xa", bug);
     }
 
     static Stream<PlantedBug> bugsOfServers() {
@@ -203,12 +204,12 @@ final class XaPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugsOfServers")
     void isFoundOnCompleteServers(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("registry", bug);
+        Hunt.SEARCH.assertFound("registry", bug);
     }
 
     /** The sources pass without their assertions. */
     @Test
     void findsNothingWithoutBug() throws Exception {
-        BugSearch.assertNothingFound("xa", bug("nothing", REALM, "private void close(", "private void  close("), 5);
+        Hunt.SEARCH.assertNothingFound("xa", bug("nothing", REALM, "private void close(", "private void  close("), 5);
     }
 }

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Puts known defects of Apache ZooKeeper, and removed rules, into the sources of ZAB. The simulation must find each. */
 @Tag("full")
@@ -112,18 +113,18 @@ final class ZabPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugsOfServers")
     void isFoundInWholeServers(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("zabServers", bug);
+        Hunt.SEARCH.assertFound("zabServers", bug);
     }
 
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("zab", bug);
+        Hunt.SEARCH.assertFound("zab", bug);
     }
 
     @Test
     void sourcesWithoutABugPass() throws Exception {
         PlantedBug nothing = PlantedBug.of("nothing", "Epochs", "    long accepted() {", "    long accepted( ) {");
-        BugSearch.assertNothingFound("zab", nothing, 10);
+        Hunt.SEARCH.assertNothingFound("zab", nothing, 10);
     }
 }

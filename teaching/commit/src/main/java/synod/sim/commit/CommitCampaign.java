@@ -1,4 +1,4 @@
-package synod.sim.run;
+package synod.sim.commit;
 
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -13,14 +13,11 @@ import synod.commit.threephase.ThreePhaseVariant;
 import synod.commit.twophase.Presumption;
 import synod.kernel.NodeId;
 import synod.kernel.Note;
-import synod.sim.commit.ClusterListener;
-import synod.sim.commit.CommitWorld;
 import synod.sim.commit.CommitWorld.Settings;
-import synod.sim.commit.Protocol;
-import synod.sim.commit.Protocols;
+import synod.sim.run.SimMain;
 
 /** Runs simulations of the commit protocols, each with the faults that it must tolerate. */
-final class CommitCampaign {
+public final class CommitCampaign {
     /**
      * Protocol with its settings.
      *
@@ -87,7 +84,10 @@ final class CommitCampaign {
     }
 
     /** Runs the seeds, prints the results and returns the exit code. */
-    static int run(long first, int seeds, boolean isTraced, PrintStream out) {
+    public static int run(SimMain.Options options, PrintStream out) {
+        long first = options.firstSeed();
+        int seeds = options.seeds();
+        boolean isTraced = options.trace();
         CommitCampaign campaign = new CommitCampaign(out, isTraced);
         long began = System.nanoTime();
         for (long seed = first; seed < first + seeds; seed++) {

@@ -1,4 +1,4 @@
-package synod.sim.planted;
+package synod.testkit.planted;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,7 @@
-package synod.sim.planted;
+package synod.testkit.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.lang.reflect.Method;
 import java.util.OptionalLong;
@@ -9,23 +10,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches for a seed that finds a planted bug: first the remembered seed, then the seeds from 1 on.
  *
+ * <p>Most changes of a protocol make some seeds stale, and a search takes minutes. So a test with a stale seed is skipped, unless
+ * {@code -Dsynod.search=true} is set.
+ *
  * <p>{@code -Dsynod.hunt=true} ignores the remembered seeds. {@code -Dsynod.rewrite=true} also records the new ones.
  */
-final class BugSearch {
+public final class BugSearch {
     /** The rarest bugs show in one of a few thousand runs. */
     private static final int SEEDS = 10_000;
 
     private static final boolean REWRITES = Boolean.getBoolean("synod.rewrite");
     private static final boolean HUNTS = REWRITES || Boolean.getBoolean("synod.hunt");
 
-    private BugSearch() {}
+    private static final boolean SEARCHES = HUNTS || Boolean.getBoolean("synod.search");
+
+    private final Class<?> simulations;
+
+    /** @param simulations has public static methods that take a seed, and return the first error or null */
+    public BugSearch(Class<?> simulations) {
+        this.simulations = simulations;
+    }
+
+    /** Returns true if a simulation among the broken classes reports a failure with this seed. */
+    public boolean isFound(String simulation, PlantedBug bug, long seed) throws ReflectiveOperationException {
+        return simulation(simulation, bug).invoke(null, seed) != null;
+    }
 
     /**
      * Fails unless a simulation among the broken classes reports a failure.
      *
-     * @param simulation a method of {@link Hunt}
+     * @param simulation the name of its method
      */
-    static void assertFound(String simulation, PlantedBug bug) throws Exception {
+    public void assertFound(String simulation, PlantedBug bug) throws Exception {
         Method run = simulation(simulation, bug);
         String key = RememberedSeeds.key(simulation, bug);
         RememberedSeeds remembered = RememberedSeeds.read();
@@ -33,6 +49,7 @@ final class BugSearch {
         if (known.isPresent() && run.invoke(null, known.getAsLong()) != null) {
             return;
         }
+        assumeTrue(SEARCHES, "no remembered seed finds '" + key + "'; .ci/soak planted searches for one");
         long seed = 1;
         while (seed <= SEEDS && run.invoke(null, seed) == null) {
             seed++;
@@ -41,7 +58,7 @@ final class BugSearch {
                 .as("'%s' went unnoticed in %d runs of the simulation '%s'", bug, SEEDS, simulation)
                 .isLessThanOrEqualTo(SEEDS);
         assertThat((@Nullable Object)
-                        Hunt.class.getMethod(simulation, long.class).invoke(null, seed))
+                        simulations.getMethod(simulation, long.class).invoke(null, seed))
                 .as("seed %d without the bug", seed)
                 .isNull();
         if (REWRITES) {
@@ -54,7 +71,7 @@ final class BugSearch {
     }
 
     /** Fails if a simulation reports a failure of the correct sources with one of the first seeds. */
-    static void assertNothingFound(String simulation, PlantedBug nothing, int seeds) throws Exception {
+    public void assertNothingFound(String simulation, PlantedBug nothing, int seeds) throws Exception {
         Method run = simulation(simulation, nothing);
         for (long seed = 1; seed <= seeds; seed++) {
             assertThat((@Nullable Object) run.invoke(null, seed))
@@ -63,8 +80,8 @@ final class BugSearch {
         }
     }
 
-    private static Method simulation(String name, PlantedBug bug) throws ReflectiveOperationException {
-        Method method = BrokenClasses.of(bug).loadClass(Hunt.class.getName()).getMethod(name, long.class);
+    private Method simulation(String name, PlantedBug bug) throws ReflectiveOperationException {
+        Method method = BrokenClasses.of(bug).loadClass(simulations.getName()).getMethod(name, long.class);
         method.setAccessible(true);
         return method;
     }

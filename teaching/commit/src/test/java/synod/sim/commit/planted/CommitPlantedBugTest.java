@@ -1,10 +1,11 @@
-package synod.sim.planted;
+package synod.sim.commit.planted;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Removes one rule of the commit protocols at a time from the sources. A simulation must then find an error. */
 @Tag("full")
@@ -210,25 +211,25 @@ final class CommitPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugsOfPruning")
     void isFoundInPruning(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("pruning", bug);
+        CommitHunt.SEARCH.assertFound("pruning", bug);
     }
 
     @ParameterizedTest
     @MethodSource("bugsOfThreePhases")
     void isFoundInThreePhases(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("threePhases", bug);
+        CommitHunt.SEARCH.assertFound("threePhases", bug);
     }
 
     @ParameterizedTest
     @MethodSource("bugsOfTwoPhases")
     void isFoundInTwoPhases(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("twoPhases", bug);
+        CommitHunt.SEARCH.assertFound("twoPhases", bug);
     }
 
     @ParameterizedTest
     @MethodSource("bugsOfPaxosCommit")
     void isFoundInPaxosCommit(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("paxosCommit", bug);
+        CommitHunt.SEARCH.assertFound("paxosCommit", bug);
     }
 
     /** The simulations find no error in the correct sources. */
@@ -236,8 +237,8 @@ final class CommitPlantedBugTest {
     void correctSourcesPass() throws Exception {
         PlantedBug nothing =
                 PlantedBug.of("nothing", "twophase.Coordinator", "    long deadline() {", "    long deadline( ) {");
-        BugSearch.assertNothingFound("twoPhases", nothing, 10);
-        BugSearch.assertNothingFound("threePhases", nothing, 10);
-        BugSearch.assertNothingFound("paxosCommit", nothing, 10);
+        CommitHunt.SEARCH.assertNothingFound("twoPhases", nothing, 10);
+        CommitHunt.SEARCH.assertNothingFound("threePhases", nothing, 10);
+        CommitHunt.SEARCH.assertNothingFound("paxosCommit", nothing, 10);
     }
 }

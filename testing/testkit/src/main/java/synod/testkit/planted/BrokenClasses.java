@@ -1,4 +1,4 @@
-package synod.sim.planted;
+package synod.testkit.planted;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,10 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
@@ -22,14 +20,7 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import synod.journal.Journal;
-import synod.kernel.NodeId;
-import synod.paxos.Ballot;
-import synod.replica.paxos.PaxosReplica;
-import synod.sim.world.zookeeper.WorldRun;
-import synod.transactions.Participant;
 
 /**
  * Loads all classes of Synod a second time, with a planted bug. The edited sources are compiled in memory, and all other
@@ -37,16 +28,6 @@ import synod.transactions.Participant;
  */
 final class BrokenClasses extends ClassLoader {
     private static final String OURS = "synod.";
-
-    /** One class of each module that a simulation uses. Their locations are the class path of the compiler. */
-    private static final List<Class<?>> WITNESSES = List.of(
-            NodeId.class,
-            Ballot.class,
-            Journal.class,
-            PaxosReplica.class,
-            Participant.class,
-            WorldRun.class,
-            NullMarked.class);
 
     private final Map<String, byte[]> broken;
 
@@ -71,17 +52,9 @@ final class BrokenClasses extends ClassLoader {
         if (compiler == null) {
             throw new AssertionError("planted bugs need a JDK, not a JRE");
         }
-        Set<String> places = new LinkedHashSet<>();
-        for (Class<?> witness : WITNESSES) {
-            places.add(Path.of(URI.create(witness.getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toString()))
-                    .toString());
-        }
         Map<String, ByteArrayOutputStream> compiled = new LinkedHashMap<>();
         StringWriter complaints = new StringWriter();
-        List<String> options = List.of("-proc:none", "-nowarn", "-cp", String.join(java.io.File.pathSeparator, places));
+        List<String> options = List.of("-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"));
         try (JavaFileManager files =
                 new InMemory(compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8), compiled)) {
             if (!compiler.getTask(complaints, files, null, options, null, sources)

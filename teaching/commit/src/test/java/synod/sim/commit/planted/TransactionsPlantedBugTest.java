@@ -1,10 +1,11 @@
-package synod.sim.planted;
+package synod.sim.commit.planted;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import synod.testkit.planted.PlantedBug;
 
 /** Removes one rule of the store at a time from the sources. A simulation must then find a wrong total or another error. */
 @Tag("full")
@@ -120,13 +121,13 @@ final class TransactionsPlantedBugTest {
     @ParameterizedTest
     @MethodSource("bugs")
     void isFound(PlantedBug bug) throws Exception {
-        BugSearch.assertFound("bank", bug);
+        CommitHunt.SEARCH.assertFound("bank", bug);
     }
 
     /** The simulation finds no error in the correct sources. */
     @Test
     void correctSourcesPass() throws Exception {
         PlantedBug nothing = PlantedBug.of("nothing", STORE, "    public void abort(", "    public void abort (");
-        BugSearch.assertNothingFound("bank", nothing, 5);
+        CommitHunt.SEARCH.assertNothingFound("bank", nothing, 5);
     }
 }

@@ -1,4 +1,4 @@
-package synod.sim.planted;
+package synod.testkit.planted;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +17,7 @@ import java.util.Map;
  * @param name describes the wrong behaviour
  * @param edits the changes of the sources
  */
-record PlantedBug(String name, List<Edit> edits) {
+public record PlantedBug(String name, List<Edit> edits) {
     /**
      * A change of a class.
      *
@@ -25,13 +25,13 @@ record PlantedBug(String name, List<Edit> edits) {
      * @param healthy a text that must occur exactly once in its source
      * @param broken the text that replaces it
      */
-    record Edit(String type, String healthy, String broken) {}
+    public record Edit(String type, String healthy, String broken) {}
 
-    static PlantedBug of(String name, String type, String healthy, String broken) {
+    public static PlantedBug of(String name, String type, String healthy, String broken) {
         return new PlantedBug(name, List.of(new Edit(type, healthy, broken)));
     }
 
-    PlantedBug and(String type, String healthy, String broken) {
+    public PlantedBug and(String type, String healthy, String broken) {
         List<Edit> more = new java.util.ArrayList<>(edits);
         more.add(new Edit(type, healthy, broken));
         return new PlantedBug(name, List.copyOf(more));
@@ -42,7 +42,7 @@ record PlantedBug(String name, List<Edit> edits) {
      *
      * @throws AssertionError if the bug does not fit the sources any more
      */
-    Map<Path, String> editedSources() {
+    public Map<Path, String> editedSources() {
         Map<Path, String> texts = new LinkedHashMap<>();
         for (Edit edit : edits) {
             Path file = SimulatedSources.of(edit.type());

@@ -1,0 +1,64 @@
+package synod.testkit.planted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests that each planted bug of a module fits the sources, and that the first one of each list is found. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+public abstract class BugListsTestCase {
+    /**
+     * The planted bugs of one protocol.
+     *
+     * @param simulation the method that must find them
+     * @param bugs at least one
+     */
+    public record BugList(String simulation, List<PlantedBug> bugs) {
+        @Override
+        public String toString() {
+            return simulation;
+        }
+    }
+
+    private final BugSearch search;
+
+    protected BugListsTestCase(BugSearch search) {
+        this.search = search;
+    }
+
+    /** Returns all planted bugs of the module. */
+    protected abstract Stream<BugList> lists();
+
+    @ParameterizedTest
+    @MethodSource("lists")
+    protected void everyBugFitsTheSources(BugList list) {
+        assertThat(list.bugs())
+                .isNotEmpty()
+                .allSatisfy(bug -> assertThat(bug.editedSources()).isNotEmpty());
+    }
+
+    @ParameterizedTest
+    @MethodSource("lists")
+    @Tag("full")
+    protected void theFirstBugOfEachListIsFound(BugList list) throws Exception {
+        search.assertFound(list.simulation(), list.bugs().get(0));
+    }
+
+    @Test
+    protected void seedsAreRememberedForPresentBugsOnly() {
+        TreeSet<String> present = new TreeSet<>();
+        lists().forEach(list -> list.bugs().forEach(bug -> present.add(RememberedSeeds.key(list.simulation(), bug))));
+        RememberedSeeds remembered = RememberedSeeds.read();
+        if (Boolean.getBoolean("synod.rewrite")) {
+            remembered.retain(present);
+        }
+        assertThat(present).containsAll(remembered.keys());
+    }
+}
