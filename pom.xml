@@ -28,14 +28,15 @@
     <module>core/consensus</module>
     <module>core/storage</module>
     <module>core/replica</module>
-    <module>teaching/commit</module>
     <module>core/simulator</module>
+    <module>teaching/commit</module>
     <module>teaching/lab</module>
     <module>server/server</module>
     <module>server/lock-gateway</module>
     <module>server/embedded</module>
     <module>testing/benchmarks</module>
     <module>server/cli</module>
+    <module>teaching/verbs</module>
     <module>testing/third-party</module>
     <module>testing/integration</module>
   </modules>
@@ -44,6 +45,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Builds that can run at the same time use different folders below target. -->
+    <build.folder>target</build.folder>
     <!-- The name of the jar on the module path. A module with a hyphen in its name must set another one. -->
     <module.name>synod.${project.artifactId}</module.name>
     <!-- A library sets false. The profiles "release" and "full" then build jars with its sources and its Javadoc. -->
@@ -109,7 +112,6 @@
     <!-- The two test levels: see CONTRIBUTING.md. The profile "full" changes these values. -->
     <test.excluded>full</test.excluded>
     <test.groups></test.groups>
-    <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
     <synod.worlds>100</synod.worlds>
     <synod.seeds>100</synod.seeds>
     <synod.it.kills>1</synod.it.kills>
@@ -118,6 +120,58 @@
   </properties>
 
   <profiles>
+    <!-- mvn -Plint,full test-compile: Spotless, Error Prone and NullAway. They take several times as long as the compiler. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <!-- The compiler would skip the classes of a build without these checks. -->
+        <build.folder>target/lint</build.folder>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -Xep:MissingCasesInEnumSwitch:ERROR -XepExcludedPaths:.*/generated-.*-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>full</id>
       <modules>
@@ -126,7 +180,6 @@
       </modules>
       <properties>
         <test.excluded></test.excluded>
-        <errorprone.checks></errorprone.checks>
         <synod.worlds>1000</synod.worlds>
         <synod.seeds>1000</synod.seeds>
         <synod.it.kills>20</synod.it.kills>
@@ -298,6 +351,11 @@
       </dependency>
       <dependency>
         <groupId>synod</groupId>
+        <artifactId>verbs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>synod</groupId>
         <artifactId>benchmarks</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -444,6 +502,7 @@
   </dependencies>
 
   <build>
+    <directory>${project.basedir}/${build.folder}</directory>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -597,24 +656,9 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-classfile,-requires-automatic,-options</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
               <!-- Joining strings through the indy machinery makes each shape anew at every start. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${errorprone.checks} -Xep:MissingCasesInEnumSwitch:ERROR -XepExcludedPaths:.*/generated-.*-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EffectivelyPrivate:OFF</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
       </plugins>
@@ -662,15 +706,6 @@
             <enabled>true</enabled>
           </upToDateChecking>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -10,9 +10,6 @@
   <artifactId>cli</artifactId>
   <name>Synod: cli</name>
 
-  <properties>
-    <curator.artifacts>curator-recipes,curator-framework,curator-client,zookeeper,zookeeper-jute,audience-annotations,commons-io</curator.artifacts>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>synod</groupId>
@@ -29,22 +26,6 @@
     <dependency>
       <groupId>synod</groupId>
       <artifactId>lock-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>synod</groupId>
-      <artifactId>simulator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>synod</groupId>
-      <artifactId>lab</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>synod</groupId>
-      <artifactId>commit</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>synod</groupId>
-      <artifactId>benchmarks</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -72,8 +53,7 @@
 
   <build>
     <plugins>
-      <!-- target/lib is the class path of bin/synod; target/lib/shell joins it for all but servers,
-           target/lib/bench for the benchmarks alone. -->
+      <!-- target/lib is the class path of bin/synod; target/lib/shell joins it for all but servers. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -94,7 +74,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>jline,jackson-core,benchmarks,jmh-core,jopt-simple,commons-math3,HdrHistogram,${curator.artifacts}</excludeArtifactIds>
+              <excludeArtifactIds>jline,jackson-core</excludeArtifactIds>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
@@ -108,19 +88,6 @@
               <outputDirectory>${project.build.directory}/lib/shell</outputDirectory>
               <includeScope>runtime</includeScope>
               <includeArtifactIds>jline,jackson-core</includeArtifactIds>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-          <execution>
-            <id>bench</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/lib/bench</outputDirectory>
-              <includeScope>runtime</includeScope>
-              <includeArtifactIds>benchmarks,jmh-core,jopt-simple,commons-math3,HdrHistogram,${curator.artifacts}</includeArtifactIds>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>

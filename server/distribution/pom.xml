@@ -11,10 +11,14 @@
   <name>Synod: distribution</name>
 
   <dependencies>
-    <!-- The release has the jars of server/cli/target/lib. Their licences come from the poms of this class path. -->
+    <!-- The release has the jars in target/lib of these two. Their licences come from the poms of this class path. -->
     <dependency>
       <groupId>synod</groupId>
       <artifactId>cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
+      <artifactId>verbs</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>

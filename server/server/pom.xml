@@ -132,8 +132,6 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.outputDirectory}/synod/console/lib</outputDirectory>
-              <!-- The continuous build deletes the classes but not the markers of this plugin. -->
-              <overWriteReleases>true</overWriteReleases>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>

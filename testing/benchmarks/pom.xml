@@ -98,7 +98,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.directory}/apache-lib</outputDirectory>
+              <outputDirectory>${project.basedir}/target/apache-lib</outputDirectory>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.apache.zookeeper</groupId>

@@ -18,6 +18,11 @@
     </dependency>
     <dependency>
       <groupId>synod</groupId>
+      <artifactId>verbs</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>synod</groupId>
       <artifactId>resilience</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,10 +1,10 @@
 package synod.cli;
 
 /** An error that the user can correct. The message is for the user. */
-final class UserErrorException extends RuntimeException {
+public final class UserErrorException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    UserErrorException(String message) {
+    public UserErrorException(String message) {
         super(message);
     }
 }

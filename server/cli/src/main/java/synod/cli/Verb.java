@@ -1,6 +1,7 @@
 package synod.cli;
 
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import synod.cli.client.VerbContext;
@@ -49,7 +50,11 @@ public record Verb(
 
     /** Returns a verb whose class has Picocli's annotations and a constructor without arguments. */
     public static Verb of(String name, Group group, Class<?> type) {
-        return new Verb(name, group, Kind.PLAIN, commands -> new CommandLine(type), null);
+        return of(name, group, () -> new CommandLine(type));
+    }
+
+    static Verb of(String name, Group group, Supplier<CommandLine> command) {
+        return new Verb(name, group, Kind.PLAIN, commands -> command.get(), null);
     }
 
     /** Returns a verb that works in a session: in one of its own, or in that of a shell. */

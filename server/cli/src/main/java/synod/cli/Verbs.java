@@ -33,7 +33,6 @@ import synod.cli.sessions.WhoAmIVerb;
 import synod.cli.status.DoctorVerb;
 import synod.cli.status.StatusVerb;
 import synod.cli.status.TopVerb;
-import synod.cli.tx.TxVerb;
 import synod.cli.znodes.AclVerb;
 import synod.cli.znodes.CountVerb;
 import synod.cli.znodes.CreateVerb;
@@ -97,10 +96,10 @@ public final class Verbs {
             Verb.of("top", Group.SERVERS, TopVerb.class),
             Verb.of("sessions", Group.SERVERS, SessionsVerb.class),
             Verb.of("token", Group.SERVERS, TokenVerb.class),
-            Verb.of("sim", Group.PROTOCOLS, SimVerb.class),
-            Verb.of("lab", Group.PROTOCOLS, LabVerb.class),
-            Verb.of("tx", Group.PROTOCOLS, TxVerb.class),
-            Verb.of("bench", Group.PROTOCOLS, BenchVerb.class),
+            Verb.of("sim", Group.PROTOCOLS, TeachingVerbs::sim),
+            Verb.of("lab", Group.PROTOCOLS, TeachingVerbs::lab),
+            Verb.of("tx", Group.PROTOCOLS, TeachingVerbs::txWithDemo),
+            Verb.of("bench", Group.PROTOCOLS, TeachingVerbs::bench),
             Verb.shell("shell"),
             Verb.aboutOthers("completion", CompletionVerb.class),
             Verb.aboutOthers("help", CommandLine.HelpCommand.class));

@@ -28,28 +28,31 @@ final class ReleaseContents {
     private final FileTree site = new FileTree();
     private final List<SbomComponent> components = new ArrayList<>();
 
-    /** @param project the sources, after Maven has built {@code cli} */
+    /** @param project the sources, after Maven has built {@code cli} and {@code verbs} */
     ReleaseContents(Path project) throws IOException {
         Pom pom = new Pom(project.resolve("pom.xml"));
         this.project = project;
         this.version = pom.text("version");
         this.time = Instant.parse(pom.text("properties/project.build.outputTimestamp"));
-        // lib/bench stays out: it has Apache ZooKeeper and JMH.
-        for (String folder : List.of("lib", "lib/shell")) {
-            try (Stream<Path> files =
-                    Files.list(project.resolve("server/cli/target").resolve(folder))) {
-                for (Path jar : files.filter(file -> file.toString().endsWith(".jar"))
-                        .sorted()
-                        .toList()) {
-                    addJar(folder + "/" + jar.getFileName(), jar);
-                }
-            }
-        }
+        addJars("lib", "server/cli");
+        addJars("lib/shell", "server/cli");
+        // Its lib/bench stays out: it has Apache ZooKeeper and JMH.
+        addJars("lib", "teaching/verbs");
         program.copy("bin/synod", project.resolve("bin/synod"))
                 .copy("bin/lock-job.pl", project.resolve("bin/lock-job.pl"))
                 .copy("LICENSE", project.resolve("LICENSE"))
                 .file("NOTICE", notice())
                 .file("sbom.json", SbomComponent.document(version, time, components));
+    }
+
+    private void addJars(String folder, String module) throws IOException {
+        try (Stream<Path> files = Files.list(project.resolve(module + "/target/" + folder))) {
+            for (Path jar : files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList()) {
+                addJar(folder + "/" + jar.getFileName(), jar);
+            }
+        }
     }
 
     private void addJar(String name, Path jar) throws IOException {

@@ -23,6 +23,10 @@ final class CloneIT {
                 Map.of("PROJECT", BuiltRelease.PROJECT.toString()));
         assertThat(first).contains("synod: building", "client protocol of ZooKeeper");
         assertThat(shell.useServer("synod/bin/synod", Map.of())).doesNotContain("synod: building");
+        // The server has started the build of the lab, and this command waits for it.
+        assertThat(shell.run("synod/bin/synod lab --site learn", Map.of()))
+                .contains("synod: wrote")
+                .doesNotContain("synod: building");
         assertThat(shell.run("git -C synod status --porcelain", Map.of())).isEmpty();
     }
 }

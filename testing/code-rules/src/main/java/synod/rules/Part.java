@@ -78,7 +78,7 @@ public enum Part {
                     "CLIENT",
                     "LOCK_PROTOCOL",
                     "LOCK_VERIFIER")),
-    /** Command line. No other production code may use the simulator. */
+    /** Command line. */
     CLI(
             List.of("synod.cli"),
             Set.of(
@@ -88,13 +88,24 @@ public enum Part {
                     "STORAGE",
                     "SERVICES",
                     "REPLICA",
+                    "SERVER",
+                    "CLIENT",
+                    "LOCK_VERIFIER")),
+    /** The commands that the command line finds at run time. */
+    VERBS(
+            List.of("synod.verbs"),
+            Set.of(
+                    "KERNEL",
+                    "PROTOCOL",
+                    "STORAGE",
+                    "COMMIT",
+                    "COMMIT_SIMULATOR",
                     "SIMULATOR",
                     "LAB",
                     "SERVER",
                     "CLIENT",
-                    "COMMIT",
                     "BENCHMARKS",
-                    "LOCK_VERIFIER")),
+                    "CLI")),
     /** The program that builds a release. */
     DISTRIBUTION(List.of("synod.distribution"), Set.of("CLI")),
     /** Servers and clients for tests only. */

@@ -13,8 +13,7 @@ import picocli.CommandLine.Spec;
             OutcomeVerbs.ListOutcomes.class,
             OutcomeVerbs.ShowOutcome.class,
             OutcomeVerbs.ResolveOutcome.class,
-            OutcomeVerbs.ForgetOutcome.class,
-            DemoVerb.class
+            OutcomeVerbs.ForgetOutcome.class
         },
         footer = {"", "Examples:", "  synod tx list bank", "  synod tx demo --help"})
 public final class TxVerb implements Runnable {

@@ -41,6 +41,7 @@ final class ConsoleFiles {
     private final ClassLoader resources;
     private final String commands;
     private final Map<String, StaticFile> byPath = new HashMap<>();
+    private boolean linksToSite;
 
     /** @param commands the path before the names of the commands */
     ConsoleFiles(ClassLoader resources, String commands) {
@@ -58,7 +59,8 @@ final class ConsoleFiles {
                     ? byPath.computeIfAbsent(LEARN + name, this::readLearn)
                     : null;
         }
-        if ((path.equals("/") || path.startsWith("/console/")) && !byPath.containsKey("/")) {
+        if ((path.equals("/") || path.startsWith("/console/"))
+                && (!byPath.containsKey("/") || linksToSite != hasSite())) {
             readConsole();
         }
         return byPath.get(path);
@@ -69,7 +71,13 @@ final class ConsoleFiles {
         return content == null ? null : StaticFile.of(path, content, LEARN_POLICY, false);
     }
 
+    /** In a checkout, the site appears while the server runs. Its build writes the list of the files last. */
+    private boolean hasSite() {
+        return resources.getResource("synod/site/files.txt") != null;
+    }
+
     private void readConsole() {
+        linksToSite = hasSite();
         Map<String, String> texts = new LinkedHashMap<>();
         ROOTS.forEach(name -> readWithImports(name, texts));
         String folder = "console/" + AdminTokens.hash("", texts.toString()).substring(0, HASH_LENGTH) + "/";
@@ -83,7 +91,7 @@ final class ConsoleFiles {
                 .replace("{files}/", folder)
                 .replace("{commands}", commands)
                 .replace("<!-- modules -->", modules)
-                .replace("{learn}", String.valueOf(resources.getResource("synod/site/" + INDEX) != null));
+                .replace("{learn}", String.valueOf(linksToSite));
         byPath.put("/", StaticFile.of(INDEX, bytes(page), POLICY, false));
     }
 

@@ -28,7 +28,7 @@ function Navigation({current, isOpen, onHelp}) {
         h('div.side-end',
             document.documentElement.dataset.learn === 'true'
                 ? h('a', {href: 'learn/', target: '_blank', rel: 'noopener'}, h(Icon, {name: 'learn'}), 'Playground and protocols')
-                : h('p.muted', 'This build has no playground and no protocol pages.'),
+                : h('p.muted', 'This build has no playground and no protocol pages. A checkout builds them in its first minutes: reload then.'),
             h('button', {onClick: onHelp}, h(Icon, {name: 'keys'}), 'Keys'),
             h(ThemeSwitch),
             h('button', {onClick: () => leaving.run(logOut)}, h(Icon, {name: 'leave'}), 'Log out'),

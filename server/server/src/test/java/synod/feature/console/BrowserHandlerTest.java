@@ -100,4 +100,23 @@ final class BrowserHandlerTest {
             assertThat(files.find("/learn/absent.html")).isNull();
         }
     }
+
+    @Test
+    void consoleLinksToASiteThatAppearsLater() throws IOException {
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
+            ConsoleFiles files = new ConsoleFiles(loader, "/commands");
+            assertThat(Objects.requireNonNull(files.find("/")).plain().toArray())
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("data-learn=\"false");
+            assertThat(files.find("/learn/")).isNull();
+            Path site = Files.createDirectories(folder.resolve("synod/site"));
+            Files.writeString(site.resolve("index.html"), "<p>");
+            Files.writeString(site.resolve("files.txt"), "index.html");
+            assertThat(Objects.requireNonNull(files.find("/")).plain().toArray())
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("data-learn=\"true");
+            assertThat(files.find("/learn/")).isNotNull();
+        }
+    }
 }

@@ -37,7 +37,6 @@ public final class SiteBuild {
         }
         Map<String, String> files = pages(Path.of(args[0]));
         files.put("engine.js", Files.readString(ScriptCompiler.script(Files.createDirectories(Path.of(args[1])))));
-        files.put("files.txt", String.join("\n", files.keySet()) + "\n");
         Path site = Files.createDirectories(Path.of(args[2]));
         try (Stream<Path> old = Files.walk(site)) {
             for (Path file : old.sorted(Comparator.reverseOrder()).toList()) {
@@ -49,6 +48,8 @@ public final class SiteBuild {
             Files.createDirectories(path.getParent());
             Files.writeString(path, file.getValue());
         }
+        // A running server takes this file as the sign that the site is complete.
+        Files.writeString(site.resolve("files.txt"), String.join("\n", files.keySet()) + "\n");
     }
 
     /** Returns all files except the compiled script, by their paths. */

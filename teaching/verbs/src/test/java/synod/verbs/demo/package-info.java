@@ -1,4 +1,4 @@
 @NullMarked
-package synod.cli.tx;
+package synod.verbs.demo;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package synod.cli;
+package synod.verbs;
 
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.TeachingVerbs;
+import synod.cli.UserErrorException;
+import synod.sim.commit.CommitCampaign;
 import synod.sim.run.SimMain;
 import synod.sim.run.SimMain.Options;
 import synod.sim.run.SimMain.Subject;
@@ -13,7 +16,7 @@ import synod.sim.run.SimMain.Subject;
 /** Implements {@code synod sim}, which simulates ensembles with faults. A seed determines each run. */
 @Command(
         name = "sim",
-        description = "Simulates ensembles with faults, and checks all protocol rules after every event.",
+        description = TeachingVerbs.SIM,
         mixinStandardHelpOptions = true,
         footer = {
             "",
@@ -87,7 +90,9 @@ final class SimVerb implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new UserErrorException(String.valueOf(e.getMessage()));
         }
-        return SimMain.run(options, System.out);
+        return options.subject() == Subject.COMMIT
+                ? CommitCampaign.run(options, System.out)
+                : SimMain.run(options, System.out);
     }
 
     private static Subject subjectOf(String word) {

@@ -1,4 +1,4 @@
-package synod.cli.tx;
+package synod.verbs.demo;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,13 +15,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import synod.cli.TeachingVerbs;
 import synod.cli.client.Durations;
 import synod.kernel.NodeId;
 
 /** Command {@code synod tx demo}. */
 @Command(
         name = "demo",
-        description = "Transfers money between three processes with a commit protocol, and checks the total.",
+        description = TeachingVerbs.DEMO,
         mixinStandardHelpOptions = true,
         footer = {
             "",

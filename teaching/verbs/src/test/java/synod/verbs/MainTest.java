@@ -1,4 +1,4 @@
-package synod.cli;
+package synod.verbs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import synod.cli.Main;
+import synod.cli.UserErrorException;
+import synod.cli.Verb;
+import synod.cli.Verbs;
 
 final class MainTest {
     private final StringWriter out = new StringWriter();

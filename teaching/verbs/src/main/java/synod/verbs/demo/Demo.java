@@ -1,4 +1,4 @@
-package synod.cli.tx;
+package synod.verbs.demo;
 
 import java.io.IOException;
 import java.io.PrintWriter;

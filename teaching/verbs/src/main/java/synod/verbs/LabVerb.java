@@ -1,4 +1,4 @@
-package synod.cli;
+package synod.verbs;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +15,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import synod.cli.TeachingVerbs;
+import synod.cli.UserErrorException;
 import synod.client.text.TypedText;
 import synod.client.text.UnreadableTextException;
 import synod.lab.Lab;
@@ -29,7 +31,7 @@ import synod.lab.trace.Trace;
 @Command(
         name = "lab",
         description = {
-            "Runs a protocol scenario and draws it as a web page.",
+            TeachingVerbs.LAB,
             "The page shows messages, losses, crashes, the state of each process, and broken rules. Without a scenario,"
                     + " the command lists the included ones."
         },

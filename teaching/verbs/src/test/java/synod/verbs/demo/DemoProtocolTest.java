@@ -1,4 +1,4 @@
-package synod.cli.tx;
+package synod.verbs.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

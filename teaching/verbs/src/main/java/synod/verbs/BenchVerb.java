@@ -1,4 +1,4 @@
-package synod.cli;
+package synod.verbs;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,14 +6,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 import synod.bench.BenchCommand;
+import synod.cli.TeachingVerbs;
 import synod.cli.client.Durations;
 import synod.sim.storm.StormCommand;
 
 /** Implements {@code synod bench}, which runs the benchmarks. */
 @Command(
         name = "bench",
-        description = "Runs benchmarks: a comparison with Apache ZooKeeper, load on running servers, single"
-                + " components, or overloaded servers.",
+        description = TeachingVerbs.BENCH,
         footer = {"", "Examples:", "  synod bench compare --quick set", "  synod bench storm S7", "  synod bench --help"
         })
 final class BenchVerb implements Callable<Integer> {

@@ -1,4 +1,4 @@
-package synod.cli;
+package synod.verbs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import synod.cli.Main;
+import synod.cli.Verb;
+import synod.cli.Verbs;
 
 /** Compares the commands in the documentation with those of the program. */
 final class CommandsPageTest {
