@@ -613,6 +613,7 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
+              <synod.times>${project.build.directory}/class-times</synod.times>
               <synod.it.kills>${synod.it.kills}</synod.it.kills>
               <synod.it.conformance>${synod.it.conformance}</synod.it.conformance>
             </systemPropertyVariables>
@@ -639,6 +640,7 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
+              <synod.times>${project.build.directory}/class-times</synod.times>
               <!-- The fuzzer slows down the classes that it observes, also in later tests. -->
               <jazzer.instrument>synod.wire.**,synod.replica.wire.**,synod.kernel.**,synod.server.net.FrameCutter**</jazzer.instrument>
               <synod.worlds>${synod.worlds}</synod.worlds>

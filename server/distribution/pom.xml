@@ -27,11 +27,6 @@
       <version>${commons-compress.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>synod</groupId>
       <artifactId>code-rules</artifactId>
       <scope>test</scope>

@@ -77,11 +77,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>synod</groupId>
       <artifactId>code-rules</artifactId>
       <scope>test</scope>

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import synod.testkit.Ports;
 
 /** Timeouts of code that blocks. */
 @Timeout(120)
@@ -38,7 +38,7 @@ class BlockingCodeTest {
 
     @Test
     void ownThreadEndsTheWaitForASocket() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        try (ServerSocket silent = Ports.listen();
                 Socket socket = new Socket(silent.getInetAddress(), silent.getLocalPort())) {
             Command<String, Integer> read = Commands.create()
                     .<String, Integer>named("socket.read")

@@ -1,6 +1,7 @@
 package synod.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** One container with a host name, an address and volumes. These stay when the container is started again; its root does not. */
@@ -105,8 +105,7 @@ final class Pod {
         words.addAll(inRoot(command));
         Process started = launch(words, folder.resolve("log"));
         container = started;
-        Awaitility.await()
-                .atMost(PodTestCase.PATIENCE)
+        await().atMost(PodTestCase.PATIENCE)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> Files.exists(mounted) || !started.isAlive());
         assertThat(mounted).as(log()).exists();

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import synod.testkit.Await;
 
 /** Base of tests with pods. They share a private network, so they can use the usual ports. Their names are in /etc/hosts. */
 @Tag("full")
@@ -134,7 +134,7 @@ abstract class PodTestCase {
     /** Waits for a condition. A failure shows the logs of all pods. */
     void await(String what, Callable<Boolean> condition) {
         try {
-            Awaitility.await(what)
+            Await.await(what)
                     .atMost(PATIENCE)
                     .pollInSameThread()
                     .pollInterval(Duration.ofMillis(250))

@@ -3,12 +3,11 @@ package synod.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import synod.testkit.Ports;
 
 /** Runs the commands of a user in a folder outside the checkout. */
 record UserShell(Path folder) {
@@ -37,11 +36,8 @@ record UserShell(Path folder) {
     String useServer(String launcher, Map<String, String> variables) throws IOException {
         Map<String, String> all = new HashMap<>(variables);
         all.put("SYNOD", folder.resolve(launcher).toString());
-        try (ServerSocket clients = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket locks = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            all.put("CLIENTS", Integer.toString(clients.getLocalPort()));
-            all.put("LOCKS", Integer.toString(locks.getLocalPort()));
-        }
+        all.put("CLIENTS", Integer.toString(Ports.free()));
+        all.put("LOCKS", Integer.toString(Ports.free()));
         String output = run(SERVER, all);
         assertThat(output.lines()).contains("read world", "locked");
         return output;

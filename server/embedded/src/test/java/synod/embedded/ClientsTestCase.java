@@ -1,12 +1,9 @@
 package synod.embedded;
 
-import static org.awaitility.Awaitility.await;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,6 +13,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
+import synod.testkit.Await;
 
 /** Base of tests with Apache's client. */
 @Timeout(300)
@@ -36,10 +34,7 @@ abstract class ClientsTestCase {
     }
 
     static void until(Callable<Boolean> condition) {
-        await().pollInSameThread()
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofMinutes(2))
-                .until(condition);
+        Await.until(condition);
     }
 
     static String create(ZooKeeper client, String path) throws KeeperException, InterruptedException {

@@ -3,7 +3,6 @@ package synod.lockgateway;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.client.lock.LockClient;
 import synod.client.lock.LockClientSettings;
 import synod.client.lock.LockServiceException;
+import synod.testkit.Ports;
 
 /** The messages of the Java client name the servers and the cause, without the texts of gRPC. */
 @Timeout(120)
@@ -32,7 +32,7 @@ final class ClientMessagesTest {
     @Test
     void silentAndClosedPort() throws IOException {
         LockClientSettings settings;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket socket = Ports.listen()) {
             settings = LockClientSettings.of("127.0.0.1:" + socket.getLocalPort());
             assertFailure(settings, SILENT);
         }

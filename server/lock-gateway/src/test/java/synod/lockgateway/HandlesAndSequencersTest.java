@@ -39,6 +39,7 @@ import synod.client.lock.NodeHandle;
 import synod.client.lock.NodeMetadata;
 import synod.client.lock.OpenMode;
 import synod.fencing.SequencerVerifier;
+import synod.testkit.Await;
 
 /** Handles, sequencers, identities and bad input, with the Java client and a real server. */
 @Timeout(120)
@@ -152,9 +153,7 @@ final class HandlesAndSequencersTest {
     }
 
     private void awaitQueue(int length) throws InterruptedException {
-        while (admin.locks().locks().get(0).queue().size() != length) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> admin.locks().locks().get(0).queue().size() == length);
     }
 
     /** Acceptance test 13. The server stops at some point of each writer's sequence. */

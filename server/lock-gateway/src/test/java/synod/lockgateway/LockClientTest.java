@@ -26,6 +26,7 @@ import synod.client.lock.LockOptions;
 import synod.client.lock.LockServiceException;
 import synod.client.lock.LockServiceException.Reason;
 import synod.client.lock.SessionExpiredException;
+import synod.testkit.Await;
 
 /** The Java client with a real server. */
 @Timeout(120)
@@ -80,9 +81,7 @@ final class LockClientTest {
             }
         });
         waiter.start();
-        while (one.locks().locks().get(0).queue().isEmpty()) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> !one.locks().locks().get(0).queue().isEmpty());
         assertThat(waiting).isNotDone();
         held.close();
         assertThat(waiting.get().isHeld()).isTrue();
@@ -100,14 +99,10 @@ final class LockClientTest {
             }
         });
         waiter.start();
-        while (one.locks().locks().get(0).queue().isEmpty()) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> !one.locks().locks().get(0).queue().isEmpty());
         waiter.interrupt();
         waiter.join();
-        while (!one.locks().locks().get(0).queue().isEmpty()) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> one.locks().locks().get(0).queue().isEmpty());
         held.close();
         assertThat(one.locks().locks()).isEmpty();
     }
@@ -191,9 +186,7 @@ final class LockClientTest {
         server.close();
         Thread closing = new Thread(() -> one.close(Duration.ofSeconds(100)));
         closing.start();
-        while (one.state() != LockClient.State.CLOSED) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> one.state() == LockClient.State.CLOSED);
         server = new SingleServer(folder, port, null);
         closing.join();
         assertThat(two.locks().locks()).isEmpty();

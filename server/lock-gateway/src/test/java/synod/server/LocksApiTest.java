@@ -1,6 +1,7 @@
 package synod.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,8 +75,7 @@ final class LocksApiTest {
                 HeldLock held = client.acquire("vault")) {
             assertThat(client.tryAcquire("vault", Duration.ZERO)).isEmpty();
             Http admin = Http.at(Objects.requireNonNull(server.http()).adminPort());
-            Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
+            await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(admin.get("/metrics").body())
                             .contains(
                                     "\nsynod_locks_sessions 1\n",

@@ -21,6 +21,7 @@ import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.RouteDescriptions;
 import synod.server.http.TokenFile;
+import synod.testkit.Await;
 
 /** Tests of the rights at the HTTP port, against a running server. */
 @Timeout(120)
@@ -144,9 +145,7 @@ final class AdminAccessTest extends ServersTestCase {
 
     private void awaitLine(String part) throws IOException {
         Path audit = folder.resolve("audit");
-        while (!Files.exists(audit) || !Files.readString(audit).contains(part)) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> Files.exists(audit) && Files.readString(audit).contains(part));
     }
 
     /** Item 54. */
@@ -154,24 +153,18 @@ final class AdminAccessTest extends ServersTestCase {
     void changedTokenFileIsReadAgain() throws IOException {
         int port = serve("");
         String header = tokens().get(AdminRole.ADMIN);
-        while (status(ask(port, "/commands/upgrade_finish", header)) != 200) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> status(ask(port, "/commands/upgrade_finish", header)) == 200);
         assertThat(Files.readString(folder.resolve(TokenFile.NAME)))
                 .doesNotContain(String.valueOf(header).substring(7));
         Files.delete(folder.resolve(TokenFile.NAME));
-        while (status(ask(port, "/commands/upgrade_finish", header)) != 401) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> status(ask(port, "/commands/upgrade_finish", header)) == 401);
     }
 
     @Test
     void operatorCanKeepTheOverloadStepWithinARange() throws IOException {
         int port = serve("");
         String header = tokens().get(AdminRole.OPERATOR);
-        while (status(ask(port, "/commands/flow_steps?at_least=2&at_most=3&seconds=60", header)) != 200) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> status(ask(port, "/commands/flow_steps?at_least=2&at_most=3&seconds=60", header)) == 200);
         assertThat(ask(port, "/commands/flow", null)).containsPattern("\"step\" : 2");
         assertThat(status(ask(port, "/commands/flow_steps?at_least=9", header))).isEqualTo(400);
     }

@@ -9,7 +9,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -157,7 +156,7 @@ final class ServerTest extends ServersTestCase {
 
     @Test
     void releasesFolderIfPortIsInUse() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket taken = Ports.listen()) {
             String text = "admin.enableServer=false\ndataDir=" + folder + "\nclientPortAddress=127.0.0.1\nclientPort="
                     + taken.getLocalPort() + "\n";
             assertThatThrownBy(() -> startExactly(text))

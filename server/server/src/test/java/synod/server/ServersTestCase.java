@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
@@ -20,15 +19,13 @@ import synod.server.data.DataFolder;
 import synod.server.gateway.Wire;
 import synod.server.process.Endings;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Await;
 import synod.testkit.Ports;
 
 /** Base of tests with servers in this process. */
 @Timeout(300)
 public abstract class ServersTestCase {
     public static final String SUPER = "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=\n";
-
-    /** A wait without pauses would take a processor from the servers. */
-    private static final long POLL_NANOS = 5_000_000;
 
     @TempDir
     public Path folder;
@@ -71,11 +68,7 @@ public abstract class ServersTestCase {
     }
 
     public static void await(BooleanSupplier condition) {
-        long until = System.nanoTime() + 60_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(until);
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        Await.until(condition::getAsBoolean);
     }
 
     static String get(int port, String path, String accept) {
@@ -105,15 +98,7 @@ public abstract class ServersTestCase {
 
     /** Waits until a scrape has this text. */
     public static void awaitLine(Server server, String part) {
-        long until = System.nanoTime() + 60_000_000_000L;
-        String text = scrape(server);
-        while (!text.contains(part)) {
-            if (System.nanoTime() - until > 0) {
-                assertThat(text).contains(part);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-            text = scrape(server);
-        }
+        Await.text(() -> scrape(server), part);
     }
 
     static byte[] create(String path, String data) {

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +28,7 @@ import synod.client.Transport;
 import synod.server.http.AdminRole;
 import synod.server.http.AdminTokens;
 import synod.server.http.TokenFile;
+import synod.testkit.Await;
 import synod.testkit.Http;
 import synod.tree.Stat;
 
@@ -103,15 +103,7 @@ abstract class ShippingTestCase extends ServersTestCase {
 
     /** Waits until the status of log shipping has a text, and returns the status. */
     static String awaitStatus(Server server, String part) {
-        long until = System.nanoTime() + 60_000_000_000L;
-        while (true) {
-            String status = get(server, "/commands/mirrors");
-            if (status.contains(part) || System.nanoTime() - until > 0) {
-                assertThat(status).contains(part);
-                return status;
-            }
-            LockSupport.parkNanos(10_000_000);
-        }
+        return Await.text(() -> get(server, "/commands/mirrors"), part);
     }
 
     /** The answer to {@code GET /changes}. */

@@ -21,6 +21,7 @@ import synod.cli.Main;
 import synod.cli.UserErrorException;
 import synod.cli.Verb;
 import synod.cli.Verbs;
+import synod.testkit.Ports;
 
 final class MainTest {
     private final StringWriter out = new StringWriter();
@@ -171,11 +172,8 @@ final class MainTest {
 
     @Test
     void refusesPortsInUseForAnEnsemble() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0)) {
+        try (ServerSocket taken = Ports.listen(Ports.rows(0, 100, 200, 1000))) {
             int port = taken.getLocalPort();
-            if (port + 2100 > 0xffff) {
-                return;
-            }
             assertThat(run("ensemble", "--base-port", Integer.toString(port))).isEqualTo(2);
             assertThat(err.toString()).contains("port " + port + " is in use");
         }

@@ -29,6 +29,8 @@ class SourceRulesTest {
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
     private static final Pattern SLEEP = Pattern.compile("Thread\\.sl" + "eep|TimeUnit\\.\\w+\\.sl" + "eep");
 
+    private static final Pattern OWN_WAIT = Pattern.compile("Thread\\.(onSpinWait|yield)|Awaitility\\.await");
+    private static final Pattern OWN_PORT = Pattern.compile("new ServerSocket\\(0");
     private static final Pattern IMPORT = Pattern.compile("import (?:static )?(synod(?:\\.[a-z]\\w*)+)\\..*");
     private static final Pattern FULL_NAME = Pattern.compile("\\bsynod(?:\\.[a-z]\\w*)+\\.[A-Z]\\w+");
     private static final Pattern TYPE =
@@ -87,6 +89,20 @@ class SourceRulesTest {
     void testsDoNotSleep() {
         assertThat(offending((path, lines) ->
                         isTest(path) ? first(lines, line -> SLEEP.matcher(line).find()) : null))
+                .isEmpty();
+    }
+
+    @Test
+    void testsWaitWithTheKit() {
+        assertThat(offending((path, lines) -> isTest(path) ? first(lines, OWN_WAIT.asPredicate()) : null))
+                .as("use synod.testkit.Await, which has a deadline and does not spin")
+                .isEmpty();
+    }
+
+    @Test
+    void testsTakePortsFromTheKit() {
+        assertThat(offending((path, lines) -> isTest(path) ? first(lines, OWN_PORT.asPredicate()) : null))
+                .as("use synod.testkit.Ports, because the system gives its ports to others too")
                 .isEmpty();
     }
 

@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.it.cluster.Clients;
@@ -63,8 +63,7 @@ class AuditIT {
             use(zk);
             zk.close();
             Path log = cluster.servers().get(0).folder().resolve("server.log");
-            Awaitility.await("the end of the session is logged")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the end of the session is logged")
                     .until(() -> Files.readString(log).contains("OnSessionCloseOrExpire"));
             Matcher matcher = LINE.matcher(Files.readString(log));
             return matcher.results()

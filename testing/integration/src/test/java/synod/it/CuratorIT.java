@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,12 +26,10 @@ import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.framework.recipes.shared.SharedCount;
 import org.apache.curator.retry.RetryForever;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.testkit.Cluster;
 import synod.testkit.Shape;
 import synod.testkit.SharesServers;
 
@@ -118,8 +117,7 @@ class CuratorIT extends CuratorTestCase {
             latches.add(latch);
         }
         while (!latches.isEmpty()) {
-            Awaitility.await("a leader among " + latches.size())
-                    .atMost(Cluster.MAX_WAIT)
+            await("a leader among " + latches.size())
                     .until(() -> latches.stream().anyMatch(LeaderLatch::hasLeadership));
             List<LeaderLatch> leading =
                     latches.stream().filter(LeaderLatch::hasLeadership).toList();
@@ -165,13 +163,11 @@ class CuratorIT extends CuratorTestCase {
                     expected.put(path + "/child", "c");
                 }
             }
-            Awaitility.await("the cache has seen everything")
-                    .atMost(Cluster.MAX_WAIT)
-                    .untilAsserted(() -> {
-                        synchronized (seen) {
-                            assertThat(seen).isEqualTo(expected);
-                        }
-                    });
+            await("the cache has seen everything").untilAsserted(() -> {
+                synchronized (seen) {
+                    assertThat(seen).isEqualTo(expected);
+                }
+            });
         }
     }
 
@@ -227,7 +223,7 @@ class CuratorIT extends CuratorTestCase {
             writer.start();
             reader.start();
             writer.setCount(42);
-            Awaitility.await("the count arrives").atMost(Duration.ofSeconds(60)).until(() -> reader.getCount() == 42);
+            await("the count arrives").atMost(Duration.ofSeconds(60)).until(() -> reader.getCount() == 42);
         }
     }
 }

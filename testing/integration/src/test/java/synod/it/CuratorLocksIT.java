@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +32,6 @@ import org.apache.curator.framework.recipes.shared.SharedCount;
 import org.apache.curator.framework.recipes.shared.SharedValue;
 import org.apache.curator.retry.RetryForever;
 import org.apache.curator.retry.RetryOneTime;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -124,7 +124,7 @@ class CuratorLocksIT extends CuratorTestCase {
             assertThat(first).isNotNull();
             assertThat(semaphore.acquire(200, TimeUnit.MILLISECONDS)).isNull();
             count.setCount(2);
-            Awaitility.await("the count arrives").atMost(Cluster.MAX_WAIT).until(() -> count.getCount() == 2);
+            await("the count arrives").until(() -> count.getCount() == 2);
             Lease second = semaphore.acquire(60, TimeUnit.SECONDS);
             assertThat(second).isNotNull();
             semaphore.returnAll(List.of(first, second));
@@ -225,8 +225,7 @@ class CuratorLocksIT extends CuratorTestCase {
             assertThat(List.of(first.get(60, TimeUnit.SECONDS), second.get(60, TimeUnit.SECONDS)))
                     .contains(true);
             client(2).setData().forPath("/shared-value", bytes("3"));
-            Awaitility.await("both see it")
-                    .atMost(Cluster.MAX_WAIT)
+            await("both see it")
                     .until(() -> text(one.getValue()).equals("3")
                             && text(two.getValue()).equals("3"));
             assertThat(one.trySetValue(one.getVersionedValue(), bytes("4"))).isTrue();

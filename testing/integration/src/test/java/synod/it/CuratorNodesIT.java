@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,12 +25,10 @@ import org.apache.curator.x.discovery.strategies.RoundRobinStrategy;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher.Event.EventType;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.testkit.Cluster;
 import synod.testkit.Shape;
 
 /**
@@ -58,13 +57,11 @@ class CuratorNodesIT extends CuratorTestCase {
             assertThat(node.waitForInitialCreate(60, TimeUnit.SECONDS)).isTrue();
             other.sync().forPath("/stays");
             other.delete().forPath("/stays");
-            Awaitility.await("made again").atMost(Cluster.MAX_WAIT).until(() -> holds(other, "/stays", "a"));
+            await("made again").until(() -> holds(other, "/stays", "a"));
             node.setData(bytes("b"));
-            Awaitility.await("changed").atMost(Cluster.MAX_WAIT).until(() -> holds(other, "/stays", "b"));
+            await("changed").until(() -> holds(other, "/stays", "b"));
         }
-        Awaitility.await("gone with its owner")
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> other.checkExists().forPath("/stays") == null);
+        await("gone with its owner").until(() -> other.checkExists().forPath("/stays") == null);
     }
 
     @Test
@@ -75,16 +72,12 @@ class CuratorNodesIT extends CuratorTestCase {
             node.start();
             assertThat(node.waitForInitialCreate(60, TimeUnit.SECONDS)).isTrue();
             long begin = System.nanoTime();
-            Awaitility.await("three times as long as it lives by itself")
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(() -> {
-                        assertThat(holds(other, "/ttl", "a")).isTrue();
-                        return System.nanoTime() - begin > TimeUnit.MILLISECONDS.toNanos(3 * ttlMillis);
-                    });
+            await("three times as long as it lives by itself").until(() -> {
+                assertThat(holds(other, "/ttl", "a")).isTrue();
+                return System.nanoTime() - begin > TimeUnit.MILLISECONDS.toNanos(3 * ttlMillis);
+            });
         }
-        Awaitility.await("gone when nobody touches it")
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> other.checkExists().forPath("/ttl") == null);
+        await("gone when nobody touches it").until(() -> other.checkExists().forPath("/ttl") == null);
     }
 
     @Test
@@ -105,8 +98,7 @@ class CuratorNodesIT extends CuratorTestCase {
     }
 
     private static void awaitMembers(List<GroupMember> members, Map<String, String> expected) {
-        Awaitility.await("all members see " + expected.keySet())
-                .atMost(Cluster.MAX_WAIT)
+        await("all members see " + expected.keySet())
                 .untilAsserted(() -> assertThat(members).allSatisfy(member -> {
                     Map<String, String> seen = new HashMap<>();
                     member.getCurrentMembers().forEach((id, payload) -> seen.put(id, text(payload)));
@@ -142,7 +134,7 @@ class CuratorNodesIT extends CuratorTestCase {
                         "NodeDeleted /all/x",
                         "NodeDeleted /all"));
             }
-            Awaitility.await("all events").atMost(Cluster.MAX_WAIT).until(() -> seen.size() >= expected.size());
+            await("all events").until(() -> seen.size() >= expected.size());
             assertThat(seen).isEqualTo(expected);
         }
     }
@@ -212,11 +204,9 @@ class CuratorNodesIT extends CuratorTestCase {
 
     private static void awaitInstances(
             ServiceCache<Void> cache, ServiceProvider<Void> provider, List<ServiceInstance<Void>> expected) {
-        Awaitility.await(expected.size() + " instances")
-                .atMost(Cluster.MAX_WAIT)
-                .untilAsserted(() -> {
-                    assertThat(cache.getInstances()).containsExactlyInAnyOrderElementsOf(expected);
-                    assertThat(provider.getAllInstances()).containsExactlyInAnyOrderElementsOf(expected);
-                });
+        await(expected.size() + " instances").untilAsserted(() -> {
+            assertThat(cache.getInstances()).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(provider.getAllInstances()).containsExactlyInAnyOrderElementsOf(expected);
+        });
     }
 }

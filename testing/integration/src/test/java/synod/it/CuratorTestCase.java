@@ -42,7 +42,7 @@ abstract class CuratorTestCase extends ClusterTestCase {
         CuratorFramework client = CuratorFrameworkFactory.builder()
                 .connectString(server)
                 .namespace(root.substring(1))
-                .sessionTimeoutMs(10_000)
+                .sessionTimeoutMs(Cluster.SESSION_MILLIS)
                 .connectionTimeoutMs(10_000)
                 .retryPolicy(new RetryForever(100))
                 .build();

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.audit.Load;
 import synod.it.cluster.Backup;
 import synod.server.process.ExitCode;
+import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.ClusterLogs;
 import synod.testkit.Ports;
@@ -33,10 +33,7 @@ class DiskFaultsIT {
     }
 
     private static void await(String what, java.util.concurrent.Callable<Boolean> condition) {
-        Awaitility.await(what)
-                .pollInterval(Duration.ofMillis(50))
-                .atMost(Cluster.MAX_WAIT)
-                .until(condition);
+        Await.await(what).pollInterval(Duration.ofMillis(50)).until(condition);
     }
 
     /** After an error, the server must not use the file again and must not acknowledge any write. */

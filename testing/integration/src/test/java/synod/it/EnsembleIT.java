@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.testkit.Cluster;
@@ -26,32 +26,12 @@ import synod.testkit.Ports;
 
 /** Runs {@code synod ensemble}, and the commands in the summary that it prints. */
 class EnsembleIT {
-    private static final int SERVERS = 3;
-
     @TempDir
     private Path folder;
 
     /** Finds a first client port for which all ports of the ensemble are free. */
     static int basePort() {
-        while (true) {
-            int base = Ports.free();
-            boolean isFree = true;
-            for (int i = 0; i < SERVERS; i++) {
-                isFree &=
-                        isFree(base + i) && isFree(base + 100 + i) && isFree(base + 200 + i) && isFree(base + 1000 + i);
-            }
-            if (isFree) {
-                return base;
-            }
-        }
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return probe.isBound();
-        } catch (IOException e) {
-            return false;
-        }
+        return Ports.rows(0, 100, 200, 1000);
     }
 
     /** A port that listens on all addresses would also occupy this other address of the machine. */
@@ -116,9 +96,7 @@ class EnsembleIT {
 
             String kill = String.valueOf(summary.get("kill server 3"));
             assertThat(new ProcessBuilder("sh", "-c", kill).start().waitFor()).isZero();
-            Awaitility.await("a server is missing")
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(() -> commands.run("", "status").code() == 1);
+            await("a server is missing").until(() -> commands.run("", "status").code() == 1);
 
             String start = String.valueOf(summary.get("start it again"));
             assertThat(start).startsWith("bin/synod server ");
@@ -128,8 +106,7 @@ class EnsembleIT {
                     .redirectErrorStream(true)
                     .redirectOutput(folder.resolve("again").toFile())
                     .start();
-            Awaitility.await("all servers serve clients")
-                    .atMost(Cluster.MAX_WAIT)
+            await("all servers serve clients")
                     .until(() -> commands.run("", "status").code() == 0);
             assertThat(Files.readString(folder.resolve("again"))).contains("slots to replay");
         } finally {

@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,9 +41,7 @@ final class FrontPictureIT {
                     cluster.awaitLeader();
                 } else if (command.equals("$ bin/synod status")) {
                     // A follower may be behind for a moment.
-                    Awaitility.await()
-                            .atMost(Cluster.MAX_WAIT)
-                            .untilAsserted(
+                    await().untilAsserted(
                                     () -> assertThat(run(cluster, command)).isEqualTo(shown));
                 } else if (command.startsWith("$ ")) {
                     assertThat(run(cluster, command)).isEqualTo(shown);

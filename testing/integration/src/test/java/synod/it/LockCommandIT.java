@@ -1,7 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -231,7 +231,7 @@ class LockCommandIT {
         assertThat(job.waitFor()).isEqualTo(7);
         assertThat(isFree("background")).isFalse();
         worker.destroyForcibly();
-        await().atMost(Cluster.MAX_WAIT).until(() -> isFree("background"));
+        await().until(() -> isFree("background"));
     }
 
     @Test
@@ -239,7 +239,7 @@ class LockCommandIT {
         Process job = lock("--lease 60 launcher", WORKER);
         ProcessHandle worker = worker(job);
         signal(job.pid(), "KILL");
-        await().atMost(Cluster.MAX_WAIT).until(() -> isFree("launcher"));
+        await().until(() -> isFree("launcher"));
         assertThat(runs(worker)).isFalse();
     }
 
@@ -249,7 +249,7 @@ class LockCommandIT {
         ProcessHandle worker = worker(job);
         holder(job).destroyForcibly();
         assertThat(job.waitFor()).isEqualTo(LOST);
-        await().atMost(Cluster.MAX_WAIT).until(() -> !runs(worker));
+        await().until(() -> !runs(worker));
     }
 
     /** The same program runs without and with the lock. It prints all that it has got, as bytes. */
@@ -280,8 +280,7 @@ class LockCommandIT {
                         LockClientSettings.of(server.addressOf("locks")).withLease(Duration.ofMinutes(1)));
                 HeldLock held = client.acquire("silent")) {
             Process job = lock("--wait 10 " + held.path(), "echo started");
-            await().atMost(Cluster.MAX_WAIT)
-                    .until(() -> label(client, "/silent").isPresent());
+            await().until(() -> label(client, "/silent").isPresent());
             server.pause();
             try {
                 assertThat(rest(job)).singleElement().asString().contains("within the time of --wait");
@@ -301,12 +300,12 @@ class LockCommandIT {
             assertThat(once.waitFor()).isEqualTo(NOT_FREE);
 
             Process job = lock("taken", "echo started");
-            await().atMost(Cluster.MAX_WAIT).until(() -> label(client, "/taken").isPresent());
+            await().until(() -> label(client, "/taken").isPresent());
             assertThat(label(client, "/taken")).get().asString().contains(" pid " + job.pid() + " ");
             signal(job.pid(), "INT");
             assertThat(rest(job)).isEmpty();
             assertThat(job.waitFor()).isEqualTo(128 + 2);
-            await().atMost(Cluster.MAX_WAIT).until(() -> label(client, "/taken").isEmpty());
+            await().until(() -> label(client, "/taken").isEmpty());
         }
     }
 
@@ -332,7 +331,7 @@ class LockCommandIT {
         type(terminal, "fg\ntwo\n");
         awaitText(terminal, "<two>");
         type(terminal, "\003");
-        await().atMost(Cluster.MAX_WAIT).until(() -> isFree("terminal"));
+        await().until(() -> isFree("terminal"));
         type(terminal, "exit $?\n");
         assertThat(terminal.waitFor()).isEqualTo(128 + 2);
     }

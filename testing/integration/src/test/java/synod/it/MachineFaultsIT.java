@@ -1,13 +1,13 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -63,9 +63,7 @@ class MachineFaultsIT {
                 long before = victim.countInLog("votes again");
                 load.awaitAcknowledged(AFTER);
                 cluster.startAll();
-                Awaitility.await("server " + victim.id() + " votes again")
-                        .atMost(Cluster.MAX_WAIT)
-                        .until(() -> victim.countInLog("votes again") > before);
+                await("server " + victim.id() + " votes again").until(() -> victim.countInLog("votes again") > before);
                 cluster.awaitServing();
                 load.awaitAcknowledged(AFTER);
                 load.assertIdleSessionsLive();

@@ -3,6 +3,7 @@ package synod.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -93,8 +93,7 @@ class MemberIT {
 
     private static void awaitServing(ServerProcess... servers) {
         for (ServerProcess server : servers) {
-            Awaitility.await("server " + server.id() + " serves")
-                    .atMost(Cluster.MAX_WAIT)
+            await("server " + server.id() + " serves")
                     .until(() -> !server.mode().isEmpty());
         }
     }
@@ -176,8 +175,7 @@ class MemberIT {
                 // The removed server learns at its start that it was removed. It does no harm, and can return.
                 servers.get(2).start();
                 awaitLine(servers.get(2), "is no member of the ensemble");
-                Awaitility.await("the reason why server 3 is not ready")
-                        .atMost(Cluster.MAX_WAIT)
+                await("the reason why server 3 is not ready")
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(() -> readiness(3).contains("no-member"));
                 change(1, "add", line(cluster, 3));
@@ -292,7 +290,7 @@ class MemberIT {
     }
 
     private static void awaitLine(ServerProcess server, String text) {
-        Awaitility.await(text).atMost(Cluster.MAX_WAIT).until(() -> server.countInLog(text) > 0);
+        await(text).until(() -> server.countInLog(text) > 0);
     }
 
     private String readiness(int server) throws IOException {

@@ -1,7 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,8 +69,7 @@ class MirrorKillsIT {
     }
 
     private String awaitStatus(ServerProcess server, String... parts) {
-        return await().atMost(Cluster.MAX_WAIT)
-                .ignoreExceptions()
+        return await().ignoreExceptions()
                 .until(
                         () -> command(server, "mirrors"),
                         status -> Stream.of(parts).allMatch(status::contains));
@@ -139,7 +138,7 @@ class MirrorKillsIT {
         try {
             for (int kill = 0; kill < KILLS; kill++) {
                 long before = answered.get();
-                await().atMost(Cluster.MAX_WAIT).until(() -> answered.get() > before + 20 || load.isDone());
+                await().until(() -> answered.get() > before + 20 || load.isDone());
                 Cluster side = sides.get(kill % 2);
                 ServerProcess victim = kill % 6 < 4 ? side.awaitLeader() : side.awaitFollower();
                 victim.kill();
@@ -165,9 +164,7 @@ class MirrorKillsIT {
                 .contains("\"error\" : null");
         awaitStatus(asked, "\"phase\" : \"promoted\"");
         client.updateServerList(mirror.connectString());
-        await().atMost(Cluster.MAX_WAIT)
-                .ignoreExceptions()
-                .until(() -> client.exists("/owner", false).getEphemeralOwner() == session);
+        await().ignoreExceptions().until(() -> client.exists("/owner", false).getEphemeralOwner() == session);
         Stat stat = new Stat();
         assertThat(client.create("/queue/", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL, stat))
                 .isEqualTo(String.format("/queue/%010d", creates));

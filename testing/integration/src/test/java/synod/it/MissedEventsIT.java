@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,6 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,8 +72,7 @@ class MissedEventsIT {
             writing.setData("/plain", new byte[1], -1);
 
             watching.updateServerList(next.address());
-            Awaitility.await("the next connection")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the next connection")
                     .ignoreException(KeeperException.ConnectionLossException.class)
                     .until(() -> watching.exists("/app/kept", false) != null);
             assertThat(watching.getSessionId()).as("the same session").isEqualTo(session);

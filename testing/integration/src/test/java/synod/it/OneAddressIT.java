@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -89,8 +89,7 @@ class OneAddressIT {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
-        Awaitility.await("the ensemble is ready")
-                .atMost(Cluster.MAX_WAIT)
+        await("the ensemble is ready")
                 .until(() -> Files.readString(folder.resolve("log")).contains("stop all"));
     }
 
@@ -169,8 +168,7 @@ class OneAddressIT {
 
     private static void watch(String use) throws IOException, InterruptedException {
         Process watch = start(Map.of(), use, "");
-        Awaitility.await("the watch has seen a change")
-                .atMost(Cluster.MAX_WAIT)
+        await("the watch has seen a change")
                 .until(() -> run(Map.of(), "set /a 2").code() == 0 && !watch.isAlive());
         assertThat(end(watch).code()).isZero();
     }
@@ -194,8 +192,7 @@ class OneAddressIT {
         Map<String, String> login = Map.of("XDG_STATE_HOME", other.toString(), "SYNOD_AUTH_FILE", "auth");
         assertThat(run(login, "whoami").out()).contains("ann");
         assertThat(run(login, "locks").code()).isZero();
-        Awaitility.await("the servers know the token")
-                .atMost(Cluster.MAX_WAIT)
+        await("the servers know the token")
                 .until(() ->
                         run(login, "sessions --server 127.0.0.1:" + (base + 1)).code() == 0);
     }
@@ -204,15 +201,13 @@ class OneAddressIT {
     void sessionsListsThoseOfAllServers() throws Exception {
         Process held = start(Map.of(), "create -e /held --hold --timeout 30s --server 127.0.0.1:" + (base + 2), "");
         try {
-            Awaitility.await("the session is listed")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the session is listed")
                     .untilAsserted(() ->
                             assertThat(done("sessions")).containsPattern("0x\\w+ +3 +127.0.0.1:\\d+ +30 s .* 1 +0 "));
         } finally {
             held.destroy();
         }
-        Awaitility.await("the end is listed once")
-                .atMost(Cluster.MAX_WAIT)
+        await("the end is listed once")
                 .untilAsserted(() -> assertThat(done("sessions --ended --json").lines())
                         .anyMatch(line -> line.startsWith("{\"server\":3,"))
                         .map(line -> line.replaceFirst(".*\"id\":\"(\\w+)\".*", "$1"))

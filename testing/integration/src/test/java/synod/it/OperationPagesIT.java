@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
@@ -22,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.testkit.JavaCommand;
+import synod.testkit.Ports;
 
 /**
  * Runs the commands of the task pages, such as {@code docs/operate/backup.md}. A comment before each block gives it a name. The
@@ -35,31 +33,10 @@ class OperationPagesIT {
     /** A block of commands with its name. Blocks that name a language are examples, and do not run. */
     private static final Pattern BLOCK = Pattern.compile("(?ms)^(?:<!-- test: (\\S+) -->\n)?```(\\w*)\n(.*?)^```$");
 
-    private static final int SERVERS = 5;
     private static final int MAX_MINUTES = 15;
 
     @TempDir
     Path folder;
-
-    private final Random random = new Random();
-
-    /** Returns four digits that make a free port with each number of a server. */
-    private String freePorts(Collection<String> taken) {
-        while (true) {
-            int first = 1_100 + random.nextInt(2_000);
-            boolean isFree = !taken.contains(Integer.toString(first));
-            for (int number = 1; number <= SERVERS; number++) {
-                try (ServerSocket socket = new ServerSocket(10 * first + number)) {
-                    isFree &= socket.isBound();
-                } catch (IOException e) {
-                    isFree = false;
-                }
-            }
-            if (isFree) {
-                return Integer.toString(first);
-            }
-        }
-    }
 
     /** Writes each block of the pages into a file, and returns their names. */
     private List<String> writeSteps(List<String> pages) throws IOException {
@@ -137,7 +114,8 @@ class OperationPagesIT {
                 .redirectOutput(output.toFile());
         Map<String, String> ports = new TreeMap<>();
         for (String kind : List.of("CLIENT", "ADMIN", "PEER")) {
-            ports.put(kind, freePorts(ports.values()));
+            // These four digits make a free port with each number of a server.
+            ports.put(kind, Integer.toString(Ports.rows(0) / 10));
         }
         builder.environment().putAll(ports);
         builder.environment().put("PATH", folder.resolve("bin") + File.pathSeparator + System.getenv("PATH"));

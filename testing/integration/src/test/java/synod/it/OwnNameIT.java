@@ -1,11 +1,12 @@
 package synod.it;
 
+import static synod.testkit.Await.await;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.testkit.Cluster;
@@ -25,9 +26,7 @@ final class OwnNameIT {
         Path names = Files.writeString(server.folder().resolve("names"), "127.0.0.1 localhost\n");
         server.javaOptions("-Xmx256m", "-Djdk.net.hosts.file=" + names);
         server.start();
-        Awaitility.await("the line in the log")
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> server.logTail(100).contains("waiting for the name early.example"));
+        await("the line in the log").until(() -> server.logTail(100).contains("waiting for the name early.example"));
         Files.writeString(names, "127.0.0.1 early.example\n", StandardOpenOption.APPEND);
         cluster.awaitServing();
     }

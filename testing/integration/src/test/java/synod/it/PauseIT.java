@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.SyncRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,8 +54,7 @@ class PauseIT {
                 ServerProcess leader = cluster.awaitLeader();
                 long begin = System.nanoTime();
                 leader.pause();
-                Awaitility.await("a pause of " + timeouts + " session timeouts")
-                        .atMost(Cluster.MAX_WAIT)
+                await("a pause of " + timeouts + " session timeouts")
                         .until(() -> System.nanoTime() - begin > timeouts * SESSION_MILLIS * 1e6);
                 leader.resume();
                 cluster.awaitServing();
@@ -94,8 +93,7 @@ class PauseIT {
 
             leader.pause();
             try {
-                Awaitility.await("a write without the leader")
-                        .atMost(Cluster.MAX_WAIT)
+                await("a write without the leader")
                         .ignoreExceptions()
                         .until(() -> writer.setData(path, bytes("after"), -1) != null);
                 client.send(3, OpCode.sync, new SyncRequest(path));

@@ -1,13 +1,13 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,9 +39,7 @@ final class PeerNamesIT {
                 server.start();
             }
             for (ServerProcess server : servers) {
-                Awaitility.await()
-                        .atMost(Cluster.MAX_WAIT)
-                        .until(() -> server.ask("ruok").isPresent());
+                await().until(() -> server.ask("ruok").isPresent());
                 assertThat(server.mode()).isNotIn("leader", "follower");
             }
             // With Paxos, either side can connect. So hide the others from server 1: they must find it.

@@ -1,11 +1,11 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +34,7 @@ class PoliteStopIT {
                 load.awaitAcknowledged(100);
                 server.wipe();
                 server.start();
-                Awaitility.await("imok")
-                        .atMost(Cluster.MAX_WAIT)
+                await("imok")
                         .pollInterval(Duration.ofMillis(5))
                         .until(() -> server.ask("ruok").orElse("").equals("imok"));
             }

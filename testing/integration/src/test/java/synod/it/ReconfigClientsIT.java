@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,7 +26,6 @@ import org.apache.zookeeper.client.StaticHostProvider;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.util.ConfigUtils;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -119,7 +119,7 @@ class ReconfigClientsIT {
 
     /** Waits until Curator knows these servers, and each has at least a third of its share of the clients. */
     private void awaitSpread(List<ServerProcess> servers, CuratorFramework curator) {
-        Awaitility.await().atMost(Cluster.MAX_WAIT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(curator.getZookeeperClient().getCurrentConnectionString().split(",", -1))
                     .containsExactlyInAnyOrderElementsOf(
                             servers.stream().map(ServerProcess::address).toList());
@@ -140,8 +140,7 @@ class ReconfigClientsIT {
     private static void assertApacheReadsTheFiles(ServerProcess server, long version)
             throws QuorumPeerConfig.ConfigException {
         Path file = server.folder().resolve("zoo.cfg");
-        Awaitility.await("the pointer to the dynamic file")
-                .atMost(Cluster.MAX_WAIT)
+        await("the pointer to the dynamic file")
                 .until(() -> Files.readString(file).strip().endsWith(Long.toHexString(version)));
         // Apache's reader turns unknown keys into system properties.
         Properties before = (Properties) System.getProperties().clone();

@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,9 +122,7 @@ class SecureShellIT {
             typed.write("create /z\n".getBytes(StandardCharsets.UTF_8));
             typed.flush();
             // The shell sends pings while no input arrives.
-            Awaitility.await("signs of life")
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(() -> maxRequestsOfAConnection(server) >= 10);
+            await("signs of life").until(() -> maxRequestsOfAConnection(server) >= 10);
             typed.write("session\n".getBytes(StandardCharsets.UTF_8));
         }
         assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))

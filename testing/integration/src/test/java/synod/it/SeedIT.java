@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.io.StringWriter;
@@ -19,7 +20,6 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -115,7 +115,7 @@ class SeedIT {
                 }
             });
             load.start();
-            Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> zk.exists("/load/x0000000020", false) != null);
+            await().until(() -> zk.exists("/load/x0000000020", false) != null);
             snapshot(port, "in-between");
             snapshot(port, "again");
             isOver.set(true);
@@ -154,9 +154,7 @@ class SeedIT {
             }
             try (ZooKeeper zk = Clients.connect(fresh.connectString())) {
                 assertThat(zk.getSessionId()).isNotEqualTo(ephemeralOwner);
-                Awaitility.await("the session of the snapshot expires")
-                        .atMost(Cluster.MAX_WAIT)
-                        .until(() -> zk.exists(EPHEMERAL, false) == null);
+                await("the session of the snapshot expires").until(() -> zk.exists(EPHEMERAL, false) == null);
             }
             // The new ensemble works like any other: a server that loses its disk recovers from the others.
             ServerProcess lost = fresh.servers().get(2);
@@ -196,8 +194,7 @@ class SeedIT {
             seed(one, mixed.servers().get(1));
             seed(two, odd);
             mixed.startAll();
-            Awaitility.await("the server with the other seed reports it")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the server with the other seed reports it")
                     .until(() -> odd.logTail(100).contains("cannot form the ensemble"));
             for (ServerProcess server : mixed.servers()) {
                 assertThat(server.mode()).isEmpty();
@@ -224,8 +221,7 @@ class SeedIT {
             seed(file, mixed.servers().get(2));
             mixed.startAll();
             for (ServerProcess seeded : mixed.servers().subList(1, 3)) {
-                Awaitility.await("the servers with a seed report the difference")
-                        .atMost(Cluster.MAX_WAIT)
+                await("the servers with a seed report the difference")
                         .until(() -> seeded.logTail(100).contains("cannot form the ensemble"));
             }
             founder.kill();

@@ -1,13 +1,13 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.ZooDefs.OpCode;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,8 +47,7 @@ class SessionReasonIT {
     }
 
     private static void awaitEnd(ServerProcess server, long session) {
-        Awaitility.await("the session's end")
-                .atMost(Cluster.MAX_WAIT)
+        await("the session's end")
                 .until(() -> !server.ask("dump").orElse("").contains("0x" + Long.toHexString(session)));
     }
 

@@ -1,9 +1,11 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.jute.Record;
 import org.apache.zookeeper.CreateMode;
@@ -15,7 +17,6 @@ import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -66,8 +67,10 @@ class SessionsIT extends ClusterTestCase {
     @Test
     void timeoutsAreClampedToTicks() throws IOException {
         int[][] askedAndGiven = {{1, 2 * TICK_MILLIS}, {3_210, 3_210}, {1_000_000, 20 * TICK_MILLIS}};
+        // The shared servers grant longer sessions than the default.
+        Cluster own = Cluster.start(cluster.shape(), TICK_MILLIS, List.of());
         for (int[] each : askedAndGiven) {
-            try (RawClient client = new RawClient(first())) {
+            try (RawClient client = new RawClient(own.servers().get(0))) {
                 ConnectResponse response = client.handshake(each[0]);
                 assertThat(response.getTimeOut()).isEqualTo(each[1]);
                 assertThat(response.getPasswd()).hasSize(16);
@@ -200,7 +203,7 @@ class SessionsIT extends ClusterTestCase {
 
             long begin = System.nanoTime();
             AtomicLong lastPing = new AtomicLong(begin);
-            Awaitility.await("five timeouts of pings")
+            await("five timeouts of pings")
                     .pollInterval(Duration.ofMillis(timeout / 4))
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> {
@@ -212,9 +215,8 @@ class SessionsIT extends ClusterTestCase {
             assertThat(zk.exists(root + "/e", false)).isNotNull();
 
             client.disconnect();
-            Awaitility.await("the ephemeral goes with its session")
+            await("the ephemeral goes with its session")
                     .pollInterval(Duration.ofMillis(20))
-                    .atMost(Cluster.MAX_WAIT)
                     .until(() -> zk.exists(root + "/e", false) == null);
             assertThat(Duration.ofNanos(System.nanoTime() - lastPing.get()))
                     .as("a session never ends early")

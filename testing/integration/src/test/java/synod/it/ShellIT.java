@@ -1,6 +1,7 @@
 package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,14 +15,12 @@ import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Commands.Outcome;
-import synod.testkit.Cluster;
 import synod.testkit.JavaCommand;
 import synod.testkit.Product;
 import synod.testkit.Shape;
@@ -292,7 +291,7 @@ class ShellIT extends ClusterTestCase {
             process.destroy();
             process.waitFor();
         }
-        Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> zk.exists(root + "/held", false) == null);
+        await().until(() -> zk.exists(root + "/held", false) == null);
     }
 
     private static BufferedReader reader(Process process) {

@@ -2,6 +2,7 @@ package synod.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -32,7 +33,6 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -207,12 +207,10 @@ class TlsIT {
         assertThat(shownBy(server.clientPort(), good)).isEqualTo("CN=before");
 
         authority.issue("CN=after").write(folder.resolve("server.p12"));
-        Awaitility.await("the new certificate")
-                .atMost(Cluster.MAX_WAIT)
+        await("the new certificate")
                 .until(() -> shownBy(server.clientPort(), good).equals("CN=after"));
         Files.writeString(folder.resolve("server.p12"), "broken");
-        Awaitility.await("the line about the broken file")
-                .atMost(Cluster.MAX_WAIT)
+        await("the line about the broken file")
                 .until(() -> server.countInLog("cannot reload the changed key and trust stores") == 1);
         assertThat(shownBy(server.clientPort(), good)).isEqualTo("CN=after");
 
@@ -291,8 +289,7 @@ class TlsIT {
             held.add(dripping);
             // Announce a record of the maximum length, and send single bytes of it.
             dripping.getOutputStream().write(new byte[] {22, 3, 1, 0x40, 0});
-            Awaitility.await("the server ends the handshake")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the server ends the handshake")
                     .pollInterval(java.time.Duration.ofMillis(50))
                     .until(() -> {
                         try {
@@ -334,8 +331,7 @@ class TlsIT {
                 assertThatThrownBy(() -> greet(port, foreign)).isInstanceOf(IOException.class);
             }
         }
-        Awaitility.await("the line about the stranger")
-                .atMost(Cluster.MAX_WAIT)
+        await("the line about the stranger")
                 .until(() -> first.countInLog("TLS handshake with the server at /127.0.0.1") == 1);
         assertThat(first.countInLog(CertificateAuthority.SECRET)).isZero();
         assertThatThrownBy(() -> greet(port, null)).isInstanceOf(IOException.class);
@@ -355,9 +351,7 @@ class TlsIT {
         authority.issue("CN=after").write(folder.resolve("server.p12"));
         for (ServerProcess server : three.servers()) {
             int each = peerPort(server);
-            Awaitility.await("the new certificate")
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(() -> shownBy(each, own).equals("CN=after"));
+            await("the new certificate").until(() -> shownBy(each, own).equals("CN=after"));
         }
         ServerProcess last = three.servers().get(2);
         last.stop();

@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class Cluster implements AutoCloseable {
     /** Maximum time for any single step. It is long because test machines are small and shared. */
     public static final Duration MAX_WAIT = Duration.ofMinutes(2);
+
+    /** The session timeout of tests that do not wait for an expiry. A stall of a busy machine must not end their sessions. */
+    public static final int SESSION_MILLIS = 60_000;
+
+    /** The settings of servers for which a test names none. */
+    static final List<String> USUAL_SETTINGS = List.of("maxSessionTimeout=" + SESSION_MILLIS);
 
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
@@ -45,9 +50,9 @@ public final class Cluster implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** Starts the servers with a tick of half a second and waits until all of them serve. */
+    /** Starts the servers with a tick of half a second and long sessions, and waits until all of them serve. */
     public static Cluster start(Shape shape) {
-        return start(shape, 500, List.of());
+        return start(shape, 500, USUAL_SETTINGS);
     }
 
     /**
@@ -331,18 +336,14 @@ public final class Cluster implements AutoCloseable {
 
     private void await(String what, Condition condition) {
         try {
-            Awaitility.await(what)
-                    .atMost(MAX_WAIT)
-                    .pollInterval(Duration.ofMillis(50))
-                    .pollDelay(Duration.ZERO)
-                    .until(() -> {
-                        for (ServerProcess server : servers) {
-                            if (server.hasEndedByItself()) {
-                                throw new IllegalStateException("server " + server.id() + " has ended by itself");
-                            }
-                        }
-                        return condition.holds();
-                    });
+            Await.await(what).pollInterval(Duration.ofMillis(50)).until(() -> {
+                for (ServerProcess server : servers) {
+                    if (server.hasEndedByItself()) {
+                        throw new IllegalStateException("server " + server.id() + " has ended by itself");
+                    }
+                }
+                return condition.holds();
+            });
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(shape + ": waited in vain for " + what + "\n" + logTails(40), e);
         }

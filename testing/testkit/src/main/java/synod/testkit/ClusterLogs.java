@@ -42,7 +42,7 @@ public final class ClusterLogs implements BeforeAllCallback, AfterEachCallback, 
     public static synchronized Cluster shared(Shape shape, List<String> javaOptions) {
         return SHARED.computeIfAbsent(
                 new Kind(String.valueOf(USERS.get()), shape, javaOptions),
-                absent -> Cluster.start(shape, 500, List.of(), javaOptions));
+                absent -> Cluster.start(shape, 500, Cluster.USUAL_SETTINGS, javaOptions));
     }
 
     @Override

@@ -63,7 +63,7 @@ public final class Link implements AutoCloseable {
     public Link(int target) {
         this.target = target;
         try {
-            this.listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
+            this.listener = Ports.listen();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,7 @@
 package synod.testkit;
 
+import static synod.testkit.Await.await;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** One server in its own process. Only {@link #ask} and {@link #mode} may be called by several threads. */
@@ -86,9 +87,7 @@ public final class ServerProcess {
 
     /** Returns the address of a port that the server has chosen itself: "locks" or "DNS". */
     public String addressOf(String service) {
-        Awaitility.await("the port of " + service)
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> countInLog(service + " on port") > 0);
+        await("the port of " + service).until(() -> countInLog(service + " on port") > 0);
         return "127.0.0.1:"
                 + Pattern.compile(service + " on port (\\d+)")
                         .matcher(logTail(1_000))
@@ -232,7 +231,7 @@ public final class ServerProcess {
     public void pause() {
         signal("-STOP");
         paused = true;
-        Awaitility.await("server " + id + " is paused").atMost(STOPPING).until(this::isStopped);
+        await("server " + id + " is paused").atMost(STOPPING).until(this::isStopped);
     }
 
     /** Resumes a paused process. */

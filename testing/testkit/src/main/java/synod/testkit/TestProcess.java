@@ -2,10 +2,10 @@ package synod.testkit;
 
 import java.nio.file.Path;
 
-/** The process that runs these tests. The full level has two of them, which must not share ports or files. */
+/** The process that runs these tests. Several run at once, and must not share files. */
 public final class TestProcess {
-    /** Maven's number of this process, 1 to 4; 0 in unit tests and without Maven. */
-    static final int NUMBER = Integer.getInteger("synod.it.process", 0);
+    /** Maven's number of this process; 0 in unit tests and without Maven. */
+    private static final int NUMBER = Integer.getInteger("synod.it.process", 0);
 
     private TestProcess() {}
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import synod.cli.client.TlsOptions;
 import synod.client.Servers;
+import synod.testkit.Ports;
 
 /** Finds the admin port from servers that have a fixed reply. */
 final class AdminFinderTest {
@@ -29,7 +29,7 @@ final class AdminFinderTest {
 
     /** Starts a server. OWN in the reply stands for its port. */
     private Servers.Address server(String reply) throws IOException {
-        ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        ServerSocket server = Ports.listen();
         servers.add(server);
         byte[] bytes = reply.replace("OWN", "" + server.getLocalPort()).getBytes(StandardCharsets.UTF_8);
         Thread thread = new Thread(() -> {

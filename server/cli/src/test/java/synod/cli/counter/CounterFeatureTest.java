@@ -30,6 +30,7 @@ import synod.server.Features;
 import synod.server.Server;
 import synod.server.config.ServerConfiguration;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Await;
 import synod.testkit.Http;
 
 /** A new service needs one line in each of three lists. The test gives the longer lists to a real server and command line. */
@@ -77,9 +78,7 @@ final class CounterFeatureTest {
 
     private Server start(String more) throws IOException {
         Server server = Server.start(read(more), FEATURES, (code, line, cause) -> fatalErrors.add(line), SERVICES);
-        while (!server.isServing() && fatalErrors.isEmpty()) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> server.isServing() || !fatalErrors.isEmpty());
         return server;
     }
 

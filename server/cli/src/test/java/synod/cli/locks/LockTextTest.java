@@ -3,7 +3,6 @@ package synod.cli.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import synod.client.lock.LockList;
 import synod.client.lock.LockList.Lock;
 import synod.client.lock.LockList.Owner;
 import synod.client.lock.LockList.Use;
+import synod.testkit.Ports;
 
 class LockTextTest {
     private static final Map<Long, Owner> OWNERS = Map.of(
@@ -80,7 +80,7 @@ class LockTextTest {
 
     @Test
     void theLockPortOfASilentServerFollowsItsClientPort() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket silent = Ports.listen()) {
             int port = silent.getLocalPort();
             LockServers options = CommandLine.populateCommand(new LockServers(), "--connect-timeout", "50ms");
 

@@ -3,7 +3,6 @@ package synod.cli.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -198,7 +197,7 @@ final class HttpApiPageTest {
     /** Returns the state of a voter without a quorum, which has a problem and needs attention. */
     private static Map<String, @Nullable Object> stateWithAProblem(Path folder) throws IOException {
         Files.writeString(folder.resolve("myid"), "1");
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        try (ServerSocket silent = Ports.listen();
                 PageServer voter = new PageServer(
                         folder,
                         "server.1=127.0.0.1:" + Ports.free() + ":1\nserver.2=127.0.0.1:" + silent.getLocalPort()

@@ -3,7 +3,6 @@ package synod.cli.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +21,7 @@ import synod.cli.output.JsonText;
 import synod.client.Call;
 import synod.client.Client;
 import synod.client.Event;
+import synod.testkit.Ports;
 
 /** Compares the objects of {@code --json} in {@code docs/reference/commands.md} with the output of the commands. */
 @Timeout(120)
@@ -94,7 +94,7 @@ final class JsonOutputPageTest {
         compare("`whoami`", server.json("whoami"));
         compare("`ephemerals`", server.json("ephemerals"));
         compare("`status`", server.json("status --all --timeout 1m"));
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket silent = Ports.listen()) {
             compare(
                     "`session`",
                     server.json("session"),

@@ -1,6 +1,7 @@
 package synod.cli.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -72,8 +72,7 @@ final class PageServer implements AutoCloseable {
     }
 
     static ConditionFactory patiently() {
-        return Awaitility.await()
-                .dontCatchUncaughtExceptions()
+        return await().dontCatchUncaughtExceptions()
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(20))
                 .atMost(Duration.ofMinutes(1));

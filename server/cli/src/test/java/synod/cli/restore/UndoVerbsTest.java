@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +40,7 @@ import synod.server.Features;
 import synod.server.Server;
 import synod.server.data.DataFolder;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Await;
 import synod.testkit.Http;
 import synod.testkit.Ports;
 
@@ -50,7 +50,6 @@ import synod.testkit.Ports;
 final class UndoVerbsTest {
     private static final String SUPER = "digest:super:test";
     private static final List<AccessRule> READ_ONLY = List.of(new AccessRule(1, "world", "anyone"));
-    private static final long POLL_NANOS = 5_000_000;
 
     @TempDir
     Path folder;
@@ -87,16 +86,8 @@ final class UndoVerbsTest {
 
     private Server alone(String home, String more) throws Exception {
         Server server = start(home, 0, more);
-        await(server::isServing);
+        Await.until(server::isServing);
         return server;
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long until = System.nanoTime() + 60_000_000_000L;
-        while (!condition.call()) {
-            assertThat(System.nanoTime() - until).isNegative();
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 
     private SingleCommand context(Server server, String login) {
@@ -165,7 +156,7 @@ final class UndoVerbsTest {
             Files.writeString(Files.createDirectory(folder.resolve("m" + id)).resolve("myid"), Integer.toString(id));
             start("m" + id, ports.get(id - 1), common + (id == 1 ? "synod.history.keepHours=0\n" : ""));
         }
-        await(() -> servers.stream().allMatch(Server::isServing));
+        Await.until(() -> servers.stream().allMatch(Server::isServing));
         return servers.get(0);
     }
 
@@ -181,7 +172,7 @@ final class UndoVerbsTest {
         String at =
                 "0x" + Long.toHexString(send(client, Call.exists("/app", false)).czxid());
         send(client, Call.delete("/app", -1));
-        await(() -> {
+        Await.until(() -> {
             for (int i = 0; i < 30; i++) {
                 send(client, Call.set("/other", new byte[50_000], -1));
                 // A member that falls behind would copy a snapshot, and lose its history too.
@@ -285,7 +276,7 @@ final class UndoVerbsTest {
         Server mirror = alone("mirror", "");
         create(context(source, SUPER).client(), "/a", "one");
         admin(mirror).get("/commands/mirror_add?name=main&from=127.0.0.1:" + source.adminPort());
-        await(() -> admin(mirror).get("/api/v1/tree/a").statusCode() == 200);
+        Await.until(() -> admin(mirror).get("/api/v1/tree/a").statusCode() == 200);
         Path backup = backup(mirror);
 
         assertThat(seed(backup, "same"))

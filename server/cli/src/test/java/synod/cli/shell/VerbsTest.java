@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -23,6 +22,7 @@ import synod.cli.Verbs;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.SingleCommand;
 import synod.cli.client.VerbContext;
+import synod.testkit.Ports;
 
 /** Commands without a server. */
 final class VerbsTest {
@@ -82,10 +82,7 @@ final class VerbsTest {
 
     @Test
     void reportsAddressesWithoutServer() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.free();
         assertThat(run("get", "--server", "127.0.0.1:" + port, "/a")).isEqualTo(3);
         assertThat(err())
                 .contains("127.0.0.1:" + port + ": no server listens there")
@@ -94,7 +91,7 @@ final class VerbsTest {
 
     @Test
     void retriesServersThatCloseConnectionsUntilTheTimeout() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket server = Ports.listen()) {
             Thread closes = new Thread(() -> {
                 boolean isOver = false;
                 while (!isOver) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import synod.cli.client.ConnectionOptions;
 import synod.cli.client.SingleCommand;
 import synod.cli.shell.ClientCommands;
+import synod.testkit.Ports;
 
 final class StatusVerbTest {
     private static final String NOT_ALLOWED = "mntr is not executed because it is not in the whitelist.\n";
@@ -54,7 +54,7 @@ final class StatusVerbTest {
 
     /** Starts a server that replies to two commands. Returns its address. */
     private String server(String srvr, String mntr) throws IOException {
-        ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        ServerSocket server = Ports.listen();
         servers.add(server);
         Thread thread = new Thread(() -> {
             while (!server.isClosed()) {
@@ -74,10 +74,8 @@ final class StatusVerbTest {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
-    private static String nobody() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + free.getLocalPort();
-        }
+    private static String nobody() {
+        return "127.0.0.1:" + Ports.free();
     }
 
     @Test

@@ -7,6 +7,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import synod.server.Server;
 import synod.server.ServersTestCase;
 import synod.testkit.FourLetters;
@@ -44,6 +46,7 @@ final class DoctorRouteTest extends ServersTestCase {
 
     /** Item 129. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the server reads /proc")
     void realMachineIsDescribedWithoutLeavingAnything() throws IOException {
         CheckedMachine machine = new LocalMachine();
         assertThat(machine.fsyncNanos(folder)).isNotEmpty();
@@ -53,8 +56,8 @@ final class DoctorRouteTest extends ServersTestCase {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
         assertThat(machine.probe(address).reach()).isEqualTo(CheckedMachine.Reach.REFUSED);
         assertThat(machine.owner(address)).isNull();
-        try (ServerSocket listener = new ServerSocket()) {
-            listener.bind(address);
+        try (ServerSocket listener = Ports.listen(address.getPort())) {
+            assertThat(listener.getLocalSocketAddress()).isEqualTo(address);
             assertThat(machine.probe(address).reach()).isEqualTo(CheckedMachine.Reach.OPEN);
             assertThat(machine.owner(address))
                     .isEqualTo(

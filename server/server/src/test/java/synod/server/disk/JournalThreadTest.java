@@ -9,7 +9,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.journal.Journal;
@@ -19,6 +18,7 @@ import synod.journal.Replay;
 import synod.kernel.Bytes;
 import synod.server.process.Endings;
 import synod.server.process.ExitCode;
+import synod.testkit.Await;
 
 @Timeout(60)
 final class JournalThreadTest {
@@ -177,7 +177,7 @@ final class JournalThreadTest {
     @Test
     void eventLoopWritesSingleRecord() {
         try (JournalThread thread = open()) {
-            await(thread::isIdle);
+            Await.until(thread::isIdle);
             for (long i = 1; i <= 100; i++) {
                 thread.persist(record((int) i));
                 assertThat(writeOnLoop(thread)).isTrue();
@@ -192,7 +192,7 @@ final class JournalThreadTest {
     @Test
     void eventLoopDoesNotWriteManyRecords() throws InterruptedException {
         try (JournalThread thread = open()) {
-            await(thread::isIdle);
+            Await.until(thread::isIdle);
             for (int i = 1; i <= 5; i++) {
                 thread.persist(record(i));
             }
@@ -209,7 +209,7 @@ final class JournalThreadTest {
             CountDownLatch gate = disk.holdFsyncs();
             thread.persist(record(1));
             thread.flush();
-            await(disk::isHolding);
+            Await.until(disk::isHolding);
             thread.persist(record(2));
             assertThat(writeOnLoop(thread)).isFalse();
             gate.countDown();
@@ -223,11 +223,11 @@ final class JournalThreadTest {
         CountDownLatch gate = disk.holdFsyncs();
         thread.persist(record(record));
         thread.flush();
-        await(disk::isHolding);
+        Await.until(disk::isHolding);
         time.addAndGet(nanos);
         gate.countDown();
         awaitDurable(record);
-        await(thread::isIdle);
+        Await.until(thread::isIdle);
     }
 
     @Test
@@ -240,7 +240,7 @@ final class JournalThreadTest {
             assertThat(writeOnLoop(thread)).isFalse();
             thread.flush();
             awaitDurable(101);
-            await(thread::isIdle);
+            Await.until(thread::isIdle);
             // The disk becomes fast again.
             for (int i = 102; i <= 105; i++) {
                 fsyncTaking(thread, i, 0);
@@ -269,7 +269,7 @@ final class JournalThreadTest {
         int written = 0;
         try (JournalThread thread = open()) {
             disk.fill(true);
-            await(thread::isIdle);
+            Await.until(thread::isIdle);
             do {
                 written++;
                 thread.persist(record(written));
@@ -286,17 +286,11 @@ final class JournalThreadTest {
     @Test
     void failedFsyncOnEventLoopEndsProcess() throws InterruptedException {
         JournalThread thread = open();
-        await(thread::isIdle);
+        Await.until(thread::isIdle);
         disk.breakFsyncs();
         thread.persist(record(1));
         assertThat(writeOnLoop(thread)).isFalse();
         assertThat(endings.await().code()).isEqualTo(ExitCode.DISK);
         assertThat(durable).isEmpty();
-    }
-
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            Thread.onSpinWait();
-        }
     }
 }

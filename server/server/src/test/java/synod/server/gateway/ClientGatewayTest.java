@@ -16,11 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.HostPort;
 import synod.server.gateway.keeper.ClientBlocks;
 import synod.server.net.Sockets;
+import synod.testkit.Await;
 import synod.testkit.FourLetters;
 
 @Timeout(60)
@@ -75,7 +76,7 @@ class ClientGatewayTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Sockets.Kind.class)
+    @MethodSource("synod.server.gateway.Transports#available")
     void carriesFramesBothWays(Sockets.Kind kind) throws IOException {
         start(kind, settings(100, 1 << 20, 10_000, "srvr"));
         try (Wire wire = connected()) {
@@ -207,7 +208,7 @@ class ClientGatewayTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Sockets.Kind.class)
+    @MethodSource("synod.server.gateway.Transports#available")
     void keepsOrderOfRepliesThatWait(Sockets.Kind kind) throws IOException {
         start(kind, settings(100, 1 << 20, 10_000, "srvr"));
         node.replyBytes = 400_000;
@@ -239,7 +240,7 @@ class ClientGatewayTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Sockets.Kind.class)
+    @MethodSource("synod.server.gateway.Transports#available")
     void forgetsClientThatLeavesDuringReplies(Sockets.Kind kind) throws IOException {
         start(kind, settings(100, 1 << 20, 10_000, "srvr"));
         node.replyBytes = 400_000;
@@ -315,11 +316,7 @@ class ClientGatewayTest {
     }
 
     private void awaitOnLoop(Callable<Boolean> condition) {
-        long until = System.nanoTime() + 20_000_000_000L;
-        while (!onLoop(condition)) {
-            assertThat(System.nanoTime()).isLessThan(until);
-            Thread.onSpinWait();
-        }
+        Await.until(() -> onLoop(condition));
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import synod.kernel.HostPort;
 import synod.server.net.IoThreads;
 import synod.server.net.Sockets;
+import synod.testkit.Await;
 
 /** Many clients send while the event loop is held, so that their sockets are in the same batches. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -59,9 +60,7 @@ final class SocketBatchesTest {
             for (Wire client : clients) {
                 client.close();
             }
-            while (onLoop(() -> gateway.connections().size()) > 0) {
-                Thread.onSpinWait();
-            }
+            Await.until(() -> onLoop(() -> gateway.connections().size()) == 0);
             assertThat(onLoop(() -> List.copyOf(node.gone))).hasSize(CLIENTS).doesNotHaveDuplicates();
             assertThat(onLoop(
                             () -> gateway.requests().bytes() + gateway.unsent().bytes()))
@@ -159,9 +158,7 @@ final class SocketBatchesTest {
     void failedWritesCloseTheirConnections() throws IOException {
         node.isQuiet = true;
         inOneTurn(client -> clients.get(client).send(request(client, 4, 0)));
-        while (onLoop(node.received::size) < 2 * CLIENTS) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> onLoop(node.received::size) >= 2 * CLIENTS);
         // The replies are written before the event loop looks at its sockets again.
         inOneTurn(client -> {
             if (client == 0) {

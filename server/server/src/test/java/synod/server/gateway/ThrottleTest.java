@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.kernel.HostPort;
 import synod.server.net.Sockets;
+import synod.testkit.Await;
 import synod.testkit.FourLetters;
+import synod.testkit.Waiting;
 
 /** Tests of the limits for clients that together send too many requests. */
 @Timeout(60)
@@ -99,9 +101,7 @@ final class ThrottleTest {
             second.frame(request(2, 5, 900));
         }
         node.isQuiet = false;
-        while (onLoop(() -> gateway.connections().size()) > 0) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> onLoop(() -> gateway.connections().size()) == 0);
         for (int i = 0; i < 3; i++) {
             try (Wire next = connected()) {
                 for (int xid = 1; xid <= 4; xid++) {
@@ -167,10 +167,7 @@ final class ThrottleTest {
                 awaitReceived(3);
                 two.frame(request(7, 4, 0));
                 awaitWaiting(1);
-                long begun = System.nanoTime();
-                while (System.nanoTime() - begun < 2_000_000) {
-                    Thread.onSpinWait();
-                }
+                Waiting.until(System.nanoTime() + 2_000_000);
                 node.isQuiet = false;
             }
             assertThat(xidOf(two.frame())).isEqualTo(7);
@@ -181,15 +178,11 @@ final class ThrottleTest {
     }
 
     private void awaitReceived(int count) {
-        while (onLoop(() -> node.received.size()) < count) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> onLoop(() -> node.received.size()) >= count);
     }
 
     private long awaitWaiting(long count) {
-        while (onLoop(() -> gateway.throttle().waited()) < count) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> onLoop(() -> gateway.throttle().waited()) >= count);
         return onLoop(() -> gateway.throttle().waited());
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.HostPort;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
@@ -124,7 +124,7 @@ final class TlsGatewayTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Sockets.Kind.class)
+    @MethodSource("synod.server.gateway.Transports#available")
     void reportsCertificateBeforeFirstFrame(Sockets.Kind kind) throws Exception {
         start(kind, null, false, ClientCertificate.NEED, 20_000);
         assertThat(ports.plain()).isEqualTo(OpenPorts.NONE);
@@ -161,7 +161,7 @@ final class TlsGatewayTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Sockets.Kind.class)
+    @MethodSource("synod.server.gateway.Transports#available")
     void acceptsTlsAndPlainOnOnePort(Sockets.Kind kind) throws Exception {
         start(kind, LOCAL, true, ClientCertificate.NEED, 20_000);
         try (Wire plain = new Wire(ports.plain());

@@ -31,6 +31,7 @@ import synod.server.net.ConnectionBudget.Port;
 import synod.server.net.PortQuota;
 import synod.server.net.PortQuota.Limit;
 import synod.server.net.Sockets;
+import synod.testkit.Ports;
 
 /** Tests of the HTTP server, with clients that use plain sockets. */
 @Timeout(60)
@@ -371,7 +372,7 @@ final class AdminServerTest {
 
     @Test
     void startsWithoutCommandsIfPortIsInUse() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket taken = Ports.listen()) {
             AdminSettings settings =
                     new AdminSettings(new HostPort("127.0.0.1", taken.getLocalPort()), "/commands", 1_000);
             try (AdminServer without = new AdminServer(

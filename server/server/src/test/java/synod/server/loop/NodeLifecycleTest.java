@@ -22,6 +22,7 @@ import synod.server.net.Sockets;
 import synod.server.process.Endings;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Await;
 
 @Timeout(120)
 final class NodeLifecycleTest {
@@ -69,9 +70,7 @@ final class NodeLifecycleTest {
         try (Sockets sockets = Sockets.open(Sockets.Kind.AUTO)) {
             NodeLifecycle host = new NodeLifecycle(sockets, settings, endings);
             host.start(new Objecting());
-            while (!host.view().isServing()) {
-                Thread.onSpinWait();
-            }
+            Await.until(() -> host.view().isServing());
             byte[] connect = ByteBuffer.allocate(45).putInt(12, 10_000).array();
             sockets.loop().execute(() -> {
                 host.view().clientEvents().onClientConnected(7, Bytes.wrap(new byte[] {127, 0, 0, 1}), List.of());

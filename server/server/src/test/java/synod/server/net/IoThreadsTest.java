@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import synod.testkit.Await;
 
 // A thread that waits for the state of another one must give it the core.
 @SuppressWarnings("ThreadPriorityCheck")
@@ -46,9 +47,7 @@ final class IoThreadsTest {
     }
 
     private static void awaitParked(Thread thread) {
-        while (thread.getState() != Thread.State.WAITING) {
-            Thread.yield();
-        }
+        Await.until(() -> thread.getState() == Thread.State.WAITING);
     }
 
     @ParameterizedTest
@@ -79,9 +78,7 @@ final class IoThreadsTest {
         boolean[] isDone = new boolean[2];
         List<IoThreads.Call> calls = calls(2, index -> {
             both.arrive();
-            while (both.getPhase() == 0) {
-                Thread.yield();
-            }
+            Await.until(() -> both.getPhase() != 0);
             if (Thread.currentThread() != caller) {
                 awaitParked(caller);
                 throw new IOException("reset");

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.server.net.Sockets;
+import synod.testkit.Ports;
 
 /** Item 106: dead addresses of a name do not prevent the connection. */
 @Timeout(120)
@@ -49,8 +50,8 @@ final class AllAddressesTest {
     @Test
     void silentAndRefusingAddressesAreSkipped() throws IOException {
         List<Socket> waiting = new ArrayList<>();
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket live = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket silent = Ports.listen();
+                ServerSocket live = Ports.listen()) {
             fillQueue(silent, waiting);
             assertThat(connect((InetSocketAddress) silent.getLocalSocketAddress(), REFUSING, (InetSocketAddress)
                             live.getLocalSocketAddress()))

@@ -47,7 +47,7 @@ class ElectionLinksTest {
     private final Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
     private final Background names = new Background();
     private final ServerLine own = ServerLine.parse(NodeId.of(2), "127.0.0.1:1:" + Ports.free());
-    private final ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket other = Ports.listen();
     private final Logger logger = (Logger) LoggerFactory.getLogger("peers");
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {

@@ -45,6 +45,7 @@ import synod.server.security.PeerLogins;
 import synod.server.security.PeerSaslSettings;
 import synod.server.security.SaslConfigurationException;
 import synod.server.security.ServerHosts;
+import synod.testkit.Ports;
 
 /** Tests of logins with DIGEST-MD5 on real connections. */
 @Timeout(120)
@@ -207,7 +208,7 @@ final class PeerGuardTest {
 
     @Test
     void aServerThatOnlyClaimsSuccessGetsNoMessage() throws Exception {
-        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket listener = Ports.listen()) {
             var result = dial(guard(Round.REQUIRED, "peer", "right", threads), listener.getLocalPort(), Bytes.EMPTY);
             try (Socket socket = listener.accept()) {
                 String challenge = "realm=\"r\",nonce=\"abc\",charset=utf-8,algorithm=md5-sess";

@@ -49,6 +49,7 @@ import synod.replica.wire.peer.PeerMessage;
 import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.server.process.ExitCode;
+import synod.testkit.Await;
 import synod.testkit.Ports;
 
 @Timeout(120)
@@ -187,13 +188,7 @@ final class PeerLinksTest {
     }
 
     private void awaitLogLine(String part) {
-        long until = System.nanoTime() + 30_000_000_000L;
-        while (logged().stream().noneMatch(line -> line.contains(part))) {
-            assertThat(System.nanoTime())
-                    .as("a line with \"%s\" among %s", part, logged())
-                    .isLessThan(until);
-            Thread.onSpinWait();
-        }
+        Await.text(() -> String.join("\n", logged()), part);
     }
 
     private List<String> logged() {
@@ -399,7 +394,7 @@ final class PeerLinksTest {
 
     @Test
     void endOfAnAcceptedConnectionBeginsNoSecondAttempt() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket silent = Ports.listen()) {
             int port = Ports.free();
             Side two = side(TWO, port, 0, ONE, silent.getLocalPort());
             try (Socket attempt = silent.accept()) {
@@ -478,7 +473,7 @@ final class PeerLinksTest {
     /** The pauses are at least 5, 10, 20, 40, 80, 160 and 320 ms long. They may be longer, but never shorter. */
     @Test
     void waitsLongerAfterEachRefusal() throws Exception {
-        try (ServerSocket refusing = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket refusing = Ports.listen()) {
             side(TWO, Ports.free(), ENSEMBLE, ONE, refusing.getLocalPort());
             long begun = System.nanoTime();
             for (int dials = 0; dials < 8; dials++) {

@@ -51,7 +51,7 @@ class QuorumLinksTest {
 
     @Test
     void confirmsBytesWhenTheyHaveLeft() throws Exception {
-        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        try (ServerSocket port = Ports.listen();
                 Sockets sockets = Sockets.open(Sockets.Kind.AUTO);
                 Background names = new Background()) {
             ServerLine line = ServerLine.parse(NodeId.of(1), "127.0.0.1:" + port.getLocalPort() + ":1");

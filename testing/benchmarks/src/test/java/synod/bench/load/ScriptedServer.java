@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import synod.testkit.Ports;
 import synod.tree.ErrorCode;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.Xid;
@@ -48,7 +49,7 @@ public final class ScriptedServer implements AutoCloseable {
     public final AtomicInteger creates = new AtomicInteger();
     private final List<DataOutputStream> watchers = new CopyOnWriteArrayList<>();
     private final AtomicInteger pauses = new AtomicInteger();
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener = Ports.listen();
     private final Fault fault;
 
     public ScriptedServer(Fault fault) throws IOException {

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.bench.load.ScriptedServer;
+import synod.testkit.Ports;
 
 @Timeout(60)
 class WritersTest {
@@ -63,7 +64,7 @@ class WritersTest {
     @Test
     void waitContinuesDuringReconnect() throws IOException {
         try (ScriptedServer sound = new ScriptedServer(ScriptedServer.Fault.NONE);
-                ServerSocket grantsNothing = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+                ServerSocket grantsNothing = Ports.listen()) {
             InetSocketAddress silent = (InetSocketAddress) grantsNothing.getLocalSocketAddress();
             try (Writers writers = Writers.open(List.of(sound.address(), silent))) {
                 long begin = System.nanoTime();
@@ -93,9 +94,7 @@ class WritersTest {
     }
 
     /** Returns an address without a server. */
-    private static InetSocketAddress unusedAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
-        }
+    private static InetSocketAddress unusedAddress() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
     }
 }

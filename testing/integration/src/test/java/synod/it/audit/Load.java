@@ -1,6 +1,7 @@
 package synod.it.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.awaitility.Awaitility;
 import synod.check.Answer;
 import synod.check.Linearizability;
 import synod.check.Operation;
@@ -80,10 +80,8 @@ public final class Load implements AutoCloseable {
     /** Waits until this many more writes are acknowledged. */
     public void awaitAcknowledged(int more) {
         long goal = acknowledgedWrites() + more;
-        Awaitility.await(more + " more acknowledged writes")
-                .pollDelay(Duration.ZERO)
+        await(more + " more acknowledged writes")
                 .pollInterval(Duration.ofMillis(20))
-                .atMost(Cluster.MAX_WAIT)
                 .until(() -> acknowledgedWrites() >= goal);
     }
 
@@ -91,8 +89,7 @@ public final class Load implements AutoCloseable {
     public void assertIdleSessionsLive() throws KeeperException, InterruptedException {
         for (ZooKeeper idle : idleSessions) {
             String path = LIVE + "/idle-" + Long.toHexString(idle.getSessionId());
-            Awaitility.await("the idle session is connected again")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the idle session is connected again")
                     .until(() ->
                             idle.getState().isConnected() || !idle.getState().isAlive());
             Stat stat = idle.exists(path, false);

@@ -2,6 +2,7 @@ package synod.it.browser;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
 import synod.it.cluster.Clients;
 import synod.server.http.AdminRole;
-import synod.testkit.Cluster;
 
 /** Uses the console of one server in Chromium, and checks the results with a client of ZooKeeper. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -431,7 +430,7 @@ final class ConsoleDataIT {
             silent.create("/mortal", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             // The client stops without closing its session.
             silent.getTestable().injectSessionExpiration();
-            Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> client.exists("/mortal", false) == null);
+            await().until(() -> client.exists("/mortal", false) == null);
         }
         tab.go("sessions?ended=true&match=" + id);
         tab.awaitText("expired");
@@ -485,9 +484,7 @@ final class ConsoleDataIT {
         tab.click("Export");
         tab.confirm("Download");
         Path file = folder.resolve("downloads/tools.jsonl");
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .untilAsserted(() -> assertThat(file).content().hasLineCount(600));
+        await().untilAsserted(() -> assertThat(file).content().hasLineCount(600));
 
         tab.go("storage");
         tab.click("Take a backup");
@@ -495,7 +492,7 @@ final class ConsoleDataIT {
         tab.awaitText("The backup is complete");
         Path backup =
                 folder.resolve("downloads").resolve(tab.texts(".toast").get(0).replaceFirst(".* ", ""));
-        Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> Files.exists(backup) && Files.size(backup) > 0);
+        await().until(() -> Files.exists(backup) && Files.size(backup) > 0);
         assertThat(new Commands(folder, "")
                         .run("", "backup", "verify", backup.toString())
                         .code())
@@ -574,9 +571,7 @@ final class ConsoleDataIT {
         servers.replaceInTokens("bob operator", "bob viewer");
         String role = "fetch('api/v1/now?series=false', {headers: {'X-Synod-Key': localStorage.getItem('synod.key')}})"
                 + ".then(answer => answer.json()).then(now => now.caller.role)";
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> tab.value(role).asText().equals("viewer"));
+        await().until(() -> tab.value(role).asText().equals("viewer"));
         tab.confirm("Delete");
         tab.awaitText("needs the role operator, and the token of bob has the role viewer");
         assertThat(client.exists("/role", false)).isNotNull();

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import synod.testkit.Await;
 
 /** A tab of Chromium with the web console. It finds elements by their text, and uses them with the mouse and the keyboard. */
 final class ConsoleTab implements AutoCloseable {
@@ -119,9 +119,7 @@ final class ConsoleTab implements AutoCloseable {
     /** Waits until an expression is true. */
     void await(String expression) {
         try {
-            Awaitility.await()
-                    .atMost(MAX_WAIT)
-                    .pollDelay(Duration.ZERO)
+            Await.await()
                     .pollInterval(Duration.ofMillis(50))
                     .pollInSameThread()
                     // An expression fails while the browser replaces the document.

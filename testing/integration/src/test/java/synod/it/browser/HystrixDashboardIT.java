@@ -2,6 +2,7 @@ package synod.it.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -77,7 +77,7 @@ final class HystrixDashboardIT {
                         MetricsServer.start(commands, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 DashboardPages pages = new DashboardPages(metrics.address().getPort())) {
             browser.open(pages.address(page));
-            Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
                 assertThat(browser.value("location.href").asText())
                         .isEqualTo(pages.address(page).toString());
                 check.run();

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
+import synod.testkit.Await;
 
 /** Operates the pages of the site as a person does: with real events of a mouse, a finger or a keyboard. */
 final class PlaygroundPage {
@@ -88,9 +88,8 @@ final class PlaygroundPage {
     }
 
     private void awaitDocument(String condition) {
-        Awaitility.await()
+        Await.await()
                 .atMost(Duration.ofSeconds(60))
-                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> is(condition));
     }

@@ -2,6 +2,7 @@ package synod.it.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -22,7 +23,6 @@ import javax.net.ssl.SSLContext;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,11 +54,9 @@ final class ChartIT {
 
     /** Requires these voters, writes at the first pod, and finds all earlier writes at the last one. */
     private void check(LocalPods pods, int replicas) throws Exception {
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .untilAsserted(() -> assertThat(voters(pods))
-                        .as(pods.logs())
-                        .isEqualTo(IntStream.rangeClosed(1, replicas).boxed().toList()));
+        await().untilAsserted(() -> assertThat(voters(pods))
+                .as(pods.logs())
+                .isEqualTo(IntStream.rangeClosed(1, replicas).boxed().toList()));
         String name = "step" + written.size();
         try (ZooKeeper first = Clients.connect(pods.address(0) + ":" + pods.clientPort);
                 ZooKeeper last = Clients.connect(pods.address(replicas - 1) + ":" + pods.clientPort)) {
@@ -84,9 +82,7 @@ final class ChartIT {
 
             RenderedChart three = pods.render("replicas: 3");
             Process hook = pods.startHook(three);
-            Awaitility.await()
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(() -> !voters(pods).contains(5));
+            await().until(() -> !voters(pods).contains(5));
             LocalPods.kill(hook.toHandle());
             assertThat(pods.await(pods.startHook(three))).as(pods.logs()).isZero();
             assertThat(voters(pods)).as("the voters before a pod goes").containsExactly(1, 2, 3);
@@ -123,9 +119,7 @@ final class ChartIT {
 
             // Without the hook, the controller deletes pod 2.
             Process preStop = pods.startPreStop(2);
-            Awaitility.await()
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(() -> pods.log("synod-2").contains("server 3 keeps running"));
+            await().until(() -> pods.log("synod-2").contains("server 3 keeps running"));
             assertThat(preStop.isAlive()).isTrue();
             pods.create(0);
             assertThat(pods.await(preStop)).as(pods.logs()).isZero();
@@ -141,9 +135,7 @@ final class ChartIT {
     private static void awaitQuorum(LocalPods pods, int ordinal, String text) {
         pods.awaitReady(ordinal);
         String command = "synod member list --admin " + pods.address(ordinal) + ":" + pods.adminPort;
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .untilAsserted(() -> assertThat(pods.exec(ordinal, command)).contains("leads", text));
+        await().untilAsserted(() -> assertThat(pods.exec(ordinal, command)).contains("leads", text));
     }
 
     /** Runs the commands that {@code docs/install/kubernetes.md} runs in a pod. The last one shrinks the ensemble. */
@@ -176,9 +168,7 @@ final class ChartIT {
             // The DNS of the pods has this name for the address from which the test connects.
             SSLContext client = authority.client(authority.issueFor("localhost", "CN=client"));
             assertThatThrownBy(() -> readFromPeerPort(pods, client)).isInstanceOf(IOException.class);
-            Awaitility.await("the refusal")
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(() -> pods.logs().contains("CN=client names neither the host of a server line"));
+            await("the refusal").until(() -> pods.logs().contains("CN=client names neither the host of a server line"));
 
             pods.secrets.put("synod-admin", Map.of("token", "x".repeat(43)));
             assertThat(pods.await(pods.startHook(pods.render("replicas: 1")))).isOne();

@@ -22,8 +22,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.Http;
 import synod.testkit.JavaCommand;
@@ -278,8 +278,7 @@ final class LocalPods implements AutoCloseable {
 
     void awaitReady(int ordinal) {
         try {
-            Awaitility.await()
-                    .atMost(Cluster.MAX_WAIT)
+            Await.await()
                     .until(() -> !pod(ordinal).process.isAlive()
                             || (passes(ordinal, "startupProbe") && passes(ordinal, "readinessProbe")));
         } catch (ConditionTimeoutException e) {

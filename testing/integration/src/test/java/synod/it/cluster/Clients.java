@@ -1,5 +1,7 @@
 package synod.it.cluster;
 
+import static synod.testkit.Await.await;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CountDownLatch;
@@ -7,13 +9,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import synod.testkit.Cluster;
 
 /** Creates connected instances of ZooKeeper's own client. */
 public final class Clients {
-    /** A session timeout that is longer than an election. With a tick of 500 ms, servers grant at most 10 s. */
-    public static final int TIMEOUT_MILLIS = 10_000;
+    /** The usual session timeout. Servers with settings of their own grant at most 20 ticks, unless these allow more. */
+    public static final int TIMEOUT_MILLIS = Cluster.SESSION_MILLIS;
 
     /**
      * The session timeout for a client that has no server while the test does other steps, such as the start of a server. The
@@ -60,8 +61,7 @@ public final class Clients {
 
     /** Waits until a client has a connection again, after its server was restarted. */
     public static ZooKeeper reconnected(ZooKeeper client) {
-        Awaitility.await("the client is connected again")
-                .atMost(Cluster.MAX_WAIT)
+        await("the client is connected again")
                 .ignoreException(KeeperException.ConnectionLossException.class)
                 .until(() -> client.exists("/", false) != null);
         return client;

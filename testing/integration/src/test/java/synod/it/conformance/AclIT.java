@@ -2,6 +2,7 @@ package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +25,6 @@ import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.GetACLResponse;
 import org.apache.zookeeper.proto.SetACLRequest;
 import org.apache.zookeeper.proto.WhoAmIResponse;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -256,9 +256,7 @@ class AclIT extends RawSessionTestCase {
     }
 
     private static void create(ZooKeeper client, String path) {
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class)
+        await().ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class)
                 .until(() -> client.exists(path, false) != null
                         || client.create(path, null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT) != null);
     }

@@ -1,6 +1,7 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -13,7 +14,6 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Events;
 import synod.it.cluster.Clients;
 import synod.it.conformance.MultiBody.Part;
-import synod.testkit.Cluster;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 
@@ -85,10 +84,7 @@ class AcrossServersIT extends ConformanceTestCase {
         Events events = new Events();
         LocatableClient client = new LocatableClient(cluster.connectString(), event -> {});
         try {
-            Awaitility.await()
-                    .atMost(Cluster.MAX_WAIT)
-                    .ignoreExceptions()
-                    .until(() -> client.exists(root, false) != null);
+            await().ignoreExceptions().until(() -> client.exists(root, false) != null);
             client.getData(root, events, null);
             client.exists(root + "/a", events);
             client.getChildren(root, events);
@@ -99,10 +95,7 @@ class AcrossServersIT extends ConformanceTestCase {
                     .findAny()
                     .orElseThrow();
             left.kill();
-            Awaitility.await()
-                    .atMost(Cluster.MAX_WAIT)
-                    .ignoreExceptions()
-                    .until(() -> client.exists(root, false) != null && client.port() != port);
+            await().ignoreExceptions().until(() -> client.exists(root, false) != null && client.port() != port);
 
             client.setData(root, bytes("1"), -1);
             assertThat(events.nextText()).isEqualTo("NodeDataChanged " + root);

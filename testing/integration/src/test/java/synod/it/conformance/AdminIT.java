@@ -1,12 +1,12 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.http.HttpResponse;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -65,8 +65,7 @@ class AdminIT extends ConformanceTestCase {
                 shape(),
                 TICK_MILLIS,
                 List.of("admin.enableServer=true", "admin.serverAddress=127.0.0.1", "admin.serverPort=" + port));
-        Awaitility.await("the HTTP port is open")
-                .atMost(Cluster.MAX_WAIT)
+        await("the HTTP port is open")
                 .ignoreExceptionsInstanceOf(java.io.IOException.class)
                 .until(() -> get("ruok").get("error").isNull());
         return servers;

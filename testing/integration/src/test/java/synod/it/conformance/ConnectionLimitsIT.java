@@ -1,12 +1,12 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -89,10 +89,8 @@ class ConnectionLimitsIT extends ConformanceTestCase {
 
     private static RawClient awaitServed(ServerProcess server) {
         List<RawClient> served = new ArrayList<>();
-        Awaitility.await("the server accepts a connection")
+        await("the server accepts a connection")
                 .pollInterval(Duration.ofMillis(50))
-                .pollDelay(Duration.ZERO)
-                .atMost(Cluster.MAX_WAIT)
                 .until(() -> {
                     RawClient client = new RawClient(server);
                     try {

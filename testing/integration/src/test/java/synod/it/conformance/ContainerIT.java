@@ -1,6 +1,7 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.Create2Response;
 import org.apache.zookeeper.proto.CreateRequest;
 import org.apache.zookeeper.proto.CreateTTLRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -73,7 +73,7 @@ class ContainerIT extends RawSessionTestCase {
 
     /** Waits until the server has removed a znode. Keeps both sessions alive. */
     private void awaitGone(String path) {
-        Awaitility.await(path + " is removed").atMost(REMOVAL).until(() -> {
+        await(path + " is removed").atMost(REMOVAL).until(() -> {
             other.ping();
             return !zk.isThere(path);
         });
@@ -120,7 +120,7 @@ class ContainerIT extends RawSessionTestCase {
         // Each multi leaves the container empty between two of its operations.
         Part delete = Part.delete(at("/c/child"), -1);
         Part create = Part.create(at("/c/child"));
-        Awaitility.await().atMost(REMOVAL).pollInterval(Duration.ofMillis(1)).until(() -> {
+        await().atMost(REMOVAL).pollInterval(Duration.ofMillis(1)).until(() -> {
             for (int i = 0; i < 100; i++) {
                 assertThat(zk.multi(delete, create, delete, create).codes()).containsOnly(0);
             }
@@ -207,7 +207,7 @@ class ContainerIT extends RawSessionTestCase {
         long millis = 1_500;
         setAtHalfTime(at("/set"), millis);
         long mtime = zk.stat(at("/set")).getMtime();
-        Awaitility.await().atMost(REMOVAL).pollInterval(Duration.ofMillis(1)).until(() -> {
+        await().atMost(REMOVAL).pollInterval(Duration.ofMillis(1)).until(() -> {
             other.ping();
             return !zk.isThere(at("/set"));
         });
@@ -225,9 +225,7 @@ class ContainerIT extends RawSessionTestCase {
         for (int i = 0; i < 10; i++) {
             long ctime =
                     ttl(path, TTL, millis).read(new Create2Response()).getStat().getCtime();
-            Awaitility.await()
-                    .pollInterval(Duration.ofMillis(10))
-                    .until(() -> System.currentTimeMillis() >= ctime + millis / 2);
+            await().pollInterval(Duration.ofMillis(10)).until(() -> System.currentTimeMillis() >= ctime + millis / 2);
             if (zk.set(path, "1").code() == Code.OK) {
                 return;
             }
@@ -322,7 +320,7 @@ class ContainerIT extends RawSessionTestCase {
         int cversion = zk.stat(root).getCversion();
         zk.delete(at("/c/child")).ok();
         List<String> events = new ArrayList<>();
-        Awaitility.await().atMost(REMOVAL).until(() -> {
+        await().atMost(REMOVAL).until(() -> {
             zk.ping();
             third.ping();
             return events.addAll(other.events()) && events.size() >= 2;

@@ -1,6 +1,7 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,7 +15,6 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.Ids;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -79,7 +79,7 @@ class CountersIT {
                 use(writer, watcher);
                 Map<String, Long> growth = new TreeMap<>();
                 // ZooKeeper counts a reply after it has sent it.
-                Awaitility.await().atMost(Cluster.MAX_WAIT).untilAsserted(() -> {
+                await().untilAsserted(() -> {
                     growth.putAll(figures(port));
                     before.forEach((name, value) -> growth.merge(name, -value, Long::sum));
                     check.accept(growth);

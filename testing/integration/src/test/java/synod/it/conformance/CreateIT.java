@@ -10,6 +10,7 @@ import static synod.it.conformance.Requests.toCreate;
 import static synod.it.conformance.Requests.toDelete;
 import static synod.it.conformance.Requests.toSet;
 import static synod.it.conformance.Requests.tryCreate;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.Create2Response;
 import org.apache.zookeeper.proto.MultiHeader;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -232,7 +232,7 @@ class CreateIT extends ConformanceTestCase {
                 createZnode(there, parent + "/child", CreateMode.PERSISTENT);
                 requireOk(there.call(1, OpCode.delete, toDelete(parent + "/child")));
             }
-            Awaitility.await("the container is removed")
+            await("the container is removed")
                     .pollInterval(Duration.ofMillis(50))
                     .atMost(Duration.ofSeconds(20))
                     .until(() -> !isThere(there, "/container"));

@@ -1,6 +1,7 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,7 +12,6 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -70,8 +70,7 @@ class FourLetterCommandsIT extends ConformanceTestCase {
         assertThat(line(cons, client)).contains(",lop=SETD,").contains(",lcxid=0x1,");
         // A client that has sent no request yet.
         ZooKeeper fresh = connect(0);
-        Awaitility.await("the server lists the new session")
-                .atMost(Cluster.MAX_WAIT)
+        await("the server lists the new session")
                 .until(() -> ask(server(), "cons").contains("sid=" + hex(fresh) + ","));
         assertThat(line(ask(server(), "cons"), fresh)).containsPattern(",lop=(SESS,.*,lcxid=0x0,|PING,)");
         String stat = ask(server(), "stat");
@@ -256,7 +255,7 @@ class FourLetterCommandsIT extends ConformanceTestCase {
                     .containsEntry("tickTime", "500")
                     .containsEntry("maxClientCnxns", "0")
                     .containsEntry("minSessionTimeout", "1000")
-                    .containsEntry("maxSessionTimeout", "10000")
+                    .containsEntry("maxSessionTimeout", Integer.toString(Cluster.SESSION_MILLIS))
                     .containsEntry("clientPortListenBacklog", "-1")
                     .containsEntry("serverId", isEnsemble ? Integer.toString(server.id()) : "0");
             assertThat(figures.getOrDefault("dataDir", ""))

@@ -8,6 +8,7 @@ import static synod.it.conformance.Requests.toSet;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.ConnectRequest;
@@ -50,8 +51,10 @@ class HandshakeIT extends ConformanceTestCase {
             {Integer.MAX_VALUE, 20 * TICK_MILLIS},
             {-1, 2 * TICK_MILLIS}
         };
+        // The shared servers grant longer sessions than the default.
+        Cluster own = Cluster.start(shape(), TICK_MILLIS, List.of());
         for (int[] each : askedAndGiven) {
-            try (RawClient client = new RawClient(server())) {
+            try (RawClient client = new RawClient(own.servers().get(0))) {
                 assertThat(client.handshake(each[0]).getTimeOut())
                         .as("requested %d", each[0])
                         .isEqualTo(each[1]);

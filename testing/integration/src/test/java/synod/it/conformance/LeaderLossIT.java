@@ -1,6 +1,7 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,6 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -37,8 +37,7 @@ class LeaderLossIT extends ConformanceTestCase {
 
     /** Repeats a read until the client is connected. */
     private static void awaitConnected(ZooKeeper client) {
-        Awaitility.await("a connection")
-                .atMost(Cluster.MAX_WAIT)
+        await("a connection")
                 .ignoreException(KeeperException.ConnectionLossException.class)
                 .until(() -> client.exists("/", false) != null);
     }
@@ -91,14 +90,13 @@ class LeaderLossIT extends ConformanceTestCase {
             List<String> events = java.util.Collections.synchronizedList(new ArrayList<>());
             client.getData("/a", event -> events.add(event.getType() + " " + event.getPath()), null);
             Stat changed = other.setData("/a", bytes("y"), 0);
-            Awaitility.await("an event").atMost(Cluster.MAX_WAIT).until(() -> !events.isEmpty());
+            await("an event").until(() -> !events.isEmpty());
             assertThat(events).containsExactly("NodeDataChanged /a");
             client.sync("/a", (code, path, context) -> {}, null);
             assertThat(client.exists("/a", false)).isEqualTo(other.exists("/a", false));
             assertThat(changed.getVersion()).isEqualTo(1);
             client.close();
-            Awaitility.await("the ephemeral znode is removed")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the ephemeral znode is removed")
                     .until(() -> other.getChildren("/a", false).isEmpty());
             other.close();
         }

@@ -101,7 +101,7 @@ class LocalSessionsIT extends ConformanceTestCase {
                 ConnectResponse same =
                         again.handshake(RawSession.TIMEOUT_MILLIS, session.getSessionId(), session.getPasswd());
                 assertThat(same.getSessionId()).isEqualTo(session.getSessionId());
-                assertThat(same.getTimeOut()).isEqualTo(RawSession.TIMEOUT_MILLIS);
+                assertThat(same.getTimeOut()).isEqualTo(20 * TICK_MILLIS);
             }
             for (ServerProcess server : own.servers()) {
                 if (server != home) {

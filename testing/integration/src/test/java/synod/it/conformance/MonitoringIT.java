@@ -1,6 +1,7 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -181,8 +181,7 @@ class MonitoringIT {
     void metricsWorkWithoutAQuorum() throws IOException {
         try (Cluster cluster = start(false)) {
             ServerProcess last = killAllButOneFollower(cluster);
-            Awaitility.await("the server stops serving clients")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the server stops serving clients")
                     .until(() -> !get(last, "ruok").get("error").isNull());
             assertThat(failing(last))
                     .containsExactlyElementsOf(COMMANDS.subList(0, COMMANDS.indexOf("get_trace_mask")));
@@ -207,8 +206,7 @@ class MonitoringIT {
     void readOnlyServerReportsItsState() throws IOException {
         try (Cluster cluster = start(true)) {
             ServerProcess last = killAllButOneFollower(cluster);
-            Awaitility.await("the server is read-only")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the server is read-only")
                     .until(() -> last.ask("isro").orElse("").equals("ro"));
             assertThat(failing(last)).containsExactly("leader");
             assertThat(get(last, "is_read_only").get("read_only").asBoolean()).isTrue();

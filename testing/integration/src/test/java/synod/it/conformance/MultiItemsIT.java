@@ -2,6 +2,7 @@ package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,13 +22,11 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.SetDataRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.conformance.MultiBody.Part;
-import synod.testkit.Cluster;
 import synod.testkit.Shape;
 import synod.testkit.SharesServers;
 
@@ -258,10 +257,7 @@ class MultiItemsIT extends RawSessionTestCase {
         Op large = Op.setData(root, new byte[100_000], -1);
         assertThatThrownBy(() -> client.multi(Collections.nCopies(11, large)))
                 .isInstanceOf(KeeperException.ConnectionLossException.class);
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .ignoreExceptions()
-                .until(() -> client.exists(root, false).getVersion() == 0);
+        await().ignoreExceptions().until(() -> client.exists(root, false).getVersion() == 0);
         assertThat(client.multi(Collections.nCopies(9, large))).hasSize(9);
     }
 

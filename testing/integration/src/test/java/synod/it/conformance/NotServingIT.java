@@ -1,14 +1,13 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import synod.testkit.Cluster;
 import synod.testkit.Product;
 import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
@@ -30,8 +29,7 @@ class NotServingIT extends ConformanceTestCase {
         ServerProcess last = servers.get(2);
         servers.get(0).kill();
         servers.get(1).kill();
-        Awaitility.await("the server stops serving clients")
-                .atMost(Cluster.MAX_WAIT)
+        await("the server stops serving clients")
                 .until(() -> last.ask("srvr").orElse("").equals(TEXT));
         for (String word : List.of("stat", "cons", "conf", "crst", "srst", "dirs", "dump", "wchs", "wchc", "wchp")) {
             assertThat(last.ask(word)).as(word).contains(TEXT);

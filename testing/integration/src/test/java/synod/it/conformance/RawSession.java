@@ -41,6 +41,7 @@ import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.WatcherEvent;
 import org.jspecify.annotations.Nullable;
 import synod.it.cluster.RawClient;
+import synod.testkit.Cluster;
 import synod.testkit.ServerProcess;
 
 /**
@@ -49,7 +50,7 @@ import synod.testkit.ServerProcess;
  */
 final class RawSession implements AutoCloseable {
     /** Usual session timeout. It is long, because no thread sends pings. */
-    static final int TIMEOUT_MILLIS = 10_000;
+    static final int TIMEOUT_MILLIS = Cluster.SESSION_MILLIS;
 
     private static final int EVENT_XID = -1;
     private static final int PING_XID = -2;

@@ -2,6 +2,7 @@ package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.util.List;
@@ -18,7 +19,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.SyncRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -53,25 +53,21 @@ class ReadOnlyIT extends ConformanceTestCase {
         writer.create("/a", bytes("1"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         writer.close();
         ServerProcess last = own.awaitFollower();
-        Awaitility.await("the follower has the znode").atMost(Cluster.MAX_WAIT).until(() -> {
+        await("the follower has the znode").until(() -> {
             ZooKeeper reader = Clients.connect(last.address());
             boolean isThere = reader.exists("/a", false) != null;
             reader.close();
             return isThere;
         });
         own.servers().stream().filter(server -> server != last).forEach(ServerProcess::kill);
-        Awaitility.await("the server is read-only")
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> last.ask("isro").orElse("").equals("ro"));
+        await("the server is read-only").until(() -> last.ask("isro").orElse("").equals("ro"));
         return last;
     }
 
     /** Connects a client that accepts read-only servers. */
     private static ZooKeeper reader(String servers) throws IOException {
         ZooKeeper client = new ZooKeeper(servers, Clients.TIMEOUT_MILLIS, event -> {}, true);
-        Awaitility.await("a read-only connection")
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> client.getState() == ZooKeeper.States.CONNECTEDREADONLY);
+        await("a read-only connection").until(() -> client.getState() == ZooKeeper.States.CONNECTEDREADONLY);
         return client;
     }
 
@@ -145,9 +141,7 @@ class ReadOnlyIT extends ConformanceTestCase {
             assertThat(text(client.getData("/a", events, null))).isEqualTo("1");
             own.startAll();
             own.awaitServing();
-            Awaitility.await("a connection that accepts writes")
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(() -> client.getState() == ZooKeeper.States.CONNECTED);
+            await("a connection that accepts writes").until(() -> client.getState() == ZooKeeper.States.CONNECTED);
             assertThat(alone.ask("isro")).contains("rw");
             ZooKeeper writer = Clients.connect(own.connectString());
             writer.setData("/a", bytes("2"), -1);

@@ -3,18 +3,17 @@ package synod.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static synod.it.conformance.Requests.createZnode;
 import static synod.it.conformance.Requests.isThere;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.time.Duration;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.proto.ConnectResponse;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.cluster.RawClient;
-import synod.testkit.Cluster;
 import synod.testkit.Shape;
 
 /** Tests of sessions after a restart of their server. */
@@ -58,10 +57,8 @@ class RestartIT extends ConformanceTestCase {
         long started = System.nanoTime();
         start();
         try (RawClient witness = raw()) {
-            Awaitility.await("the session without a client expires")
+            await("the session without a client expires")
                     .pollInterval(Duration.ofMillis(100))
-                    .pollDelay(Duration.ZERO)
-                    .atMost(Cluster.MAX_WAIT)
                     .until(() -> !isThere(witness, root + "/e"));
         }
         assertThat(Duration.ofNanos(System.nanoTime() - started)).isGreaterThanOrEqualTo(Duration.ofMillis(timeout));

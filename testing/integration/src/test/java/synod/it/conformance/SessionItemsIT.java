@@ -26,13 +26,13 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.RequestHeader;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Events;
 import synod.it.cluster.RawClient;
+import synod.testkit.Await;
 import synod.testkit.Cluster;
 import synod.testkit.Product;
 import synod.testkit.Shape;
@@ -55,9 +55,8 @@ class SessionItemsIT extends ConformanceTestCase {
 
     /** Waits until a condition is true. */
     private static void await(String what, Condition condition) {
-        Awaitility.await(what)
+        Await.await(what)
                 .pollInterval(Duration.ofMillis(100))
-                .pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(30))
                 .until(condition::holds);
     }

@@ -1,6 +1,7 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,7 +15,6 @@ import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,8 +64,7 @@ class SnapshotIT extends ConformanceTestCase {
                 "DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU="));
         lines.addAll(List.of(settings));
         Cluster servers = Cluster.start(shape(), TICK_MILLIS, lines);
-        Awaitility.await("the HTTP port is open")
-                .atMost(Cluster.MAX_WAIT)
+        await("the HTTP port is open")
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> ask("GET", "ruok", null).statusCode() == 200);
         return servers;
@@ -180,9 +179,7 @@ class SnapshotIT extends ConformanceTestCase {
             closeRoot(servers);
             // Without a limit, a second snapshot is possible at once.
             for (int given = 0; given < 2; given++) {
-                Awaitility.await("a snapshot")
-                        .atMost(Cluster.MAX_WAIT)
-                        .until(() -> ask("GET", "snapshot", ADMIN).statusCode() == 200);
+                await("a snapshot").until(() -> ask("GET", "snapshot", ADMIN).statusCode() == 200);
             }
         }
     }

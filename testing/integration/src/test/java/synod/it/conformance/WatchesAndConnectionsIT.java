@@ -1,6 +1,7 @@
 package synod.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,14 +18,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.SetWatches2;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.it.Events;
 import synod.it.cluster.Clients;
-import synod.testkit.Cluster;
 import synod.testkit.Product;
 import synod.testkit.Shape;
 
@@ -56,7 +55,7 @@ class WatchesAndConnectionsIT extends RawSessionTestCase {
         assertThat(ask("wchs")).contains("Total watches:1");
         assertThat(ask("mntr")).contains("zk_watch_count\t1\n");
         watcher.close();
-        Awaitility.await().atMost(Cluster.MAX_WAIT).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(ask("wchp")).doesNotContain(at("/a"));
             assertThat(ask("wchs")).contains("Total watches:0");
             assertThat(ask("mntr")).contains("zk_watch_count\t0\n");
@@ -226,7 +225,7 @@ class WatchesAndConnectionsIT extends RawSessionTestCase {
                     .as("the client has reconnected")
                     .isZero();
         }
-        Awaitility.await().atMost(Cluster.MAX_WAIT).ignoreExceptions().until(() -> client.exists(root, false) != null);
+        await().ignoreExceptions().until(() -> client.exists(root, false) != null);
     }
 
     @Test
@@ -297,7 +296,7 @@ class WatchesAndConnectionsIT extends RawSessionTestCase {
         zk.children(root, true).ok();
         owner.close();
         ArrayList<String> events = new ArrayList<>();
-        Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> events.addAll(zk.events()) && events.size() >= 2);
+        await().until(() -> events.addAll(zk.events()) && events.size() >= 2);
         assertThat(events).containsExactly(deleted(at("/e")), childrenChanged(root));
         zk.exists(at("/e"), false).is(Code.NONODE);
     }

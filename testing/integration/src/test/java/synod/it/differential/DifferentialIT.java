@@ -91,7 +91,7 @@ class DifferentialIT {
 
     @Test
     void everyNamedOperationIsAnsweredAsTheReferenceAnswersIt() throws IOException {
-        try (Cluster reference = Cluster.start(reference());
+        try (Cluster reference = Cluster.start(reference(), 500, List.of());
                 Cluster tested = Cluster.start(shape, 500, AS_THE_REFERENCE)) {
             Comparison comparison = new Comparison(reference, tested);
             List<Scene> scenes = new ArrayList<>(Scenes.usual());
@@ -133,7 +133,7 @@ class DifferentialIT {
 
     @Test
     void randomRequestsAreAnsweredAsTheReferenceAnswersThem() throws IOException {
-        try (Cluster reference = Cluster.start(reference());
+        try (Cluster reference = Cluster.start(reference(), 500, List.of());
                 Cluster tested = Cluster.start(shape, 500, AS_THE_REFERENCE)) {
             Comparison comparison = new Comparison(reference, tested);
             for (int seed : IntStream.rangeClosed(1, SCRIPTS).toArray()) {

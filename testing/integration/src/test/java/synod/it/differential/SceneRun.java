@@ -1,15 +1,15 @@
 package synod.it.differential;
 
+import static synod.testkit.Await.await;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.ZooDefs.OpCode;
-import org.awaitility.Awaitility;
 import synod.it.cluster.RawClient;
 import synod.kernel.Bytes;
 import synod.testkit.Cluster;
@@ -133,14 +133,10 @@ final class SceneRun implements AutoCloseable {
     }
 
     private static void awaitZxid(ServerProcess server, long zxid) {
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .pollDelay(Duration.ZERO)
-                .until(() -> server.ask("srvr")
-                        .orElse("")
-                        .lines()
-                        .anyMatch(line ->
-                                line.startsWith("Zxid: ") && Long.decode(line.substring("Zxid: ".length())) >= zxid));
+        await().until(() -> server.ask("srvr")
+                .orElse("")
+                .lines()
+                .anyMatch(line -> line.startsWith("Zxid: ") && Long.decode(line.substring("Zxid: ".length())) >= zxid));
     }
 
     private String connect(SceneSession session, Action.Connect connect) throws IOException {

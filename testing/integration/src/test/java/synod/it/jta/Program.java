@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
+import synod.testkit.Await;
 
 /** A process that a test has started, with its output in a file. */
 final class Program implements AutoCloseable {
@@ -45,11 +45,9 @@ final class Program implements AutoCloseable {
 
     /** Waits for a condition, and fails after two minutes. */
     static void await(String subject, Callable<Boolean> condition) {
-        Awaitility.await(subject)
+        Await.await(subject)
                 .pollInSameThread()
-                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
-                .atMost(Duration.ofMinutes(2))
                 .ignoreExceptionsMatching(e -> e instanceof SQLException || e instanceof IOException)
                 .until(condition);
     }

@@ -2,6 +2,7 @@ package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +29,6 @@ import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetDataResponse;
 import org.apache.zookeeper.proto.SetDataRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,7 +116,7 @@ class ClientMemoryIT {
     }
 
     private static void awaitLine(ServerProcess server, String text) {
-        Awaitility.await(text).atMost(Cluster.MAX_WAIT).until(() -> server.countInLog(text) > 0);
+        await(text).until(() -> server.countInLog(text) > 0);
     }
 
     @Test
@@ -204,9 +204,7 @@ class ClientMemoryIT {
                 assertThat(reader.receive().header().getXid()).isEqualTo(-1);
             }
         }
-        Awaitility.await("only the watch of the reader is left")
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> figure(server, "watch_count") == 1);
+        await("only the watch of the reader is left").until(() -> figure(server, "watch_count") == 1);
         assertThat(code(reader.call(2, OpCode.exists, new ExistsRequest("/", false))))
                 .isEqualTo(Code.OK);
     }

@@ -1,13 +1,13 @@
 package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,8 +41,7 @@ class DiskLimitsIT {
     }
 
     private static void awaitGrowth(ZooKeeper client) {
-        Awaitility.await("writes are accepted again")
-                .atMost(Cluster.MAX_WAIT)
+        await("writes are accepted again")
                 .ignoreException(KeeperException.SystemErrorException.class)
                 .until(() -> client.setData("/big", MEGABYTE, -1) != null);
     }

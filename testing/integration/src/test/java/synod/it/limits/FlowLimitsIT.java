@@ -2,6 +2,7 @@ package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,7 +20,6 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.SetDataRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -143,10 +143,8 @@ class FlowLimitsIT {
         for (Future<Void> writer : writers) {
             writer.get();
         }
-        Awaitility.await("all writes").atMost(Cluster.MAX_WAIT).until(() -> largeWrites() == sent.get());
-        Awaitility.await("step 0")
-                .atMost(Cluster.MAX_WAIT)
-                .until(() -> server.countInLog("overload step 0,") == server.countInLog(", before 0:"));
+        await("all writes").until(() -> largeWrites() == sent.get());
+        await("step 0").until(() -> server.countInLog("overload step 0,") == server.countInLog(", before 0:"));
     }
 
     @Test

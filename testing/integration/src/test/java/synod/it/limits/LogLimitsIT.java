@@ -1,6 +1,7 @@
 package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +12,6 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.GetDataRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -122,7 +122,7 @@ class LogLimitsIT {
                 for (int i = 0; i < 3; i++) {
                     follower.pause();
                     long begin = System.nanoTime();
-                    Awaitility.await("the end of the pause").until(() -> System.nanoTime() - begin > 1_500_000_000L);
+                    await("the end of the pause").until(() -> System.nanoTime() - begin > 1_500_000_000L);
                     follower.resume();
                 }
                 client.create("/n", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);

@@ -1,6 +1,7 @@
 package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,7 +24,6 @@ import javax.net.ssl.TrustManagerFactory;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -156,17 +156,15 @@ final class PortLimitsIT {
         ZooKeeper client = connect();
         assertThat(get(adminPort, "/health/live")).startsWith("HTTP/1.1 200");
         // The lock port has its own thread, which may not have accepted all connections yet.
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .untilAsserted(() -> assertThat(get(metricsPort, "/metrics"))
-                        .containsPattern("synod_port_refused_total\\{port=\"locks\",limit=\"address\"} [1-9]"));
+        await().untilAsserted(() -> assertThat(get(metricsPort, "/metrics"))
+                .containsPattern("synod_port_refused_total\\{port=\"locks\",limit=\"address\"} [1-9]"));
 
         openIdle(server.clientPort(), 600);
         for (int i = 0; i < 20; i++) {
             create(client, "/n" + i, new byte[0]);
         }
         assertThat(get(adminPort, "/health/ready")).startsWith("HTTP/1.1 200");
-        Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> server.countInLog("Raise ulimit -n") > 0);
+        await().until(() -> server.countInLog("Raise ulimit -n") > 0);
         // The connections to the lock port have not begun HTTP/2, so the server ends them.
         keep(LockClient.connect(LockClientSettings.of(locks).withConnectTimeout(Cluster.MAX_WAIT)));
     }

@@ -1,6 +1,7 @@
 package synod.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +13,6 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -93,7 +93,7 @@ class ZabLimitsIT {
 
             long elections = leader.countInLog("elected as leader");
             cluster.startAll();
-            Awaitility.await("all servers serve").atMost(Cluster.MAX_WAIT).until(() -> {
+            await("all servers serve").until(() -> {
                 client.setData("/n0", value, -1);
                 return servers.stream().noneMatch(server -> server.mode().isEmpty());
             });

@@ -1,6 +1,7 @@
 package synod.it.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,8 +21,9 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
@@ -116,6 +118,7 @@ class ProgramInterfacesIT {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "the server reads /proc")
     void routesAndMetricsStay() throws Exception {
         Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of());
         List<Http> admins = new ArrayList<>();
@@ -131,17 +134,14 @@ class ProgramInterfacesIT {
         Promises recorded = Promises.recorded("metrics");
         Promises present = new Promises();
         // Some metrics appear only after the first snapshot or backup.
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .pollInterval(Duration.ofMillis(300))
-                .untilAsserted(() -> {
-                    for (Http admin : admins) {
-                        addMetrics(admin.get("/metrics").body(), present);
-                    }
-                    assertThat(recorded.missingIn(present))
-                            .as("metrics and labels that are gone")
-                            .isEmpty();
-                });
+        await().pollInterval(Duration.ofMillis(300)).untilAsserted(() -> {
+            for (Http admin : admins) {
+                addMetrics(admin.get("/metrics").body(), present);
+            }
+            assertThat(recorded.missingIn(present))
+                    .as("metrics and labels that are gone")
+                    .isEmpty();
+        });
         present.assertIncludes("metrics");
     }
 

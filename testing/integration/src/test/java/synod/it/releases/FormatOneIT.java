@@ -1,6 +1,7 @@
 package synod.it.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -70,7 +70,7 @@ class FormatOneIT {
         for (int i = 0; i < 4; i++) {
             writeNext(zk);
         }
-        Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> acknowledged.size() >= goal);
+        await().until(() -> acknowledged.size() >= goal);
     }
 
     private void writeNext(ZooKeeper zk) {
@@ -89,14 +89,11 @@ class FormatOneIT {
     }
 
     private static void assertEqualStates(Cluster cluster) {
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .untilAsserted(() -> assertThat(cluster.servers().stream()
-                                .map(server -> server.ask("mntr")
-                                        .orElse("")
-                                        .replaceAll("(?s).*zk_synod_state_digest\t(\\S+).*", "$1"))
-                                .distinct())
-                        .hasSize(1));
+        await().untilAsserted(() -> assertThat(cluster.servers().stream()
+                        .map(server ->
+                                server.ask("mntr").orElse("").replaceAll("(?s).*zk_synod_state_digest\t(\\S+).*", "$1"))
+                        .distinct())
+                .hasSize(1));
     }
 
     @ParameterizedTest(name = "{0} servers, killed: {1}")

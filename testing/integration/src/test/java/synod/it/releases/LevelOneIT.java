@@ -1,9 +1,9 @@
 package synod.it.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,6 @@ import java.util.Map;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,7 +73,7 @@ class LevelOneIT {
 
     @BeforeEach
     void openSource() throws IOException {
-        silentSource = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        silentSource = Ports.listen();
     }
 
     @AfterEach
@@ -172,10 +171,8 @@ class LevelOneIT {
 
     private static void awaitLevel(Cluster cluster, int level) {
         for (ServerProcess server : cluster.servers()) {
-            Awaitility.await()
-                    .atMost(Cluster.MAX_WAIT)
-                    .untilAsserted(() ->
-                            assertThat(server.ask("mntr").orElse("")).contains("zk_synod_feature_level\t" + level));
+            await().untilAsserted(() ->
+                    assertThat(server.ask("mntr").orElse("")).contains("zk_synod_feature_level\t" + level));
         }
     }
 

@@ -2,6 +2,7 @@ package synod.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import javax.security.sasl.SaslException;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -82,7 +82,7 @@ class PeerSaslIT {
     }
 
     static void awaitLine(ServerProcess server, String text) {
-        Awaitility.await("the line \"" + text + "\"").atMost(Cluster.MAX_WAIT).until(() -> server.countInLog(text) > 0);
+        await("the line \"" + text + "\"").until(() -> server.countInLog(text) > 0);
     }
 
     @Test

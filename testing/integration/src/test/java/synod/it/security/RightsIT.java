@@ -2,6 +2,7 @@ package synod.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -43,7 +44,6 @@ import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.ReconfigRequest;
 import org.apache.zookeeper.proto.SetACLRequest;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -248,7 +248,7 @@ class RightsIT {
         }
         carol.create("/payroll", bytes(DATA), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
         carol.create("/payroll/bonus", bytes(DATA), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
-        Awaitility.await().atMost(Cluster.MAX_WAIT).until(() -> {
+        await().until(() -> {
             carol.getData("/payroll/bonus", false, null);
             return server.countInLog("for digest:carol is reached") > 0;
         });
@@ -258,9 +258,7 @@ class RightsIT {
         assertThat(ask(admin, "GET /commands/mirrors", Backup.SUPER_USER).body).contains("ledger");
         assertThat(ask(admin, "GET /commands/flow", Backup.SUPER_USER).body).contains("carol", "/payroll/bonus");
         String token = callers.get(callers.size() - 1).authorization;
-        Awaitility.await()
-                .atMost(Cluster.MAX_WAIT)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(ask(admin, "GET /metrics", token).body).contains("carol", "/payroll/bonus"));
     }
 

@@ -3,7 +3,7 @@ package synod.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
+import static synod.testkit.Await.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -131,8 +131,7 @@ class SiteLocksIT {
                 List<ProcessHandle> command = job.descendants().toList();
                 FutureTask<HeldLock> waiting = new FutureTask<>(() -> waiter.acquire(LOCK));
                 new Thread(waiting).start();
-                await().atMost(Cluster.MAX_WAIT)
-                        .until(() -> !waiter.locks().locks().get(0).queue().isEmpty());
+                await().until(() -> !waiter.locks().locks().get(0).queue().isEmpty());
                 waiter.write("leader", new byte[1]);
                 assertThat(waiter.read("leader")).isPresent();
 
@@ -178,7 +177,7 @@ class SiteLocksIT {
     /** The simulation of mirrors waits for the end of this delay. */
     private static void assertWaitsForLongestLease(ServerProcess server, LockFence oldFence)
             throws InterruptedException {
-        await().atMost(Cluster.MAX_WAIT).until(() -> server.countInLog("grants no locks for 120 s") > 0);
+        await().until(() -> server.countInLog("grants no locks for 120 s") > 0);
         try (LockClient client = connect(server)) {
             assertThat(client.locks().locks()).isEmpty();
             assertThat(client.tryAcquire(LOCK, Duration.ZERO)).isEmpty();

@@ -1,6 +1,7 @@
 package synod.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.SocketException;
@@ -25,7 +26,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.proto.SetDataRequest;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -102,9 +102,7 @@ class UnharmedIT {
 
     /** Sends single bytes until the server closes the connection. */
     private static void dripUntilClosed(RawClient client) {
-        Awaitility.await("the server ends the connection")
-                .atMost(Cluster.MAX_WAIT)
-                .pollDelay(Duration.ZERO)
+        await("the server ends the connection")
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> {
                     try {

@@ -2,6 +2,7 @@ package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,7 +25,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,8 +199,7 @@ class BothLeadersIT {
             reader.setData("/owned", null, -1);
             assertThat(reader.getChildren("/owned", false)).containsExactly("silent");
             silent.getTestable().injectSessionExpiration();
-            Awaitility.await("the end of the session")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the end of the session")
                     .until(() -> reader.getChildren("/owned", false).isEmpty());
         }
     }

@@ -1,6 +1,7 @@
 package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 import synod.it.Commands;
 import synod.it.cluster.Backup;
 import synod.testkit.Cluster;
@@ -100,9 +100,7 @@ final class MigrationSteps {
 
     /** Waits for a leader that can switch. */
     ServerProcess awaitReady() {
-        return Awaitility.await("a leader that can switch")
-                .atMost(Cluster.MAX_WAIT)
-                .until(cluster::awaitLeader, this::canSwitch);
+        return await("a leader that can switch").until(cluster::awaitLeader, this::canSwitch);
     }
 
     private boolean canSwitch(ServerProcess leader) {
@@ -115,8 +113,7 @@ final class MigrationSteps {
 
     /** Repeats the request for a switch until all running servers serve with this protocol. */
     void switchTo(String protocol) {
-        Awaitility.await("the switch to " + protocol)
-                .atMost(Cluster.MAX_WAIT)
+        await("the switch to " + protocol)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> {
                     boolean isDone = true;

@@ -1,8 +1,9 @@
 package synod.it.zab;
 
+import static synod.testkit.Await.await;
+
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,6 @@ class MixedEnsembleIT {
 
     private static void awaitPause() {
         long begin = System.nanoTime();
-        Awaitility.await("a pause").atMost(Cluster.MAX_WAIT).until(() -> System.nanoTime() - begin > PAUSE_NANOS);
+        await("a pause").until(() -> System.nanoTime() - begin > PAUSE_NANOS);
     }
 }

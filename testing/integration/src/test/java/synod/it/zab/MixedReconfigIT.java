@@ -2,6 +2,7 @@ package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.Objects;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.data.Stat;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -70,8 +70,7 @@ class MixedReconfigIT {
             steps.switchTo("paxos");
             steps.switchTo("zab");
             String version = change("vvo-");
-            Awaitility.await("the dynamic file")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the dynamic file")
                     .until(() -> Files.readString(MigrationSteps.fileOf(servers.get(1)))
                             .strip()
                             .endsWith(version));
@@ -102,8 +101,7 @@ class MixedReconfigIT {
         Stat stat = new Stat();
         try (ZooKeeperAdmin admin = new ZooKeeperAdmin(cluster.connectString(), 60_000, event -> {})) {
             // A change of the leader ends the connection, and new voters may not follow yet.
-            byte[] reply = Awaitility.await(roles)
-                    .atMost(Cluster.MAX_WAIT)
+            byte[] reply = await(roles)
                     .ignoreExceptionsMatching(e -> e instanceof KeeperException.ConnectionLossException
                             || e instanceof KeeperException.NewConfigNoQuorum
                             || e instanceof KeeperException.ReconfigInProgress)
@@ -117,8 +115,7 @@ class MixedReconfigIT {
                 case 'o' -> List.of("observer");
                 default -> List.of("follower");
             };
-            Awaitility.await(roles + " on server " + server.id())
-                    .atMost(Cluster.MAX_WAIT)
+            await(roles + " on server " + server.id())
                     .until(() -> !server.isAlive()
                             || (modes.contains(server.mode())
                                     && server.ask("conf").orElse("").contains("version=" + version)));

@@ -2,6 +2,7 @@ package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static synod.testkit.Await.await;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,6 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,8 +75,7 @@ class MixedSessionsIT {
         }
 
         for (ZooKeeper owner : owners) {
-            Awaitility.await("the session of an owner")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the session of an owner")
                     .ignoreExceptionsInstanceOf(KeeperException.ConnectionLossException.class)
                     .until(() -> owner.exists("/owned" + owner.getSessionId(), false) != null);
         }
@@ -84,8 +83,7 @@ class MixedSessionsIT {
 
     /** A server in the read-only mode serves too, but has no leader. */
     private static void awaitLeaderOfAll(Cluster cluster) {
-        Awaitility.await("a leader of all servers")
-                .atMost(Cluster.MAX_WAIT)
+        await("a leader of all servers")
                 .until(() -> cluster.servers().stream()
                         .allMatch(server -> List.of("leader", "follower").contains(server.mode())));
     }
@@ -124,19 +122,15 @@ class MixedSessionsIT {
         }
 
         apache.kill();
-        Awaitility.await("the read-only mode").atMost(Cluster.MAX_WAIT).until(own::mode, "read-only"::equals);
+        await("the read-only mode").until(own::mode, "read-only"::equals);
         try (ZooKeeper reader = new ZooKeeper(own.address(), Clients.TIMEOUT_MILLIS, event -> {}, true)) {
-            Awaitility.await("a reader")
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(reader::getState, ZooKeeper.States.CONNECTEDREADONLY::equals);
+            await("a reader").until(reader::getState, ZooKeeper.States.CONNECTEDREADONLY::equals);
             assertThat(reader.exists("/kept", false)).isNotNull();
             assertThatThrownBy(() -> reader.delete("/kept", -1))
                     .isInstanceOf(KeeperException.NotReadOnlyException.class);
 
             apache.start();
-            Awaitility.await("a writer")
-                    .atMost(Cluster.MAX_WAIT)
-                    .until(reader::getState, ZooKeeper.States.CONNECTED::equals);
+            await("a writer").until(reader::getState, ZooKeeper.States.CONNECTED::equals);
             reader.delete("/kept", -1);
         }
     }

@@ -1,6 +1,7 @@
 package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +28,6 @@ import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeer.QuorumServer;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +35,6 @@ import synod.server.Features;
 import synod.server.Server;
 import synod.server.data.DataFolder;
 import synod.server.process.HostEnvironment;
-import synod.testkit.Cluster;
 import synod.testkit.Ports;
 
 /**
@@ -103,9 +102,8 @@ class MixedStartsIT {
                 servers.add(isSynod ? synod(home, id, members) : apache(home, id, members, drawDelay(random)));
             }
             long begin = System.nanoTime();
-            Awaitility.await("the servers of " + name)
+            await("the servers of " + name)
                     .dontCatchUncaughtExceptions()
-                    .atMost(Cluster.MAX_WAIT)
                     .until(() -> servers.stream().allMatch(server -> server.isServing.getAsBoolean()));
             return name + " in the order " + order + ": " + (System.nanoTime() - begin) / 1_000_000 + " ms";
         } finally {
@@ -122,11 +120,10 @@ class MixedStartsIT {
     }
 
     private static void delay(int millis) {
-        Awaitility.await("a delay")
+        await("a delay")
                 .dontCatchUncaughtExceptions()
                 .pollInSameThread()
                 .pollDelay(Duration.ofMillis(millis))
-                .atMost(Cluster.MAX_WAIT)
                 .until(() -> true);
     }
 

@@ -1,13 +1,13 @@
 package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -53,8 +53,7 @@ class QuorumTlsIT {
             starved.pause();
             cluster.servers().subList(0, 2).forEach(ServerProcess::kill);
             cluster.startAll();
-            Awaitility.await("the line about the handshake")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the line about the handshake")
                     .until(() -> cluster.servers().get(0).countInLog("failed: it has not finished within") > 0);
             starved.resume();
             steps.switchTo("zab");

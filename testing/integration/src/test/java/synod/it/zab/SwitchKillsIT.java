@@ -1,12 +1,13 @@
 package synod.it.zab;
 
+import static synod.testkit.Await.await;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,13 +94,10 @@ class SwitchKillsIT {
         long before = sign.getAsLong();
         Iterator<ServerProcess> asked =
                 Stream.generate(cluster::servers).flatMap(List::stream).iterator();
-        Awaitility.await("the step of the switch")
-                .atMost(Cluster.MAX_WAIT)
-                .pollInterval(Duration.ofMillis(2))
-                .until(() -> {
-                    steps.ask(asked.next(), request);
-                    return sign.getAsLong() != before;
-                });
+        await("the step of the switch").pollInterval(Duration.ofMillis(2)).until(() -> {
+            steps.ask(asked.next(), request);
+            return sign.getAsLong() != before;
+        });
         victim.kill();
     }
 }

@@ -1,6 +1,7 @@
 package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,6 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -157,8 +157,7 @@ class TakeoverIT {
             assertThat(machines.migrate(follower, "finish", "--dry-run").out()).contains("Nothing was changed");
             assertThat(follower.folder().resolve("data/synod/migration")).exists();
             done(machines.migrate(follower, "finish", "--yes"));
-            Awaitility.await("no folder selects ZAB")
-                    .atMost(Cluster.MAX_WAIT)
+            await("no folder selects ZAB")
                     .until(() -> cluster.servers().stream()
                             .noneMatch(server -> Files.exists(server.folder().resolve("data/synod/migration"))));
         }
@@ -168,8 +167,7 @@ class TakeoverIT {
         FutureTask<Commands.Outcome> takeover =
                 new FutureTask<>(() -> machines.replace(server, "takeover", "--watch=120"));
         new Thread(takeover, "takeover").start();
-        Awaitility.await("Synod serves")
-                .atMost(Cluster.MAX_WAIT)
+        await("Synod serves")
                 .until(() -> takeover.isDone() || server.ask("srvr").orElse("").contains("-synod-"));
         Logins.install();
         try (ZooKeeper wrong = Logins.connect("Wrong", server, new LinkedBlockingQueue<>())) {
@@ -211,15 +209,13 @@ class TakeoverIT {
     }
 
     private void awaitServing() {
-        Awaitility.await("all servers serve")
-                .atMost(Cluster.MAX_WAIT)
+        await("all servers serve")
                 .until(() -> cluster.servers().stream()
                         .noneMatch(server -> server.mode().isEmpty()));
     }
 
     private ServerProcess leader() {
-        return Awaitility.await("a leader")
-                .atMost(Cluster.MAX_WAIT)
+        return await("a leader")
                 .until(
                         () -> cluster.servers().stream()
                                 .filter(server -> server.mode().equals("leader"))

@@ -1,6 +1,7 @@
 package synod.it.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static synod.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -59,8 +59,7 @@ class UnusualEnsemblesIT {
             write(cluster, client);
             steps.toSynod(server);
             steps.switchTo("paxos");
-            Awaitility.await("the end of the migration")
-                    .atMost(Cluster.MAX_WAIT)
+            await("the end of the migration")
                     .until(() -> steps.ask(server, "migration_finish").contains("\"is_finished\":true"));
             server.kill();
             MigrationSteps.configure(server, "admin.enableServer=false");
@@ -78,10 +77,7 @@ class UnusualEnsemblesIT {
     /** Waits for a new connection first, so that the write is not repeated. */
     private static void write(Cluster cluster, ZooKeeper client) throws Exception {
         cluster.awaitServing();
-        Awaitility.await("a connection")
-                .atMost(Cluster.MAX_WAIT)
-                .ignoreExceptions()
-                .until(() -> client.exists("/", false) != null);
+        await("a connection").ignoreExceptions().until(() -> client.exists("/", false) != null);
         client.setData("/owned", null, -1);
     }
 
@@ -122,8 +118,7 @@ class UnusualEnsemblesIT {
 
         server.wipe();
         server.start();
-        Awaitility.await("the reason in the log of a server without data")
-                .atMost(Cluster.MAX_WAIT)
+        await("the reason in the log of a server without data")
                 .until(() -> server.countInLog("seems to run ZooKeeper 3.4") > 0);
     }
 

@@ -1,5 +1,7 @@
 package synod.it.mirror.apache;
 
+import static synod.testkit.Await.await;
+
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -10,8 +12,6 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
-import org.awaitility.Awaitility;
-import synod.testkit.Cluster;
 
 /** Writes of all kinds to a few paths below {@code /busy}, so that znodes often change between two reads of a mirror. */
 final class RandomWrites implements AutoCloseable {
@@ -81,7 +81,7 @@ final class RandomWrites implements AutoCloseable {
     /** Waits for further writes. */
     void awaitMore(int count) {
         int wanted = answered.get() + count;
-        Awaitility.await("further writes").atMost(Cluster.MAX_WAIT).until(() -> answered.get() >= wanted);
+        await("further writes").until(() -> answered.get() >= wanted);
     }
 
     /** Returns after the last answer. */

@@ -1,9 +1,9 @@
 package synod.it.mirror.apache;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static synod.it.mirror.apache.OldEnsembles.assertEqual;
 import static synod.it.mirror.apache.OldEnsembles.bytes;
+import static synod.testkit.Await.await;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -93,10 +93,10 @@ class WriteBackIT {
         }
         Process writeBack = synod.commands.start(NewEnsemble.writeBack(old));
         try (RandomWrites writes = new RandomWrites(atSynod, 300)) {
-            await().atMost(Cluster.MAX_WAIT).until(() -> atOld.exists("/many/1", false) == null);
+            await().until(() -> atOld.exists("/many/1", false) == null);
             writes.awaitMore(700);
             atSynod.create("/live", bytes("new"), Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
-            await().atMost(Cluster.MAX_WAIT).until(() -> atOld.exists("/live", false) != null);
+            await().until(() -> atOld.exists("/live", false) != null);
             writeBack.destroyForcibly().waitFor();
             writes.awaitMore(300);
         } finally {
@@ -170,11 +170,10 @@ class WriteBackIT {
         create(atSynod, "/started");
         Process writeBack = synod.commands.start(NewEnsemble.writeBack(old));
         try {
-            await().atMost(Cluster.MAX_WAIT).until(() -> atOld.exists("/started", false) != null);
+            await().until(() -> atOld.exists("/started", false) != null);
             create(atOld, "/between");
             atSynod.setData("/started", bytes("next"), -1);
-            await().atMost(Cluster.MAX_WAIT)
-                    .until(() -> atOld.exists("/started", false).getVersion() == 1);
+            await().until(() -> atOld.exists("/started", false).getVersion() == 1);
         } finally {
             writeBack.destroyForcibly().waitFor();
         }

@@ -1,9 +1,9 @@
 package synod.it.mirror.apache;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static synod.it.mirror.apache.OldEnsembles.assertEqual;
 import static synod.it.mirror.apache.OldEnsembles.bytes;
+import static synod.testkit.Await.await;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -133,8 +133,7 @@ class ZooKeeperMirrorIT {
         leader.start();
         old.awaitServing();
         synod.cluster.awaitServing();
-        await().atMost(Cluster.MAX_WAIT)
-                .until(() -> synod.order("mirror status").matches("(?s).*io +streaming.*"));
+        await().until(() -> synod.order("mirror status").matches("(?s).*io +streaming.*"));
         assertThat(synod.ask(synod.cluster.awaitFollower(), "mirror diff old").err())
                 .contains("only the leader");
     }
@@ -192,8 +191,7 @@ class ZooKeeperMirrorIT {
         }
         // Each close waits for a tenth of a second.
         owners.forEach(owner -> new Thread(() -> close(owner)).start());
-        await().atMost(Cluster.MAX_WAIT)
-                .until(() -> reader.getChildren("/owned", false).size() == 2);
+        await().until(() -> reader.getChildren("/owned", false).size() == 2);
     }
 
     private static void close(ZooKeeper client) {
@@ -323,8 +321,7 @@ class ZooKeeperMirrorIT {
         assertThat(accepted.getSessionId()).isEqualTo(session);
         assertThat(accepted.getPasswd()).isNotEqualTo(old);
         server.inject("wall 30000");
-        await().atMost(Cluster.MAX_WAIT)
-                .until(() -> attach(server, session, old).getTimeOut() == 0);
+        await().until(() -> attach(server, session, old).getTimeOut() == 0);
         assertThat(attach(server, session, accepted.getPasswd()).getSessionId()).isEqualTo(session);
     }
 
@@ -359,14 +356,13 @@ class ZooKeeperMirrorIT {
             writer.create("/app/" + i, null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
         ZooKeeper reader = open(Clients.connect(mirror.address()));
-        await().atMost(Cluster.MAX_WAIT).until(() -> reader.exists("/app/199", false) != null);
+        await().until(() -> reader.exists("/app/199", false) != null);
         close(writer);
 
         source.kill();
         source.wipe();
         old.startAndWait();
-        await().atMost(Cluster.MAX_WAIT)
-                .until(() -> synod.order("mirror status --json").contains("\"receives\":false"));
+        await().until(() -> synod.order("mirror status --json").contains("\"receives\":false"));
         assertThat(synod.order("mirror status")).contains("refused", "ZooKeeper has lost data");
         assertThat(synod.ask(mirror, "mirror repair old --start-over").err()).contains("--discard-branch");
         assertThat(reader.getChildren("/app", false)).hasSize(200);
