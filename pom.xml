@@ -37,7 +37,6 @@
     <module>testing/benchmarks</module>
     <module>server/cli</module>
     <module>teaching/verbs</module>
-    <module>testing/third-party</module>
     <module>testing/integration</module>
   </modules>
 
@@ -51,6 +50,8 @@
     <module.name>synod.${project.artifactId}</module.name>
     <!-- A library sets false. The profiles "release" and "full" then build jars with its sources and its Javadoc. -->
     <library.skip>true</library.skip>
+    <!-- The site with the playground takes long to compile. The profiles "release" and "full", and bin/synod, build it. -->
+    <site.skip>true</site.skip>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <axe.version>4.6.3</axe.version>
@@ -109,23 +110,31 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- Short tests end before the optimizing compiler pays off. Modules with long computations set 4. -->
     <test.compilerLevel>1</test.compilerLevel>
-    <!-- The two test levels: see CONTRIBUTING.md. The profile "full" changes these values. -->
+    <coverage.agent></coverage.agent>
+    <!-- The test levels: see CONTRIBUTING.md. The profile "full" changes these values. -->
     <test.excluded>full</test.excluded>
     <test.groups></test.groups>
     <synod.worlds>100</synod.worlds>
     <synod.seeds>100</synod.seeds>
+    <synod.search>false</synod.search>
     <synod.it.kills>1</synod.it.kills>
     <synod.it.processes>1</synod.it.processes>
     <synod.it.conformance>synod</synod.it.conformance>
   </properties>
 
   <profiles>
-    <!-- mvn -Plint,full test-compile: Spotless, Error Prone and NullAway. They take several times as long as the compiler. -->
+    <!-- mvn -Plint test: Spotless, Error Prone, NullAway and the rules for class files. They take several times as long as the compiler. -->
     <profile>
       <id>lint</id>
+      <modules>
+        <module>server/distribution</module>
+      </modules>
       <properties>
         <!-- The compiler would skip the classes of a build without these checks. -->
         <build.folder>target/lint</build.folder>
+        <dependenciesToScan>synod:code-rules</dependenciesToScan>
+        <test>ArchitectureTest</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
       <build>
         <pluginManagement>
@@ -176,12 +185,15 @@
       <id>full</id>
       <modules>
         <module>examples</module>
+        <module>testing/third-party</module>
         <module>server/distribution</module>
       </modules>
       <properties>
         <test.excluded></test.excluded>
+        <site.skip>false</site.skip>
         <synod.worlds>1000</synod.worlds>
         <synod.seeds>1000</synod.seeds>
+        <synod.search>true</synod.search>
         <synod.it.kills>20</synod.it.kills>
         <!-- Tests with real processes wait for timeouts much of the time. -->
         <synod.it.processes>2</synod.it.processes>
@@ -200,6 +212,34 @@
         </plugins>
       </build>
     </profile>
+    <!-- mvn -Pcoverage verify: writes target/site/jacoco in each module. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.14</version>
+            <configuration>
+              <propertyName>coverage.agent</propertyName>
+              <includes>
+                <include>synod/**/*.class</include>
+                <include>synod.*</include>
+              </includes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- mvn -Prelease package: see docs/install/packages.md. -->
     <profile>
       <id>release</id>
@@ -208,6 +248,7 @@
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <site.skip>false</site.skip>
       </properties>
       <build>
         <plugins>
@@ -607,7 +648,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel} -Dsynod.it.process=${surefire.forkNumber}</argLine>
+            <argLine>@{coverage.agent} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel} -Dsynod.it.process=${surefire.forkNumber}</argLine>
             <forkCount>${synod.it.processes}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
@@ -632,11 +673,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel}</argLine>
+            <argLine>@{coverage.agent} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerLevel}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <dependenciesToScan>
-              <dependency>synod:code-rules</dependency>
-            </dependenciesToScan>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
@@ -645,6 +683,7 @@
               <jazzer.instrument>synod.wire.**,synod.replica.wire.**,synod.kernel.**,synod.server.net.FrameCutter**</jazzer.instrument>
               <synod.worlds>${synod.worlds}</synod.worlds>
               <synod.seeds>${synod.seeds}</synod.seeds>
+              <synod.search>${synod.search}</synod.search>
             </systemPropertyVariables>
           </configuration>
         </plugin>

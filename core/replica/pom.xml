@@ -10,6 +10,11 @@
   <artifactId>replica</artifactId>
   <name>Synod: replica</name>
 
+  <properties>
+    <!-- Most other modules wait for this one, so its tests use two cores. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

@@ -10,16 +10,13 @@
   <artifactId>simulator</artifactId>
   <name>Synod: simulator</name>
 
-  <properties>
-    <test.compilerLevel>4</test.compilerLevel>
-  </properties>
-
   <profiles>
-    <!-- No other module runs next to the long simulations, so they use two cores. -->
+    <!-- The long simulations use two cores, and the optimizing compiler. -->
     <profile>
       <id>full</id>
       <properties>
         <forkCount>2</forkCount>
+        <test.compilerLevel>4</test.compilerLevel>
       </properties>
     </profile>
   </profiles>

@@ -10,6 +10,11 @@
   <artifactId>server</artifactId>
   <name>Synod: server</name>
 
+  <properties>
+    <!-- Tests with servers wait for elections and timers much of the time. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

@@ -10,6 +10,15 @@
   <artifactId>commit</artifactId>
   <name>Synod: commit protocols</name>
 
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.compilerLevel>4</test.compilerLevel>
+      </properties>
+    </profile>
+  </profiles>
+
   <dependencies>
     <dependency>
       <groupId>synod</groupId>

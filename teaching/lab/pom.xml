@@ -87,6 +87,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${site.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <classpathScope>compile</classpathScope>
               <arguments>

@@ -11,12 +11,20 @@
   <name>Synod: benchmarks</name>
 
   <properties>
-    <test.compilerLevel>4</test.compilerLevel>
     <!-- The versions that Apache ZooKeeper 3.9.5 declares for its own dependencies. -->
     <apache.netty.version>4.1.130.Final</apache.netty.version>
     <apache.slf4j.version>2.0.13</apache.slf4j.version>
     <apache.logback.version>1.3.15</apache.logback.version>
   </properties>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.compilerLevel>4</test.compilerLevel>
+      </properties>
+    </profile>
+  </profiles>
 
   <dependencies>
     <dependency>

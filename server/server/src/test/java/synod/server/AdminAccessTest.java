@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import synod.server.gateway.Wire;
@@ -102,6 +103,7 @@ final class AdminAccessTest extends ServersTestCase {
 
     /** Item 51: a new command is open to everyone unless the table above has it. */
     @Test
+    @Tag("full")
     void onlyCallersWithTheRoleMayUseProtectedCommands() throws IOException {
         Map<AdminRole, String> tokens = tokens();
         int port = serve("");

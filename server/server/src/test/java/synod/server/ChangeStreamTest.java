@@ -82,6 +82,7 @@ final class ChangeStreamTest extends ShippingTestCase {
 
     /** A reader drops an incomplete event, so a cut at any byte is a cut after an event. */
     @Test
+    @Tag("full")
     void item57_readerContinuesAfterEachEventAtAnotherServer() throws Exception {
         List<Server> three = ensemble(SUPER);
         Client client = client(three.get(0));

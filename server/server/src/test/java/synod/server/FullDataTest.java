@@ -3,9 +3,11 @@ package synod.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The console, the checks and the metrics of a running server while its data fills the memory. */
+@Tag("full")
 final class FullDataTest extends ApiTestCase {
     @Test
     void warnsBeforeTheLimitAndReportsIt() throws IOException {

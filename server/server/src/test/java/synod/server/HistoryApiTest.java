@@ -140,6 +140,7 @@ final class HistoryApiTest extends ApiTestCase {
     }
 
     @Test
+    @Tag("full")
     void replayDoesNotBeginAtASmallFileWithALargeTree() throws IOException {
         Server server = alone("snapCount=20\n");
         writeAll(server, family("/many", 500));
@@ -182,6 +183,7 @@ final class HistoryApiTest extends ApiTestCase {
     }
 
     @Test
+    @Tag("full")
     void restoreIsWholeAfterManySnapshots() throws IOException {
         Server server = alone("snapCount=20\n");
         ok(server, operator, "POST tree/q");

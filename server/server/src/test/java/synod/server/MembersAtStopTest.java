@@ -7,11 +7,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.feature.members.DynamicConfigFiles;
 import synod.server.gateway.Wire;
 
 /** Scripts stop a server right after a change of the members, and read its files before the next start. */
+@Tag("full")
 final class MembersAtStopTest extends ServersTestCase {
     @Test
     void serverWritesTheMembersBeforeItStops() throws IOException {

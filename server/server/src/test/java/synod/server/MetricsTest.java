@@ -83,6 +83,7 @@ final class MetricsTest extends ServersTestCase {
 
     /** Item 34: all names exist, and figures of a leader only there. Item 40: rules and dashboard use no others. */
     @Test
+    @Tag("full")
     void ensembleExposesEveryMetricOfTableRulesAndDashboard() throws Exception {
         List<Server> three = ensembleWithEverything();
         useAll(three.get(0));
@@ -228,6 +229,7 @@ final class MetricsTest extends ServersTestCase {
 
     /** Items 36 and 40, with the tool of Prometheus. */
     @Test
+    @Tag("full")
     void promtoolAcceptsMetricsAndRules() throws IOException, InterruptedException {
         Path tool = Promtool.assumeInstalled();
         Server server = alone("");

@@ -59,6 +59,7 @@ final class MirrorLinkTest extends ShippingTestCase {
     }
 
     @Test
+    @Tag("full")
     void item11_onlyTheRoleMirrorGetsContent() throws Exception {
         Server source = single("a", "");
         Server mirror = single("b", "");

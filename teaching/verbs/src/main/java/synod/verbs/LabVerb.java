@@ -174,7 +174,7 @@ final class LabVerb implements Callable<Integer> {
     private static byte[] siteFile(String file) throws IOException {
         try (InputStream stream = LabVerb.class.getResourceAsStream("/synod/site/" + file)) {
             if (stream == null) {
-                throw new UserErrorException("this build has no site: build it with mvn package");
+                throw new UserErrorException("this build has no site: build it with mvn package -Dsite.skip=false");
             }
             return stream.readAllBytes();
         }

@@ -13,20 +13,17 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Rules for class files. Each module runs this test on its own classes only, because it skips jars. */
+/** Rules for class files. Each module runs this test on its own classes, in the profile {@code lint}. */
 public class ArchitectureTest {
-    private static final JavaClasses MODULE = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_JARS)
-            .importPackages("synod");
+    private static final JavaClasses MODULE = new ClassFileImporter().importPath(Path.of("target", "lint", "classes", "synod"));
 
     private static final DescribedPredicate<JavaClass> DETERMINISTIC =
             DescribedPredicate.describe("are deterministic", ArchitectureTest::isDeterministic);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,11 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 class CiScriptsTest {
     private static final Path ROOT = Path.of("..", "..");
     private static final Path CI = ROOT.resolve(".ci");
-
-    /** Commit ids with the turns 1, 2 and 3. */
-    private static final List<String> COMMITS = Stream.of("fffffff", "0000001", "0000008")
-            .map(id -> id + "a".repeat(33))
-            .toList();
 
     @TempDir
     Path folder;
@@ -35,10 +31,10 @@ class CiScriptsTest {
         return new Outcome(process.waitFor(), output);
     }
 
-    private Outcome checkSkips(String report) throws IOException, InterruptedException {
+    private Outcome checkReports(String report) throws IOException, InterruptedException {
         Path reports = Files.createDirectories(folder.resolve("module/target/failsafe-reports"));
         Files.writeString(reports.resolve("TEST-a.xml"), report);
-        return run("check-skips", folder.toString());
+        return run("check-reports", folder.toString());
     }
 
     /** Returns the lines of a list without comments, each as its words. */
@@ -49,15 +45,9 @@ class CiScriptsTest {
                 .toList();
     }
 
-    private static List<String> testsOfTurns() throws IOException {
-        return entries(Files.readString(CI.resolve("turns"))).stream()
-                .flatMap(words -> words.stream().skip(1))
-                .toList();
-    }
-
     @Test
     void listedSkipsPass() throws Exception {
-        assertThat(checkSkips("""
+        assertThat(checkReports("""
                   <testcase name="works" classname="a.OtherIT" time="0.1"/>
                   <testcase name="firstWrite" classname="a.InstallFiguresIT" time="0.0">
                     <skipped message="System property [synod.measure] does not exist"/>
@@ -70,7 +60,7 @@ class CiScriptsTest {
 
     @Test
     void otherSkipsFailWithTheirReasons() throws Exception {
-        Outcome outcome = checkSkips("""
+        Outcome outcome = checkReports("""
                   <testcase name="initializationError" classname="a.PlaygroundIT" time="0.0">
                     <skipped type="org.opentest4j.TestAbortedException"><![CDATA[org.opentest4j.TestAbortedException: no Chromium
                 ]]></skipped>
@@ -87,44 +77,96 @@ class CiScriptsTest {
 
     @Test
     void missingReportsFail() throws Exception {
-        assertThat(run("check-skips", folder.toString())).isEqualTo(new Outcome(1, "There are no reports of tests.\n"));
+        assertThat(run("check-reports", folder.toString()))
+                .isEqualTo(new Outcome(1, "There are no reports of tests.\n"));
     }
 
     @Test
-    void eachSlowTestRunsInExactlyOneTurn() throws Exception {
+    void failedTestsAreNamed() throws Exception {
+        assertThat(checkReports("""
+                <testcase name="one" classname="a.OtherIT" time="0.1">
+                  <failure message="no" type="java.lang.AssertionError"/>
+                </testcase>
+                <testcase name="two" classname="a.OtherIT" time="0.1">
+                  <error type="java.io.IOException"/>
+                </testcase>
+                """)).isEqualTo(new Outcome(1, "failed: OtherIT#one\nfailed: OtherIT#two\n"));
+    }
+
+    /** Returns the classes and methods of the gate or of a part, with the folders of their packages. */
+    private static List<String> selected(String list) throws IOException, InterruptedException {
+        Outcome outcome = run("select", list);
+        assertThat(outcome.code()).as(outcome.output()).isZero();
+        return entries(outcome.output()).stream().map(words -> words.get(1)).toList();
+    }
+
+    @Test
+    void eachTestClassIsInExactlyOnePartOfTheSoak() throws Exception {
         List<String> running = new ArrayList<>();
-        for (int turn = 1; turn <= COMMITS.size(); turn++) {
-            String commit = COMMITS.get(turn - 1);
-            assertThat(run("turn", commit)).isEqualTo(new Outcome(0, turn + "\n"));
-            List<String> excludes =
-                    run("turn", "--excludes", commit).output().lines().toList();
-            testsOfTurns().stream()
-                    .filter(test -> !excludes.contains("**/" + test))
-                    .forEach(running::add);
+        for (String part : run("soak", "--list").output().lines().toList()) {
+            running.addAll(selected(part));
         }
+        List<String> tagged = new ArrayList<>();
+        for (Path source : testSources()) {
+            if (isTagged(source) && !source.toString().endsWith("TestCase.java")) {
+                tagged.add(source.toString().replaceAll(".*/src/test/java/|\\.java$", ""));
+            }
+        }
+        assertThat(tagged).isNotEmpty();
+        assertThat(running).doesNotHaveDuplicates().containsAll(tagged);
+    }
 
-        assertThat(running).isNotEmpty().containsExactlyInAnyOrderElementsOf(testsOfTurns());
+    private static boolean isTagged(Path source) throws IOException {
+        return source.toString().endsWith(".java") && Files.readString(source).contains("@Tag(\"");
     }
 
     @Test
-    void shortCommitIdIsRefused() throws Exception {
-        assertThat(run("turn", "0000001").code()).isEqualTo(2);
+    void soakRefusesAnUnknownPartBeforeItRunsAnything() throws Exception {
+        assertThat(run("soak", "nothing")).isEqualTo(new Outcome(2, ".ci/parts has no part nothing\n"));
     }
 
     @Test
-    void eachKindOfTestRunsInEveryTurn() throws IOException {
-        assertThat(Files.readString(CI.resolve("turns")).split("\n\n", -1))
-                .filteredOn(kind -> !entries(kind).isEmpty())
-                .isNotEmpty()
-                .allSatisfy(kind -> assertThat(entries(kind))
-                        .allMatch(words -> words.size() > 1)
-                        .extracting(words -> words.get(0))
-                        .containsExactly("1", "2", "3"));
+    void soakContinuesAfterFailuresAndEndsWithASummary() throws Exception {
+        Path scripts = Files.createDirectory(folder.resolve(".ci"));
+        try (Stream<Path> files = Files.list(CI)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, scripts.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+        Path sources = Files.createDirectories(folder.resolve("a/b/src/test/java"));
+        for (String name : List.of("RedIT", "CrashIT", "UnlistedIT")) {
+            Files.createFile(sources.resolve(name + ".java"));
+        }
+        Files.writeString(scripts.resolve("parts"), "red RedIT\ncrash CrashIT\nrest *\n");
+        Files.writeString(scripts.resolve("install"), "#!/bin/sh\n");
+        Files.writeString(scripts.resolve("run-tests"), """
+                #!/bin/sh
+                read module class
+                mkdir -p $module/target/failsafe-reports
+                exec >$module/target/failsafe-reports/TEST-$class.xml
+                printf '<testcase name="works" classname="%s">\\n' $class
+                [ $class != RedIT ] || echo '<failure/>'
+                [ $class != CrashIT ]
+                """);
+
+        Outcome outcome = run(scripts.resolve("soak").toString(), "--seed", "7");
+
+        assertThat(outcome.code()).isEqualTo(1);
+        assertThat(outcome.output())
+                .containsSubsequence(
+                        "Summary:",
+                        "red: FAILED",
+                        "failed: RedIT#works",
+                        ".ci/soak --seed 7 red",
+                        "crash: FAILED",
+                        "the build failed",
+                        "rest: passed");
     }
 
     @Test
-    void listsNameTestsThatExist() throws IOException {
-        List<String> names = new ArrayList<>(testsOfTurns());
+    void listsNameTestsThatExist() throws Exception {
+        List<String> names = new ArrayList<>(selected("gate"));
+        names.removeIf(name -> !name.contains("#"));
         entries(Files.readString(CI.resolve("allowed-skips"))).forEach(words -> names.add(words.get(0)));
         List<Path> sources = testSources();
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import synod.testkit.Cluster;
@@ -25,6 +26,7 @@ import synod.testkit.JavaCommand;
 import synod.testkit.Ports;
 
 /** Runs {@code synod ensemble}, and the commands in the summary that it prints. */
+@Tag("full")
 class EnsembleIT {
     @TempDir
     private Path folder;

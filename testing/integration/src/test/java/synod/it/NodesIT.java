@@ -19,6 +19,7 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import synod.testkit.Shape;
 /** Operations on single znodes with ZooKeeper's own client. */
 @ParameterizedClass
 @MethodSource("synod.testkit.Shape#all")
+@Tag("full")
 class NodesIT extends ClusterTestCase {
     private ZooKeeper zk;
 

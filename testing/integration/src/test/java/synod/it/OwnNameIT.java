@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.testkit.Cluster;
@@ -17,6 +18,7 @@ import synod.testkit.Shape;
 
 /** Starts a server before the DNS knows its own host name, as happens with pods in Kubernetes. */
 @ExtendWith(ClusterLogs.class)
+@Tag("full")
 final class OwnNameIT {
     @Test
     void theServerWaitsForItsNameAndLogsIt() throws IOException {

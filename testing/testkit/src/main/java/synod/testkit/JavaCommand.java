@@ -57,7 +57,8 @@ public final class JavaCommand {
                 .toAbsolutePath()
                 .normalize();
         if (!Files.isDirectory(jars)) {
-            throw new AssertionError("no jars in " + jars + "; 'mvn package -pl testing/integration -am' fetches them");
+            throw new AssertionError(
+                    "no jars in " + jars + "; 'mvn -Pfull package -pl testing/integration -am' fetches them");
         }
         // The releases leave the log, the metrics and the compression to their user.
         Stream<String> provided = JARS.stream()

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import synod.journal.Journal;
 import synod.journal.JournalRecord;
@@ -19,6 +20,7 @@ import synod.kernel.Bytes;
  * disk. After the restart all durable records must be there, no other records may appear, and no record may be reported as
  * damaged. The journal must accept new records, also if the power fails again during the recovery.
  */
+@Tag("full")
 class JournalCrashTest {
     private static final JournalSettings SETTINGS = JournalSettings.tiny().withIdentity(99);
     private static final int DRAWS = 8;

@@ -61,7 +61,7 @@ final class LogSimTest {
     }
 
     @Test
-    @Tag("larger")
+    @Tag("full")
     void noSeedViolatesARuleWhileTheMembersChange() {
         long changes = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {

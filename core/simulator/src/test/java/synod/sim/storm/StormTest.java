@@ -35,6 +35,7 @@ class StormTest {
 
     @ParameterizedTest
     @EnumSource(names = {"S3", "S4", "S6"})
+    @Tag("full")
     void flowControlProtectsClients(StormScenario scenario) {
         check(scenario);
     }

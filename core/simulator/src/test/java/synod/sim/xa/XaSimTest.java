@@ -12,7 +12,7 @@ import synod.sim.world.outcomes.RegistryWorkload;
 /** Runs transaction managers with faults. */
 final class XaSimTest {
     @Test
-    @Tag("larger")
+    @Tag("full")
     void everyTransactionHasOneOutcome() {
         Set<String> seen = new TreeSet<>();
         for (long seed = 1; seed <= Integer.getInteger("synod.seeds", 100) / 2; seed++) {
@@ -35,7 +35,7 @@ final class XaSimTest {
     }
 
     @Test
-    @Tag("larger")
+    @Tag("full")
     void r8_completeServersNeverGiveAnOldAnswer() {
         Set<String> seen = new TreeSet<>();
         for (long seed = 1; seed <= Integer.getInteger("synod.worlds", 200) / 10; seed++) {

@@ -23,7 +23,7 @@ final class ZabSimTest {
     }
 
     @Test
-    @Tag("larger")
+    @Tag("full")
     void noSeedViolatesARule() {
         Map<FaultKind, Integer> seen = new EnumMap<>(FaultKind.class);
         long delivered = 0;
@@ -42,6 +42,7 @@ final class ZabSimTest {
     }
 
     @Test
+    @Tag("full")
     void theSameSeedGivesTheSameRun() {
         for (long seed = 1001; seed <= 1020; seed++) {
             LogRun once = ZabSimulation.run(SETTINGS, seed, TraceSink.NONE);

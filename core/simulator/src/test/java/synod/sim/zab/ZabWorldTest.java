@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 import synod.sim.multipaxos.TraceSink;
 
 /** Simulates whole servers with ZAB. */
+@Tag("full")
 final class ZabWorldTest {
     private static final int SEEDS = Integer.getInteger("synod.seeds", 200) / 20;
 
     @Test
-    @Tag("larger")
     void noAcknowledgedWriteIsLost() {
         Map<String, Integer> seen = new TreeMap<>();
         int acknowledged = 0;
@@ -29,7 +29,6 @@ final class ZabWorldTest {
     }
 
     @Test
-    @Tag("larger")
     void newEnsembleFormsAfterCrashesInItsFirstElection() {
         for (long seed = 1; seed <= 10L * SEEDS; seed++) {
             ZabWorld.Result result = ZabWorld.run(seed, ZabWorld.Plan.FIRST_ELECTION, TraceSink.NONE);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -29,10 +30,11 @@ import synod.wire.zookeeper.RequestHeader;
  * expected exception. The result does not depend on the size of the reads. A request for the log is equal after
  * encoding and decoding. The allocated memory is limited by the length of the input.
  *
- * <p>The usual build tries the saved inputs.
- * {@code JAZZER_FUZZ=1 mvn -pl server/server -am test -Dtest=GatewayFuzzTest -Dsurefire.failIfNoSpecifiedTests=false} searches
+ * <p>The gate tries the saved inputs.
+ * {@code JAZZER_FUZZ=1 mvn -pl server/server -am -Pfull test -Dtest=GatewayFuzzTest -Dsurefire.failIfNoSpecifiedTests=false} searches
  * for new ones.
  */
+@Tag("full")
 class GatewayFuzzTest {
     private static final int MIN_FRAME_BYTES = 8;
     private static final int MOST_FRAME_BYTES = 0xfffff;

@@ -17,6 +17,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -196,6 +197,7 @@ final class TlsGatewayTest {
     }
 
     @Test
+    @Tag("full")
     void endsStalledHandshakeOnly() throws Exception {
         start(Sockets.Kind.AUTO, null, false, ClientCertificate.NEED, 5_000);
         List<Wire> slow = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
@@ -19,6 +20,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * Checks the allocated bytes per operation of the most frequent code. Each budget is about a tenth above a measured value. Raise a
  * budget only with a reason, and lower it after an improvement.
  */
+@Tag("full")
 class AllocationBudgetTest {
     private static final int MAX_TRIES = 8;
 

@@ -41,6 +41,7 @@ import synod.server.http.AdminRole;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 // The method with BeforeAll sets the fields. The library's close may be interrupted.
 @SuppressWarnings({"NullAway.Init", "try"})
+@Tag("full")
 final class ConsoleDataIT {
     private Path folder;
     private ConsoleServers servers;
@@ -132,7 +133,6 @@ final class ConsoleDataIT {
 
     /** Item 110. */
     @Test
-    @Tag("full")
     void treeScrollsThroughAndFiltersOneHundredThousandChildren() throws Exception {
         ConsoleServers.createChildren(client, "/many", 100_000);
         tab.go("data");
@@ -158,7 +158,6 @@ final class ConsoleDataIT {
 
     /** Item 111. */
     @Test
-    @Tag("full")
     void everyKindOfValueIsShownAndNeverRun() throws Exception {
         assertThat(shown("/json", "{\"id\":12345678901234567890,\"a\":[],\"b\":\"x,{\"}".getBytes(UTF_8)))
                 .isEqualTo("{\n  \"id\": 12345678901234567890,\n  \"a\": [],\n  \"b\": \"x,{\"\n}");
@@ -202,7 +201,6 @@ final class ConsoleDataIT {
     }
 
     @Test
-    @Tag("full")
     void invisibleCharactersAreShownEscapedAndSavedUnchanged() throws Exception {
         String path = "/invoice\u202efdp.exe";
         String value = "a\u009b31m \u2066b\\\u202e \\u0041 \udb40\udc41";
@@ -226,7 +224,6 @@ final class ConsoleDataIT {
     }
 
     @Test
-    @Tag("full")
     void locksAndElectionsOfCuratorAndKazooHaveTheirHolders() throws Exception {
         try (CuratorFramework curator =
                 CuratorFrameworkFactory.newClient(servers.cluster().connectString(), new RetryOneTime(100))) {
@@ -281,7 +278,6 @@ final class ConsoleDataIT {
 
     /** Item 112. */
     @Test
-    @Tag("full")
     void personWithoutReadSeesNothingOfAZnode() throws Exception {
         create("/acl", "");
         create("/acl/open", "needle");
@@ -311,7 +307,6 @@ final class ConsoleDataIT {
     }
 
     @Test
-    @Tag("full")
     void hiddenHashIsNeverWrittenBack() throws Exception {
         try (ZooKeeper owner = Clients.connect(servers.cluster().connectString())) {
             owner.addAuthInfo("digest", "ann:secret".getBytes(UTF_8));
@@ -333,7 +328,6 @@ final class ConsoleDataIT {
 
     /** Item 113. */
     @Test
-    @Tag("full")
     void deleteNeedsTheCountAndSaysWhatIsGoneAfterAStop() throws Exception {
         ConsoleServers.createChildren(client, "/doomed", 1_200);
         tab.go("data?path=/doomed");
@@ -374,7 +368,6 @@ final class ConsoleDataIT {
     }
 
     @Test
-    @Tag("full")
     void deleteCanBeOneTransaction() throws Exception {
         ConsoleServers.createChildren(client, "/whole", 1_200);
         tab.go("data?path=/whole");
@@ -390,7 +383,6 @@ final class ConsoleDataIT {
 
     /** Item 114. */
     @Test
-    @Tag("full")
     void historyNamesTheAuthorAndPutsAValueBack() throws Exception {
         create("/story", "first");
         client.setData("/story", "precious".getBytes(UTF_8), -1);
@@ -422,7 +414,6 @@ final class ConsoleDataIT {
 
     /** Item 115. */
     @Test
-    @Tag("full")
     void endedSessionHasTheReasonOfTheCommand() throws Exception {
         String id;
         try (ZooKeeper silent = Clients.connect(servers.cluster().connectString(), 2_000, event -> {})) {
@@ -451,7 +442,6 @@ final class ConsoleDataIT {
     }
 
     @Test
-    @Tag("full")
     void dialogsCopyMoveProtectLimitAndExport() throws Exception {
         ConsoleServers.createChildren(client, "/tools", 600);
         tab.go("data?path=/tools");
@@ -501,7 +491,6 @@ final class ConsoleDataIT {
 
     /** Item 118. */
     @Test
-    @Tag("full")
     void keyboardAloneReachesPagesAndChangesData() throws Exception {
         create("/keys", "");
         create("/keys/a", "old");
@@ -562,7 +551,6 @@ final class ConsoleDataIT {
 
     /** Item 121. {@code BrowserLoginTest} has the stolen cookie. */
     @Test
-    @Tag("full")
     void clickAfterTheLossOfARoleIsRefusedInWords() throws Exception {
         create("/role", "");
         logInAgain(servers.token("bob", AdminRole.OPERATOR), "");
@@ -594,7 +582,6 @@ final class ConsoleDataIT {
 
     /** Item 122. The test changes the answers in the browser to those of a release with fewer routes and fields. */
     @Test
-    @Tag("full")
     void pagesSayWhatAnotherReleaseLacks() {
         tab.value(
                 "const real = fetch; window.fetch = (url, options) =>"

@@ -20,6 +20,7 @@ import synod.lab.trace.Trace;
 import synod.testkit.JavaCommand;
 
 /** Opens the pages of the lab in a real browser, and runs the command that writes them. */
+@Tag("full")
 final class LabIT {
     private static final String ROW = "document.querySelector('.row.now').dataset.step";
     private static final String PLAY = "document.getElementById('play').textContent";
@@ -97,7 +98,6 @@ final class LabIT {
         }
     }
 
-    @Tag("full")
     @Test
     void playAdvancesAndSpacePauses() throws Exception {
         try (Browser browser = browser()) {
@@ -122,7 +122,6 @@ final class LabIT {
         }
     }
 
-    @Tag("full")
     @Test
     void theSliderButtonsKeysAndPictureMoveThroughTheSteps() throws Exception {
         try (Browser browser = browser()) {
@@ -153,7 +152,6 @@ final class LabIT {
         }
     }
 
-    @Tag("full")
     @Test
     void theAddressNamesTheStep() throws Exception {
         try (Browser browser = browser()) {
@@ -169,7 +167,6 @@ final class LabIT {
         }
     }
 
-    @Tag("full")
     @Test
     void reducedMotionDisablesAnimations() throws Exception {
         String duration = "getComputedStyle(document.querySelector('.veil')).transitionDuration";
@@ -182,7 +179,6 @@ final class LabIT {
         }
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"1280, 900, false", "390, 844, true"})
     void everyPageFitsItsScreen(int width, int height, boolean isPhone) throws Exception {
@@ -226,7 +222,6 @@ final class LabIT {
             """;
 
     /** Checks the contrast that WCAG 2.1 requires for text: 4.5 to 1. */
-    @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"light", "dark"})
     void textHasEnoughContrast(String scheme) throws Exception {
@@ -286,7 +281,6 @@ final class LabIT {
             })()
             """;
 
-    @Tag("full")
     @Test
     void drawsAScenarioOfTheUser() throws Exception {
         Files.writeString(folder.resolve("mine.lab"), lab(0, "2pc-abort", "--source"));

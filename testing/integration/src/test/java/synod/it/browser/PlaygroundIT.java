@@ -43,6 +43,7 @@ import synod.testkit.JavaCommand;
 
 /** Writes the site with its command, plays it in a real browser, and compares each run with the JVM. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 final class PlaygroundIT {
     private static final Pattern LINK = Pattern.compile("(?:href|src)=\"([^\"#]+)");
     private static final String ALL_MOMENTS =
@@ -146,7 +147,6 @@ final class PlaygroundIT {
                 .flatMap(each -> Stream.of(Device.values()).map(device -> Arguments.of(each.name(), device)));
     }
 
-    @Tag("full")
     @ParameterizedTest
     @MethodSource("challenges")
     void eachChallengeCanBeSolvedWithEachDevice(String name, Device device) throws IOException {
@@ -154,7 +154,6 @@ final class PlaygroundIT {
     }
 
     /** Prints the figures of docs/learn/playground.md: the work of the main thread for each step of an election and of writes. */
-    @Tag("full")
     @EnabledIfSystemProperty(named = "synod.measure", matches = "true")
     @RepeatedTest(5)
     void timeOfAFrame() {
@@ -184,7 +183,6 @@ final class PlaygroundIT {
                 millis[millis.length - 1]);
     }
 
-    @Tag("full")
     @Test
     void aWrongWayIsReportedAndBackUndoesIt() {
         page.use(Device.KEYBOARD, false);
@@ -203,7 +201,6 @@ final class PlaygroundIT {
         assertThat(page.text("#result")).startsWith("Solved");
     }
 
-    @Tag("full")
     @Test
     void aProcessSeesOnlyWhatItHasHeard() throws IOException {
         page.use(Device.MOUSE, true);
@@ -218,7 +215,6 @@ final class PlaygroundIT {
         page.photograph("view");
     }
 
-    @Tag("full")
     @Test
     void playMakesTheFirstRequestAndACrashedAcceptorShowsItsDisk() {
         page.use(Device.MOUSE, false);
@@ -232,7 +228,6 @@ final class PlaygroundIT {
         assertThat(page.text("#facts")).contains("X is chosen.", "No majority is running");
     }
 
-    @Tag("full")
     @Test
     void theTourLeadsToItsAnswer() throws IOException {
         page.use(Device.FINGER, false);
@@ -253,7 +248,6 @@ final class PlaygroundIT {
         assertThat(page.text("#tour-text")).contains("never safety");
     }
 
-    @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"multipaxos", "zab"})
     void fiveServersHaveALeaderAtOnceAndElectAnotherWithoutCrowding(String protocol) throws IOException {
@@ -273,7 +267,6 @@ final class PlaygroundIT {
         }
     }
 
-    @Tag("full")
     @Test
     void allScenariosOfTheLabHaveTheSameMomentsAsOnTheJvm() {
         page.use(Device.MOUSE, false);
@@ -289,7 +282,6 @@ final class PlaygroundIT {
         }
     }
 
-    @Tag("full")
     @Test
     void aLongRunIsAFileThatTheLabAndThePageCanOpen(@TempDir Path folder) throws Exception {
         page.use(Device.MOUSE, false);
@@ -314,7 +306,6 @@ final class PlaygroundIT {
         assertSameAsOnTheJvm("0\n" + saved);
     }
 
-    @Tag("full")
     @Test
     void aBadLinkGetsAPreciseErrorAndNoMarkup() {
         page.use(Device.MOUSE, false);
@@ -322,7 +313,6 @@ final class PlaygroundIT {
         assertThat(page.text("#open-error")).endsWith("line 3: expected one of A, B, found \"<b>Z\"");
     }
 
-    @Tag("full")
     @Test
     void allKindsOfPagesWorkBelowAPathAndUnderAStrictPolicy() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -379,7 +369,6 @@ final class PlaygroundIT {
                 .allSatisfy(target -> assertThat(target).isRegularFile());
     }
 
-    @Tag("full")
     @Test
     void theCommandRefusesToReplaceAnotherSite(@TempDir Path other) throws Exception {
         Files.writeString(other.resolve("index.html"), "mine");

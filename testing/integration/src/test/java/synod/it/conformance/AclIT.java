@@ -37,9 +37,9 @@ import synod.testkit.ServerProcess;
 import synod.testkit.Shape;
 
 /** Tests of ACLs and identities, without SASL and TLS: items 163 to 182. */
-@Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@Tag("full")
 class AclIT extends RawSessionTestCase {
     private static final String USER_1 = "user1:+7K83PhyQ3ijGj0ADmljf0quVwQ=";
     private static final String USER_ABC = "a:cLzgnoJ6mP5qz3w+mwvPE2vDgu0=";

@@ -34,10 +34,10 @@ import synod.testkit.Shape;
 import synod.testkit.SharesServers;
 
 /** Tests of create: error codes, flags and concurrent requests. */
-@Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
 @SharesServers
+@Tag("full")
 class CreateIT extends ConformanceTestCase {
     private static final int PERSISTENT = CreateMode.PERSISTENT.toFlag();
 

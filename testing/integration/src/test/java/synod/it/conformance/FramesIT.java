@@ -41,10 +41,10 @@ import synod.testkit.Shape;
 import synod.testkit.SharesServers;
 
 /** Tests of frames: length, order, and invalid requests. */
-@Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
 @SharesServers
+@Tag("full")
 class FramesIT extends ConformanceTestCase {
     private static final int MAX_BUFFER = 0xfffff;
 

@@ -24,10 +24,10 @@ import synod.testkit.Shape;
 import synod.testkit.SharesServers;
 
 /** Tests of new sessions and reconnects on one server. */
-@Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
 @SharesServers
+@Tag("full")
 class HandshakeIT extends ConformanceTestCase {
     HandshakeIT(Shape shape) {
         super(shape);

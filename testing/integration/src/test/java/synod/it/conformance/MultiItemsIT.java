@@ -31,10 +31,10 @@ import synod.testkit.Shape;
 import synod.testkit.SharesServers;
 
 /** Tests of multi and multiRead: items 101 to 114 and 116 to 122. */
-@Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
 @SharesServers
+@Tag("full")
 class MultiItemsIT extends RawSessionTestCase {
     private static final int BAD_ARGUMENTS = Code.BADARGUMENTS.intValue();
     private static final int BAD_VERSION = Code.BADVERSION.intValue();

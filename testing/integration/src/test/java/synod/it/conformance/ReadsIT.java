@@ -33,9 +33,9 @@ import synod.testkit.Cluster;
 import synod.testkit.Shape;
 
 /** Tests of reads: items 91 to 100. */
-@Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@Tag("full")
 class ReadsIT extends RawSessionTestCase {
     private static final int MANY = 100_000;
     private static final int AT_ONCE = 1_000;

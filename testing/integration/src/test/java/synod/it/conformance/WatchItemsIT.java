@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import synod.testkit.Shape;
 
 /** Tests of watches: events, their order, and removal: items 123 to 147. */
-@Tag("larger")
 @ParameterizedClass
 @MethodSource("synod.it.conformance.ConformanceTestCase#standalone")
+@Tag("full")
 class WatchItemsIT extends RawSessionTestCase {
     WatchItemsIT(Shape shape) {
         super(shape);

@@ -21,9 +21,8 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import synod.it.Commands;
@@ -40,6 +39,7 @@ import synod.testkit.Shape;
 
 /** Compares the verbs, keys, routes and metrics with their records. */
 @ExtendWith(ClusterLogs.class)
+@Tag("full")
 class ProgramInterfacesIT {
     private static final Path KEYS_PAGE = Path.of("../../docs/reference/configuration.md");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -118,7 +118,6 @@ class ProgramInterfacesIT {
     }
 
     @Test
-    @EnabledOnOs(value = OS.LINUX, disabledReason = "the server reads /proc")
     void routesAndMetricsStay() throws Exception {
         Cluster cluster = Cluster.prepare(new Shape(Product.SYNOD, 3), List.of());
         List<Http> admins = new ArrayList<>();

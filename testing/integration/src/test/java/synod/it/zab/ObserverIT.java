@@ -11,6 +11,7 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import synod.it.cluster.Clients;
@@ -20,6 +21,7 @@ import synod.testkit.Product;
 
 /** A server of this project observes an ensemble of Apache ZooKeeper. */
 @ExtendWith(ClusterLogs.class)
+@Tag("full")
 class ObserverIT {
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);

@@ -83,12 +83,11 @@ final class CombinedSimTest {
         assertThat(run(88968).effects()).containsKey("file read from a cache");
     }
 
-    /** Each commit has other seeds, so that CI keeps searching. Without {@code -Dsynod.commit=ID} they begin with 1. */
+    /** The seeds begin with 1, or with {@code -Dsynod.from=N}, by which {@code .ci/soak} keeps searching. */
     @Test
     @Tag("larger")
-    void seedsOfTheCommitPass() {
-        String commit = System.getProperty("synod.commit", "");
-        long first = commit.isEmpty() ? 1 : Long.parseLong(commit.substring(0, Math.min(commit.length(), 12)), 16);
+    void consecutiveSeedsPass() {
+        long first = Long.getLong("synod.from", 1);
         System.out.println("to repeat these worlds: bin/synod sim all --from " + first + " --seeds " + WORLDS);
         LongStream.range(first, first + WORLDS).forEach(CombinedSimTest::run);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 
 /** Sources and mirrors under random faults. {@code -Dsynod.worlds=N} runs N / 25 worlds. */
-@Tag("larger")
+@Tag("full")
 final class MirrorSimTest {
     private static final int WORLDS = Integer.getInteger("synod.worlds", 100) / 25;
 

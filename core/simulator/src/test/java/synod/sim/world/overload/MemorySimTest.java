@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import synod.sim.world.WorldResult;
 
 /** Servers with little memory and greedy clients, under faults. {@code -Dsynod.worlds=N} runs N / 10 worlds. */
-@Tag("larger")
+@Tag("full")
 final class MemorySimTest {
     private static final int WORLDS = Integer.getInteger("synod.worlds", 200) / 10;
 

@@ -19,7 +19,7 @@ final class ReplicaSimTest {
     private static final WorldSettings SETTINGS = WorldSettings.usual();
 
     @Test
-    @Tag("larger")
+    @Tag("full")
     void noRuleIsBrokenAndHealthyNodesMakeProgress() {
         List<String> failures = new ArrayList<>();
         TreeMap<String, Integer> worldsWith = new TreeMap<>();
@@ -67,7 +67,7 @@ final class ReplicaSimTest {
     }
 
     @Test
-    @Tag("larger")
+    @Tag("full")
     void theSameSeedTwiceIsTheSameWorld() {
         for (long seed = 1; seed <= TWICE; seed++) {
             List<String> once = new ArrayList<>();
