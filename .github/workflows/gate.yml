@@ -1,0 +1,62 @@
+name: Gate
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: gate-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 25]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    # The tests install packages of Debian 12, and make network namespaces.
+    container:
+      image: debian:12
+      options: --privileged --init
+    env:
+      LANG: C.UTF-8
+    steps:
+      - run: apt-get -q update && apt-get -q -y --no-install-recommends install ca-certificates curl git maven openssl perl procps unzip
+      - uses: actions/checkout@v5
+        with:
+          # The tests of upgrades compile the released commits.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --system safe.directory '*'
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.java }}
+          path: |
+            target/*.log
+            */*/target/*-reports
+
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B -ntp verify
