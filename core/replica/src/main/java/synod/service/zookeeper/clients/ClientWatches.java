@@ -73,7 +73,7 @@ final class ClientWatches {
     void setAgain(ClientState connection, ClientRequest.SetWatches set) {
         WatchSink missed = (id, type, path, zxid) -> ReplyEncoder.event(replies.to(connection), type, path, zxid);
         MissedEvents.tell(tree, past, connection.id, set.relativeZxid(), set.lists(), filter, missed);
-        watches.rearm(tree, connection.id, set.relativeZxid(), set.lists(), missed);
+        watches.rearm(tree, connection.id, set.relativeZxid(), set.lists(), filter, missed);
     }
 
     /** Forgets the kept changes, because the state has jumped to this zxid. */

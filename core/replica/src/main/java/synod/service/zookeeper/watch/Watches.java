@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.Changes;
@@ -361,20 +362,27 @@ public final class Watches {
      * Executes setWatches and setWatches2. Sends events for znodes that have changed since {@code relativeZxid}, and
      * adds the other watches. These events have the zxid -1 and are not filtered.
      */
-    public void rearm(Tree tree, long connection, long relativeZxid, RearmedWatches lists, WatchSink sink) {
+    public void rearm(
+            Tree tree, long connection, long relativeZxid, RearmedWatches lists, WatchFilter filter, WatchSink sink) {
         Znode node = new Znode();
+        // As in ZooKeeper, a change ends the watch also if the client may not hear of it. A deleted znode has no ACL.
+        BiConsumer<EventType, Bytes> changed = (type, path) -> {
+            if (filter.mayRead(connection, node.acl())) {
+                sink.onEvent(connection, type, path, -1);
+            }
+        };
         for (Bytes path : lists.data()) {
             if (!tree.find(path, node)) {
                 sink.onEvent(connection, EventType.DELETED, path, -1);
             } else if (node.mzxid() > relativeZxid) {
-                sink.onEvent(connection, EventType.DATA_CHANGED, path, -1);
+                changed.accept(EventType.DATA_CHANGED, path);
             } else {
                 add(WatchKind.DATA, path, connection);
             }
         }
         for (Bytes path : lists.exists()) {
             if (tree.find(path, node)) {
-                sink.onEvent(connection, EventType.CREATED, path, -1);
+                changed.accept(EventType.CREATED, path);
             } else {
                 add(WatchKind.DATA, path, connection);
             }
@@ -383,7 +391,7 @@ public final class Watches {
             if (!tree.find(path, node)) {
                 sink.onEvent(connection, EventType.DELETED, path, -1);
             } else if (node.pzxid() > relativeZxid) {
-                sink.onEvent(connection, EventType.CHILDREN_CHANGED, path, -1);
+                changed.accept(EventType.CHILDREN_CHANGED, path);
             } else {
                 add(WatchKind.CHILDREN, path, connection);
             }

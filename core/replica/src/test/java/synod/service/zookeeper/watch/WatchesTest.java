@@ -191,6 +191,7 @@ final class WatchesTest {
                         List.of(Paths.of("/old"), Paths.of("/parent"), Paths.of("/gone")),
                         List.of(Paths.of("/p")),
                         List.of(Paths.of("/r"))),
+                (connection, acl) -> true,
                 this::hear);
         assertThat(heard)
                 .containsExactly(
@@ -380,5 +381,17 @@ final class WatchesTest {
         }
         assertThat(watches.isEmpty()).isTrue();
         assertThat(watches.size()).isZero();
+    }
+
+    @Test
+    void restoredWatchesTellNothingAboutZnodesThatTheClientMayNotRead() {
+        List<Bytes> paths = List.of(Paths.ZOOKEEPER);
+        List<EventType> events = new ArrayList<>();
+        RearmedWatches lists =
+                new RearmedWatches(List.of(Paths.ZOOKEEPER, Paths.of("/gone")), paths, paths, List.of(), List.of());
+        watches.rearm(
+                tree, 5, -1, lists, (connection, acl) -> false, (connection, type, path, zxid) -> events.add(type));
+        assertThat(events).containsExactly(EventType.DELETED);
+        assertThat(watches.isEmpty()).isTrue();
     }
 }
