@@ -651,4 +651,51 @@ final class MemberRequestsTest {
         assertThatThrownBy(() -> Detachment.open(node.disk, JournalSettings.tiny(), node.id))
                 .hasMessageContaining("bin/synod recover");
     }
+
+    /** Restarts a server whose members follow commands only, with an edited file. */
+    private static void editWithReconfig(Ensemble.Node node, String lines) {
+        MemberSettings tiny = MemberSettings.TINY;
+        node.crash();
+        node.settings = node.settings.withMembers(new MemberSettings(
+                false,
+                ServerList.parse(lines).addresses(),
+                true,
+                Bytes.EMPTY,
+                tiny.patienceNanos(),
+                tiny.steadyNanos(),
+                tiny.drainNanos()));
+        node.start();
+    }
+
+    @Test
+    void addressesFollowTheFilesOfAQuorumAlsoWithReconfig() {
+        ensemble.runUntilServing();
+        String moved = list(1, 2, 3).text().replace("host", "moved");
+        ensemble.all().forEach(node -> editWithReconfig(node, list(1, 2, 3).text()));
+        editWithReconfig(ensemble.node(1), moved + line(4));
+        ensemble.run(5_000);
+        assertThat(leader().replica().members().servers()).isEqualTo(list(1, 2, 3));
+        assertThat(ensemble.node(1).replica().members().hasEditedAddresses()).isTrue();
+
+        editWithReconfig(ensemble.node(2), moved + line(4));
+        ensemble.runUntil(
+                "the new addresses, and no new member",
+                () -> ensemble.all().stream()
+                        .allMatch(node -> node.replica().members().servers().equals(ServerList.parse(moved))));
+        assertThat(ensemble.node(1).replica().members().hasEditedAddresses()).isFalse();
+    }
+
+    @Test
+    void changeBringsNoFormerAddressBackWhileTheFilesDiffer() {
+        ensemble.runUntilServing();
+        String moved = list(1, 2, 3).text().replace("host", "moved");
+        edit(ensemble.node(1), ServerList.parse(moved));
+        edit(ensemble.node(2), ServerList.parse(moved));
+        edit(ensemble.node(3), ServerList.parse(moved.replace("moved1", "host1")));
+        ensemble.run(5_000);
+        String observer = line(4).replace("participant", "observer");
+
+        assertThat(root(leader()).reconfig(observer, null, null, -1).error()).isZero();
+        assertThat(leader().replica().members().servers()).isEqualTo(ServerList.parse(moved + observer));
+    }
 }

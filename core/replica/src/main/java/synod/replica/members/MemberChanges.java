@@ -18,6 +18,7 @@ import synod.replica.log.OrderedLog;
 import synod.replica.log.PeerPort;
 import synod.replica.members.list.InvalidServersException;
 import synod.replica.members.list.ServerEdit;
+import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerMessage;
 import synod.replica.wire.peer.PeerMessage.MembersAnswer.Verdict;
@@ -255,10 +256,49 @@ public final class MemberChanges {
         if (request != null) {
             throw new IllegalStateException("another change is open");
         }
-        MemberRequest opened = new MemberRequest(servers(), version(), wanted, limits, now, then);
+        MemberRequest opened = new MemberRequest(servers(), version(), withMoves(wanted), limits, now, then);
         request = opened;
         askAt = now;
         return opened;
+    }
+
+    /**
+     * Returns a list with the addresses to which servers have moved. A server listens at the address in its file, so no change may bring
+     * the former one back. An address that the list changes by itself stays.
+     */
+    private ServerList withMoves(ServerList wanted) {
+        ServerList current = servers();
+        return wanted.withServers(wanted.servers().stream()
+                .map(line -> line.hasAddressesIn(current) ? moved(line) : line)
+                .toList());
+    }
+
+    /** Returns a line with the addresses that the edited files of a quorum have for its server. */
+    private ServerLine moved(ServerLine line) {
+        for (Member voter : log.deliveredMembership().voters()) {
+            ServerLine edited = editedLine(voter.id(), line);
+            if (edited != null
+                    && MemberRequest.isQuorum(
+                            log.deliveredMembership(), other -> edited.equals(editedLine(other, line)))) {
+                return edited;
+            }
+        }
+        return line;
+    }
+
+    private @Nullable ServerLine editedLine(NodeId owner, ServerLine line) {
+        ServerList file = hasNewFile(owner) ? listed.of(owner) : null;
+        ServerLine edited = file == null ? null : file.find(line.id());
+        return edited == null ? null : edited.withRole(line.isObserver());
+    }
+
+    /** Returns true if this server's file was edited, and has an address for a member that the log does not have yet. */
+    public boolean hasEditedAddresses() {
+        return isFileNew()
+                && servers().servers().stream().anyMatch(line -> {
+                    ServerLine edited = editedLine(self, line);
+                    return edited != null && !edited.equals(line);
+                });
     }
 
     /** Asks the leader for the next step if this is due, and ends the request if it has an outcome. */
@@ -408,6 +448,9 @@ public final class MemberChanges {
             if (request == null && log.isLeading()) {
                 dropStrays(now);
             }
+            if (request == null && log.isLeading() && !settings.followsFiles()) {
+                followMoves(now);
+            }
         }
     }
 
@@ -449,7 +492,11 @@ public final class MemberChanges {
         List<NodeId> others =
                 here.stream().filter(voter -> !own.equals(listed.of(voter))).toList();
         if (!settings.followsFiles()) {
-            if (isFileNew()) {
+            if (hasEditedAddresses()) {
+                if (!others.isEmpty()) {
+                    fileNotes.onWaiting(others, now);
+                }
+            } else if (isFileNew()) {
                 fileNotes.add(new MembersNote.FileIgnored(MembersNote.IgnoreReason.NOT_FOLLOWED));
             }
         } else if (others.isEmpty() && here.stream().anyMatch(this::hasNewFile)) {
@@ -460,6 +507,14 @@ public final class MemberChanges {
             fileNotes.add(new MembersNote.FileIgnored(MembersNote.IgnoreReason.TOO_MANY_LEAVE));
         } else if (!others.isEmpty()) {
             fileNotes.onWaiting(others, now);
+        }
+    }
+
+    /** Takes only the addresses from edited files. Members and roles stay. */
+    private void followMoves(long now) {
+        ServerList moved = withMoves(servers());
+        if (!moved.equals(servers()) && log.membershipSlot() == log.newestMembershipSlot()) {
+            followFiles(now, moved);
         }
     }
 

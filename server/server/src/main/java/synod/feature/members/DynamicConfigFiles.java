@@ -51,10 +51,11 @@ public final class DynamicConfigFiles {
      * Writes the members. If this is impossible, for example because a ConfigMap is mounted there, a line in the log says so.
      *
      * @param members the content of {@code /zookeeper/config}
+     * @return true if the files were written
      */
-    public synchronized void write(String members) {
+    public synchronized boolean write(String members) {
         if (isClosed || isCurrent(members)) {
-            return;
+            return false;
         }
         int end = members.lastIndexOf(VERSION);
         Path dynamic =
@@ -75,18 +76,21 @@ public final class DynamicConfigFiles {
                     .collect(Collectors.joining());
             DurableFile.of(file)
                     .replace((kept + POINTER + escaped(dynamic) + "\n").getBytes(StandardCharsets.ISO_8859_1));
+            return true;
         } catch (IOException e) {
             log.warn(
                     "cannot write the new members to {} ({}). The ensemble does not need this file",
                     dynamic,
                     e.toString());
+            return false;
         }
     }
 
     /** Writes the members, and ignores later calls. These come from tasks that were queued earlier, with older members. */
-    public synchronized void writeLast(String members) {
-        write(members);
+    public synchronized boolean writeLast(String members) {
+        boolean isWritten = write(members);
         isClosed = true;
+        return isWritten;
     }
 
     /** Returns a path as a value of a property that is the same in every encoding. */

@@ -16,7 +16,9 @@ public final class MemberKeys {
     }
 
     private static final Key<Source> SOURCE = Key.choice(
-                    "synod.membership", Source.FILES, "`commands`: edited `server.` lines never change the members")
+                    "synod.membership",
+                    Source.FILES,
+                    "`commands`: edited `server.` lines change only the addresses of the members")
             .defaultIs("files; commands with reconfigEnabled=true");
     private static final Key<Integer> PATIENCE = Key.number(
             "synod.reconfig.patienceMillis",

@@ -71,6 +71,17 @@ public final class MemberFiles {
         currentLines = source;
     }
 
+    /** Reads the server lines of the configuration; null if that fails. Not for the event loop. */
+    @Nullable
+    String currentLines() {
+        return currentLines.get();
+    }
+
+    /** See {@link NodeLifecycle#onServerLinesWritten}. Any thread may call it. */
+    void onLinesWritten() {
+        record(currentLines);
+    }
+
     /** The ensemble was formed with the lines of the start. */
     void onFormed() {
         record(() -> null);

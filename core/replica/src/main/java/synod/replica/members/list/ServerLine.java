@@ -123,6 +123,12 @@ public record ServerLine(
         return other != null && (other.electionPort != electionPort || other.peerAddress.port() != peerAddress.port());
     }
 
+    /** Returns true if a list has this server with the same addresses, in any role. */
+    public boolean hasAddressesIn(ServerList list) {
+        ServerLine other = list.find(id);
+        return other != null && other.withRole(isObserver).equals(this);
+    }
+
     /** Returns the same server as a voter or as an observer. */
     public ServerLine withRole(boolean observes) {
         return new ServerLine(id, peerAddress, electionPort, observes, clientAddress);
