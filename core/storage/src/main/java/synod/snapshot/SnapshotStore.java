@@ -30,6 +30,8 @@ public final class SnapshotStore {
     private final List<SnapshotInfo> unread = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
 
+    private long wrongSlot;
+
     private SnapshotStore(Disk disk) {
         this.disk = disk;
     }
@@ -61,6 +63,7 @@ public final class SnapshotStore {
             }
         }
         store.unread.addAll(store.kept);
+        store.wrongSlot = WrongStateMark.slotIn(names);
         disk.delete(SnapshotFormat.WRITING);
         return store;
     }
@@ -97,6 +100,17 @@ public final class SnapshotStore {
         } finally {
             unread.remove(info);
         }
+    }
+
+    /** Returns the slot of the {@link WrongStateMark}; 0 without one. */
+    public long wrongSlot() {
+        return wrongSlot;
+    }
+
+    /** Sets the {@link WrongStateMark} durably. The slot 0 removes it. */
+    public void markWrongState(long slot) {
+        WrongStateMark.set(disk, slot);
+        wrongSlot = slot;
     }
 
     /** Returns the newest snapshot that is not known to be damaged. */

@@ -8,13 +8,16 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
 import synod.journal.DiskFailureException;
@@ -29,6 +32,9 @@ import synod.server.files.DurableFile;
  * journal would treat that as a disk failure.
  */
 public final class FileDisk implements Disk, AutoCloseable {
+    /** The file that ties a folder to the other parts of the data. Like the lock, it is no part of the content. */
+    public static final String BINDING = "binding";
+
     private static final String LOCK = "LOCK";
     private static final int ZEROS_BYTES = 256 * 1024;
 
@@ -36,6 +42,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final FileChannel lockFile;
     private final FileLock lock;
     private volatile @Nullable FileStore store;
+    private volatile Runnable afterFsync = () -> {};
     private volatile Keeper keeper = (file, reusable) -> false;
 
     /** Takes files that the server gives up. */
@@ -87,6 +94,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         throw inUse;
     }
 
+    /** Thrown if the folder is not at its place any more, see {@link #failOnceRemoved}. */
+    public static final class FolderRemovedException extends DiskFailureException {
+        private static final long serialVersionUID = 1L;
+
+        private FolderRemovedException(Path witness, @Nullable Throwable cause) {
+            super(witness + " was removed while the server ran", cause);
+        }
+    }
+
     /** Thrown if another process uses the folder, usually a running server. */
     public static final class FolderInUseException extends DiskFailureException {
         private static final long serialVersionUID = 1L;
@@ -102,7 +118,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
             for (Path entry : entries) {
                 String name = String.valueOf(entry.getFileName());
-                if (!name.equals(LOCK) && Files.isRegularFile(entry)) {
+                if (!name.equals(LOCK) && !name.startsWith(BINDING) && Files.isRegularFile(entry)) {
                     names.add(name);
                 }
             }
@@ -120,7 +136,8 @@ public final class FileDisk implements Disk, AutoCloseable {
             return new OpenFile(
                     path,
                     FileChannel.open(
-                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+                            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                    afterFsync);
         } catch (IOException e) {
             throw failure("open", path, e);
         }
@@ -133,7 +150,7 @@ public final class FileDisk implements Disk, AutoCloseable {
      */
     public static DiskFile readOnly(Path path) {
         try {
-            return new OpenFile(path, FileChannel.open(path, StandardOpenOption.READ));
+            return new OpenFile(path, FileChannel.open(path, StandardOpenOption.READ), () -> {});
         } catch (IOException e) {
             throw failure("open", path, e);
         }
@@ -159,6 +176,30 @@ public final class FileDisk implements Disk, AutoCloseable {
             Files.deleteIfExists(path(name));
         } catch (IOException e) {
             throw failure("delete", path(name), e);
+        }
+    }
+
+    /**
+     * Lets the fsync of the files that are opened from now on fail if the folder was deleted, moved or hidden by a mount. The system
+     * reports success for an open file that no later start can find.
+     */
+    public void failOnceRemoved() {
+        Path witness = path(LOCK);
+        Object key = keyOf(witness);
+        afterFsync = () -> {
+            if (!Objects.equals(key, keyOf(witness))) {
+                throw new FolderRemovedException(witness, null);
+            }
+        };
+    }
+
+    private static @Nullable Object keyOf(Path file) {
+        try {
+            return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        } catch (NoSuchFileException e) {
+            throw new FolderRemovedException(file, e);
+        } catch (IOException e) {
+            throw new DiskFailureException("cannot examine " + file, e);
         }
     }
 
@@ -240,7 +281,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /** File of the folder. */
-    private record OpenFile(Path path, FileChannel channel) implements DiskFile {
+    private record OpenFile(Path path, FileChannel channel, Runnable afterFsync) implements DiskFile {
         @Override
         public int read(long position, ByteBuffer into) {
             int total = 0;
@@ -307,6 +348,7 @@ public final class FileDisk implements Disk, AutoCloseable {
                 // Never throw DiskFullException here: after a failed fsync, the content of the disk is unknown.
                 throw new DiskFailureException("fsync failed on " + path + ": " + e.getMessage(), e);
             }
+            afterFsync.run();
         }
 
         @Override

@@ -88,6 +88,16 @@ public record ProtocolFiles(Disk journal, Disk snapshots) {
         recover();
     }
 
+    /** Returns true if these files of a journal's disk belong to a switch that {@link #recover} has to complete or to remove. */
+    public static boolean isSwitching(List<String> names) {
+        return names.stream().anyMatch(name -> name.equals(DECIDED) || name.startsWith(NEXT));
+    }
+
+    /** Returns true if a switch has written these files of a journal's disk. */
+    public static boolean hasSwitched(List<String> names) {
+        return names.contains(CURRENT);
+    }
+
     /** Deletes the files of the protocol before a switch. No server reads them. */
     public void deleteOld(ProtocolSwitch change) {
         forEachFile((disk, name) -> {
