@@ -1,9 +1,12 @@
 package synod.feature;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import synod.server.config.KeyGroup;
 import synod.server.config.ServerConfiguration;
+import synod.server.data.DataProblem;
 import synod.server.metrics.Metric;
 import synod.server.net.ConnectionBudget;
 
@@ -31,4 +34,16 @@ public interface Feature {
 
     /** Creates the feature for one server. No port is open yet, and the node has not started. */
     OpenFeature open(FeatureContext context);
+
+    /** Returns a reason why the server must not start on its data, or null. It only reads, and the server may be running. */
+    default @Nullable DataProblem checkData(ServerConfiguration configuration) throws IOException {
+        return null;
+    }
+
+    /**
+     * Fails as the start of this feature would, before the server changes its data.
+     *
+     * @throws IOException if a port is in use
+     */
+    default void rehearse(ServerConfiguration configuration) throws IOException {}
 }

@@ -21,6 +21,9 @@ import synod.server.config.ServerConfiguration;
 import synod.server.config.ZooConfig;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
+import synod.server.data.DataProblem;
+import synod.server.data.PrivateTmp;
 import synod.server.net.Sockets;
 import synod.server.process.ExitCode;
 import synod.server.process.HostEnvironment;
@@ -70,6 +73,7 @@ public final class Main {
         try {
             ServerConfiguration configuration = read(arguments);
             logStart(log, configuration);
+            DataProblem.refuse(PrivateTmp.ofProcess(DataPaths.of(configuration)));
             systemd.status("looking up the names of this server");
             OwnNames.await(
                     OwnNames.of(configuration),

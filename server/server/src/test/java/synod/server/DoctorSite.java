@@ -80,7 +80,8 @@ final class DoctorSite {
 
     /** Runs {@code doctor zoo.cfg} on the first machine. */
     DoctorReport local() {
-        return DoctorCommand.check(Features.ALL.parser(), first.text(), first.javaOptions, first.machine);
+        return DoctorCommand.check(
+                Features.ALL.parser(), Features.ALL.all(), first.text(), first.javaOptions, first.machine);
     }
 
     /** Runs {@code doctor --ensemble}. */
@@ -90,7 +91,8 @@ final class DoctorSite {
             Doctor.Examination result = Doctor.examine(
                     DoctorCommand.setup(
                             Features.ALL.parser().parse(server.text(), "", new TreeMap<>(), DataFolder::readMyId),
-                            ServerList.EMPTY),
+                            ServerList.EMPTY,
+                            List.of()),
                     new ProcessState(
                             7,
                             FakeMachine.GIBIBYTE,

@@ -104,7 +104,11 @@ public final class DoctorVerb implements Callable<Integer> {
                 subjects.add(found == null ? "the built-in configuration (no zoo.cfg found)" : found.toString());
                 String options = System.getenv().getOrDefault("SYNOD_OPTS", "");
                 report = DoctorCommand.check(
-                        Features.ALL.parser(), found, List.of(options.split("\\s+", -1)), new LocalMachine());
+                        Features.ALL.parser(),
+                        Features.ALL.all(),
+                        found,
+                        List.of(options.split("\\s+", -1)),
+                        new LocalMachine());
             }
             if (asksServers) {
                 Map<String, Supplier<AdminClient>> clients = login.clients(adminPorts());

@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import synod.kernel.NodeId;
 import synod.replica.members.list.ServerLine;
+import synod.server.files.ShellWord;
 
 /**
  * Checks of {@code zoo.cfg}. The server's own reader finds the mistakes, so that both always agree. This class adds the
@@ -52,7 +53,7 @@ public final class ConfigurationChecks {
                             sentence(problem), "Correct it in the dynamic file or in SYNOD_OPTS.");
         }
         if (noMyId.matches()) {
-            String folder = Fix.word(noMyId.group(1));
+            String folder = ShellWord.of(noMyId.group(1));
             return FindingKind.NO_MYID.of(
                     sentence(problem),
                     "",
@@ -80,7 +81,7 @@ public final class ConfigurationChecks {
                 own.add(line.getKey().substring("server.".length()));
             }
         }
-        return own.size() == 1 ? Fix.word(own.get(0)) : "NUMBER";
+        return own.size() == 1 ? ShellWord.of(own.get(0)) : "NUMBER";
     }
 
     private static boolean isOwn(String line, CheckedMachine machine) {

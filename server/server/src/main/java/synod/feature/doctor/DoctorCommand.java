@@ -13,6 +13,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import synod.feature.DataChecks;
+import synod.feature.Feature;
 import synod.feature.doctor.ServerSetup.OwnPort;
 import synod.kernel.HostPort;
 import synod.replica.Capability;
@@ -45,18 +47,23 @@ public final class DoctorCommand {
      * Checks a server, which may be running.
      *
      * @param parser knows the keys of all features
+     * @param features add their checks of the data
      * @param file its configuration; null for the built-in one
      * @param javaOptions the options with which the server would start
      */
     public static DoctorReport check(
-            ZooConfig parser, @Nullable Path file, List<String> javaOptions, CheckedMachine machine) {
+            ZooConfig parser,
+            List<Feature> features,
+            @Nullable Path file,
+            List<String> javaOptions,
+            CheckedMachine machine) {
         String text;
         try {
             text = file == null ? ZooConfig.ALONE : PropertiesText.read(file);
         } catch (IOException e) {
             return unreadable(file, e);
         }
-        return check(parser, text, javaOptions, machine);
+        return check(parser, features, text, javaOptions, machine);
     }
 
     private static DoctorReport unreadable(@Nullable Path file, IOException e) {
@@ -70,7 +77,8 @@ public final class DoctorCommand {
                         problem, "Name the zoo.cfg of the server. conf/zoo_sample.cfg is an example.")));
     }
 
-    public static DoctorReport check(ZooConfig parser, String text, List<String> javaOptions, CheckedMachine machine) {
+    public static DoctorReport check(
+            ZooConfig parser, List<Feature> features, String text, List<String> javaOptions, CheckedMachine machine) {
         SortedMap<String, String> lines = new TreeMap<>();
         ServerConfiguration configuration;
         try {
@@ -92,7 +100,7 @@ public final class DoctorCommand {
                             "Run this check as the user of the server, and give the folder to that user.")));
         }
         ProcessState process = process(configuration.dataDirectory(), javaOptions, machine);
-        return Doctor.examine(setup(configuration, ServerList.EMPTY), process, machine, true)
+        return Doctor.examine(setup(configuration, ServerList.EMPTY, features), process, machine, true)
                 .report();
     }
 
@@ -149,7 +157,7 @@ public final class DoctorCommand {
      *
      * @param members the members of the running ensemble, which can be newer than the file; empty if they are unknown
      */
-    public static ServerSetup setup(ServerConfiguration configuration, ServerList members) {
+    public static ServerSetup setup(ServerConfiguration configuration, ServerList members, List<Feature> features) {
         SortedMap<String, String> settings = new TreeMap<>();
         for (String line : configuration.effective()) {
             settings.put(line.substring(0, line.indexOf('=')), line.substring(line.indexOf('=') + 1));
@@ -170,6 +178,7 @@ public final class DoctorCommand {
                         configuration.dataDirectory(),
                         configuration.journalDirectory(),
                         refusesZooKeeperData(configuration),
+                        DataChecks.firstProblem(configuration, features),
                         snapshot,
                         Math.min(
                                 volumes.snapshots().reserveBytes(snapshot),

@@ -114,7 +114,7 @@ final class DoctorRoute implements OpenFeature {
         Doctor.Examination result = null;
         try {
             Doctor.Examination own =
-                    Doctor.examine(DoctorCommand.setup(configuration, servers), process, machine, false);
+                    Doctor.examine(DoctorCommand.setup(configuration, servers, List.of()), process, machine, false);
             result = new Doctor.Examination(own.report().plus(access), own.facts());
         } catch (RuntimeException e) {
             LoggerFactory.getLogger("admin").error("the checks of /doctor have failed. Report it with this log", e);

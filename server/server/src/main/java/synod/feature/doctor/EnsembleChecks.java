@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.JsonPart;
+import synod.server.files.ShellWord;
 
 /** Collects the findings of running servers, and compares the servers with each other. */
 public final class EnsembleChecks {
@@ -207,7 +208,7 @@ public final class EnsembleChecks {
                     FindingKind.ONE_WAY_PATH.of(
                             "This server reaches " + other.name() + ", but " + other.name() + " does not reach it.",
                             "Open the ports of the server line in both directions, for example with ufw.",
-                            Fix.run("sudo ufw allow " + Fix.word(port) + "/tcp")));
+                            Fix.run("sudo ufw allow " + ShellWord.of(port) + "/tcp")));
         }
         try {
             List<X509Certificate> chain =

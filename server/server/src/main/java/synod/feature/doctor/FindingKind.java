@@ -34,6 +34,8 @@ public enum FindingKind {
             CheckArea.FOLDERS,
             true,
             "The server does not start, so that it cannot hide this data behind an empty tree."),
+    DATA_NOT_WHOLE(CheckArea.FOLDERS, true, "The server does not start, because it could lack acknowledged writes."),
+    PRIVATE_TMP(CheckArea.FOLDERS, true, "The server does not start in synod.service, which has a /tmp of its own."),
     SHARED_SLOW_DISK(
             CheckArea.FOLDERS,
             false,

@@ -27,10 +27,4 @@ public record Fix(Action action, String text) {
     static Fix run(String command) {
         return new Fix(Action.RUN, command);
     }
-
-    /** Returns the text as one word of a shell command. */
-    static String word(Object value) {
-        String text = value.toString();
-        return text.matches("[\\w@%+=:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
-    }
 }

@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import synod.feature.doctor.CheckedMachine.FolderState;
+import synod.server.data.DataProblem;
+import synod.server.data.PrivateTmp;
+import synod.server.files.ShellWord;
 
 /** Checks of the data folders and of their disks. */
 record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFinding> findings) {
@@ -14,6 +17,10 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
     private static final long DOUBTFUL_NANOS = 30_000;
     private static final List<String> IN_MEMORY = List.of("tmpfs", "ramfs");
     private static final List<String> ON_NETWORK = List.of("nfs", "nfs4", "cifs", "smb3", "smbfs", "fuse.sshfs");
+    private static final List<String> UNIT_FILES = List.of(
+            "/lib/systemd/system/synod.service",
+            "/etc/systemd/system/synod.service",
+            "/etc/systemd/system/synod.service.d/override.conf");
     private static final String OTHER_DISK = "/LOCAL-DISK/synod";
 
     /** A server that finds an empty folder has lost its data. */
@@ -36,6 +43,9 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
                                     "Continue with this data. \"synod migrate --help\" has all steps.",
                                     Fix.set("synod.protocol", "zab")));
         }
+        if (storage.problem() != null) {
+            findings.add(finding(FindingKind.DATA_NOT_WHOLE, storage.problem()));
+        }
         if (!testsDisk || journal == null || !journal.isWritable()) {
             return false;
         }
@@ -52,6 +62,22 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
         }
     }
 
+    private static DoctorFinding finding(FindingKind kind, DataProblem problem) {
+        String cause = problem.cause();
+        return kind.of(Character.toUpperCase(cause.charAt(0)) + cause.substring(1) + ".", problem.advice() + ".");
+    }
+
+    /** Returns true if the unit of the package is installed, and no edit of it has turned {@code PrivateTmp} off. */
+    private boolean hasPrivateTmp() {
+        return UNIT_FILES.stream()
+                .flatMap(file -> machine.systemFile(file).lines())
+                .map(String::strip)
+                .filter(line -> line.startsWith("PrivateTmp="))
+                .reduce((earlier, later) -> later)
+                .filter(line -> !line.matches(".*=(no|false|off|0)"))
+                .isPresent();
+    }
+
     /** Returns the state of the folder; null if it is unknown. */
     private @Nullable FolderState check(String key, Path path) {
         FolderState folder;
@@ -66,7 +92,9 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
             return null;
         }
         String place = key + " " + path + " is on " + folder.type();
-        if (ON_NETWORK.contains(folder.type())) {
+        if (PrivateTmp.covers(path) && hasPrivateTmp()) {
+            findings.add(finding(FindingKind.PRIVATE_TMP, PrivateTmp.problem(path)));
+        } else if (ON_NETWORK.contains(folder.type())) {
             findings.add(FindingKind.NETWORK_FOLDER.of(
                     place + ", a network file system.",
                     "Use a local disk or a block device." + MOVE,
@@ -75,6 +103,12 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
             findings.add(FindingKind.VOLATILE_FOLDER.of(
                     place + ", which is not durable.",
                     "Mount a volume there, or use another folder." + MOVE,
+                    Fix.set(key, OTHER_DISK)));
+        } else if (PrivateTmp.covers(path)) {
+            findings.add(FindingKind.VOLATILE_FOLDER.of(
+                    key + " " + path
+                            + " is a temporary directory, which the system cleans, and which synod.service cannot see (PrivateTmp).",
+                    "Use another directory." + MOVE,
                     Fix.set(key, OTHER_DISK)));
         }
         long low = setup.storage().lowBytes().applyAsLong(folder.sizeBytes());
@@ -100,14 +134,14 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
                     .of(
                             key + " " + path + " belongs to " + folder.owner() + ", and this is the user " + user + ".",
                             "Start the server and this check as the owner.",
-                            Fix.run("sudo -u " + Fix.word(folder.owner()) + " synod doctor ZOO.CFG")));
+                            Fix.run("sudo -u " + ShellWord.of(folder.owner()) + " synod doctor ZOO.CFG")));
         } else if (!folder.isWritable() || !inner.isWritable()) {
             Path closed = folder.isWritable() ? inner.existing() : path;
             findings.add(FindingKind.FOLDER_NOT_WRITABLE.of(
                     "The user " + user + " cannot " + (exists ? "write to " : "create ") + closed + " (" + key + ").",
                     "If the server runs as another user, run this check as that user instead.",
-                    Fix.run((exists ? "sudo chown -R " : "sudo install -d -o ") + Fix.word(user) + " "
-                            + Fix.word(path))));
+                    Fix.run((exists ? "sudo chown -R " : "sudo install -d -o ") + ShellWord.of(user) + " "
+                            + ShellWord.of(path))));
         }
     }
 
@@ -127,7 +161,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
             findings.add((hasSnapshots ? FindingKind.SHARED_SLOW_DISK : FindingKind.SLOW_DISK)
                     .of(
                             problem + (hasSnapshots ? " The snapshots are on the same disk." : ""),
-                            "Give the journal its own SSD. If the server has data, stop it and move synod/journal there first.",
+                            "Give the journal its own SSD. If the server has data, stop it and run synod move-journal after the edit.",
                             Fix.set("dataLogDir", "/FAST-DISK/synod")));
         } else if (median < DOUBTFUL_NANOS && !IN_MEMORY.contains(journal.type())) {
             findings.add(FindingKind.DOUBTFUL_FSYNC.of(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.JsonPart;
+import synod.server.files.ShellWord;
 
 /** Checks of the StatefulSets and Services that run an ensemble in Kubernetes. */
 public final class KubernetesChecks {
@@ -88,8 +89,9 @@ public final class KubernetesChecks {
 
     private static Fix patch(JsonPart item, String path, String value) {
         String namespace = item.at("metadata", "namespace").text();
-        return Fix.run("kubectl patch " + (namespace.isEmpty() ? "" : "-n " + Fix.word(namespace) + " ")
-                + Fix.word(item.at("kind").text() + "/" + name(item)) + " --type=json -p '[{\"op\":\"add\",\"path\":\""
+        return Fix.run("kubectl patch " + (namespace.isEmpty() ? "" : "-n " + ShellWord.of(namespace) + " ")
+                + ShellWord.of(item.at("kind").text() + "/" + name(item))
+                + " --type=json -p '[{\"op\":\"add\",\"path\":\""
                 + path + "\",\"value\":" + value + "}]'");
     }
 }

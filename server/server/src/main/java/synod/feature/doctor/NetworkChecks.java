@@ -14,6 +14,7 @@ import synod.feature.doctor.CheckedMachine.Reach;
 import synod.feature.doctor.ServerSetup.OwnPort;
 import synod.kernel.HostPort;
 import synod.replica.members.list.ServerLine;
+import synod.server.files.ShellWord;
 
 /** Checks of names, of this server's ports, and of the paths to the other servers. */
 record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine machine, List<DoctorFinding> findings) {
@@ -127,7 +128,7 @@ record NetworkChecks(ServerSetup setup, ProcessState process, CheckedMachine mac
         return kind.of(
                 subject + " is unknown.",
                 "Correct the name, or add it to the DNS or to /etc/hosts.",
-                Fix.run("echo " + Fix.word("ADDRESS " + host) + " | sudo tee -a /etc/hosts"));
+                Fix.run("echo " + ShellWord.of("ADDRESS " + host) + " | sudo tee -a /etc/hosts"));
     }
 
     private void checkOwn(OwnPort port, boolean hasRemotePeer) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import synod.kernel.HostPort;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
+import synod.server.data.DataProblem;
 import synod.server.security.TlsSettings;
 
 /**
@@ -38,6 +39,7 @@ public record ServerSetup(
      * Folders of a server.
      *
      * @param hasZooKeeperData true if the server refuses to start because of files of Apache ZooKeeper
+     * @param problem another reason why the server refuses its data, or null
      * @param snapshotBytes the length of the largest snapshot
      * @param reserveBytes the free space below which writes are refused
      * @param lowBytes returns the free space below which the server warns, for a disk of the given size
@@ -46,6 +48,7 @@ public record ServerSetup(
             Path data,
             Path journal,
             boolean hasZooKeeperData,
+            @Nullable DataProblem problem,
             long snapshotBytes,
             long reserveBytes,
             LongUnaryOperator lowBytes) {}

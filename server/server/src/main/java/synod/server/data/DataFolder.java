@@ -20,6 +20,8 @@ import synod.client.text.TypedText;
 import synod.journal.JournalSettings;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.server.disk.FileDisk;
+import synod.server.files.Directories;
 import synod.server.files.DurableFile;
 import synod.server.files.TransferException;
 
@@ -30,6 +32,7 @@ import synod.server.files.TransferException;
  * dataDir/myid                   this server's number, written by the operator
  * dataDir/synod/lock             locked by the running server; contains its process id
  * dataDir/synod/format           "synod data folder", "format 3", "server N"
+ * dataDir/synod/binding          what the two next folders must contain; each has a stamp of the same name
  * dataDir/synod/snapshots/       snapshots of the state
  * dataLogDir/synod/journal/      promises and accepted values; dataLogDir has its own lock if it is another folder
  * synod/history/                 in both folders: old snapshots and segments, for the history of znodes
@@ -43,6 +46,7 @@ public final class DataFolder implements AutoCloseable {
     static final int FORMAT = 3;
 
     private static final String TITLE = "synod data folder";
+    private static final String SERVER = "server [0-9]{1,5}";
     private static final String EXCHANGE = "exchange";
 
     /** The number of a server that has never been in an ensemble. */
@@ -104,6 +108,9 @@ public final class DataFolder implements AutoCloseable {
             Path dataDirectory, Path journalDirectory, @Nullable NodeId expected, @Nullable Conversion conversion) {
         List<FileChannel> locks = new ArrayList<>();
         try {
+            DataPaths paths = new DataPaths(dataDirectory, journalDirectory);
+            DataProblem.refuse(DataCheck.of(paths));
+            DataProblem.refuse(expected == null ? null : checkNumber(paths, expected));
             Path root = dataDirectory.resolve("synod");
             Files.createDirectories(root);
             locks.add(lock(root));
@@ -112,7 +119,7 @@ public final class DataFolder implements AutoCloseable {
             if (!Files.isSameFile(root, journalRoot)) {
                 locks.add(lock(journalRoot));
             }
-            refuseStrayJournal(root, journalRoot);
+
             NodeId server = checkFormat(root, journalRoot, expected, conversion);
             Path snapshots = Files.createDirectories(root.resolve("snapshots"));
             Path journal = Files.createDirectories(journalRoot.resolve("journal"));
@@ -164,22 +171,52 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** Refuses a seed together with the journal of an earlier server, because they do not belong together. */
-    private static void refuseStrayJournal(Path root, Path journalRoot) throws IOException {
-        boolean isFirstStart = !Files.exists(root.resolve("format"));
-        if (isFirstStart && hasFiles(root.resolve("snapshots")) && hasFiles(journalRoot.resolve("journal"))) {
-            throw new DataFolderException(root + " has the snapshot of a new server, but " + journalRoot
-                    + " has the journal of an earlier one: set dataLogDir to an empty folder");
+    /** Returns true if a conversion, a takeover or an export owns the files. Each has its own checks, and continues after a crash. */
+    static boolean isBeingReplaced(Path root) throws IOException {
+        List<String> format = formatLines(root.resolve("format"));
+        // An export of an earlier release leaves the other files behind.
+        return Files.exists(root.resolve(EXCHANGE))
+                || (isUnused(root) && !isBlocked(root))
+                || (format.size() > 1 && needsConversion(format.get(1)));
+    }
+
+    private static boolean isBlocked(Path root) throws IOException {
+        try {
+            return ApacheBlock.isIn(root.resolveSibling("."));
+        } catch (TransferException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static List<String> formatLines(Path file) throws IOException {
+        return !Files.exists(file) || Files.size(file) > 1024
+                ? List.of()
+                : Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns a problem if the data belongs to a server with another number. Nothing is changed. */
+    public static @Nullable DataProblem checkNumber(DataPaths paths, NodeId expected) throws IOException {
+        List<String> lines = formatLines(paths.root().resolve("format"));
+        Stamp stamp = Stamp.in(paths.journal());
+        String own = "server " + expected.value();
+        String writer = lines.size() > 2 && lines.get(2).matches(SERVER) ? lines.get(2) : own;
+        writer = writer.equals(own) && stamp != null ? "server " + stamp.server() : writer;
+        return writer.equals(own)
+                ? null
+                : new DataProblem(
+                        "the data folder " + paths.root() + " was written by " + writer + ", but this is " + own,
+                        "A server must not use the journal of another one: correct myid, or choose another dataDir");
+    }
+
+    /** @throws DataFolderException if a server runs on this data */
+    public static void refuseRunning(DataPaths paths) throws IOException {
+        if (Files.isWritable(paths.root().resolve("lock"))) {
+            acquire(paths.root()).close();
         }
     }
 
     private static boolean hasFiles(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.findAny().isPresent();
-        }
+        return !Directories.names(folder).isEmpty();
     }
 
     private static void refuseApacheData(Path dataDirectory, boolean isMember) throws IOException, TransferException {
@@ -204,7 +241,9 @@ public final class DataFolder implements AutoCloseable {
 
     /** Returns true after an export, or after a takeover that has failed. */
     private static boolean isUnused(Path root) throws IOException {
-        return Files.exists(root.resolveSibling("version-2/currentEpoch")) && !hasFiles(root.resolve("snapshots"));
+        return Files.exists(root.resolveSibling("version-2/currentEpoch"))
+                && !new DataPaths(root.resolveSibling("."), root.resolveSibling(".")).hasJournal()
+                && !hasFiles(root.resolve("snapshots"));
     }
 
     /** Returns true if the process that prepared the folder has ended before it was done. */
@@ -222,18 +261,13 @@ public final class DataFolder implements AutoCloseable {
     public static void deleteUnfinishedSeed(Path dataDirectory) throws IOException {
         Path root = dataDirectory.resolve("synod");
         if (Files.exists(root) && hasUnfinishedSeed(root)) {
-            try (Stream<Path> files = Files.walk(root)) {
-                for (Path file :
-                        files.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            Directories.delete(root);
         }
     }
 
     // The channel holds the lock, so it stays open until the folder is closed.
     @SuppressWarnings("resource")
-    private static FileChannel lock(Path root) throws IOException {
+    private static FileChannel acquire(Path root) throws IOException {
         Path file = root.resolve("lock");
         FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -250,6 +284,11 @@ public final class DataFolder implements AutoCloseable {
                     + (owner.isEmpty() ? "" : " by process " + owner)
                     + ": stop that server, or choose another dataDir");
         }
+        return channel;
+    }
+
+    private static FileChannel lock(Path root) throws IOException {
+        FileChannel channel = acquire(root);
         channel.truncate(0);
         ByteBuffer text = ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII));
         while (text.hasRemaining()) {
@@ -264,13 +303,17 @@ public final class DataFolder implements AutoCloseable {
             throws IOException {
         Path file = root.resolve("format");
         if (!Files.exists(file)) {
-            NodeId server = expected == null ? ALONE : expected;
+            Stamp stamp = Stamp.in(root);
+            NodeId server = expected != null ? expected : stamp == null ? ALONE : NodeId.of((int) stamp.server());
+            // The file says that the journal has a place, so that place must be durable first.
+            Files.createDirectories(journalRoot.resolve("journal"));
+            DurableFile.sync(journalRoot);
+            DurableFile.sync(journalRoot.resolveSibling("."));
             writeFormat(root, "format " + FORMAT, server);
             return server;
         }
-        List<String> lines =
-                Files.size(file) > 1024 ? List.of() : Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-        if (lines.size() < 3 || !TITLE.equals(lines.get(0)) || !lines.get(2).matches("server [0-9]{1,5}")) {
+        List<String> lines = formatLines(file);
+        if (lines.size() < 3 || !TITLE.equals(lines.get(0)) || !lines.get(2).matches(SERVER)) {
             throw new DataFolderException(
                     file + " is damaged: it must have the three lines \"" + TITLE + "\", \"format " + FORMAT
                             + "\" and \"server " + (expected == null ? "N" : expected.value())
@@ -282,15 +325,12 @@ public final class DataFolder implements AutoCloseable {
                     + " only. Start the release that wrote it");
         }
         NodeId server = NodeId.of(Integer.parseInt(lines.get(2).substring("server ".length())));
-        if (expected != null && !server.equals(expected)) {
-            throw new DataFolderException("the data folder " + root + " was written by " + lines.get(2)
-                    + ", but this is server " + expected.value()
-                    + ": correct myid, or choose another dataDir. A server must not use the journal of another one");
-        }
+
         if (needsConversion(lines.get(1))) {
             if (conversion == null) {
                 throw new DataFolderException(conversionAdvice(root));
             }
+            Files.deleteIfExists(root.resolve(FileDisk.BINDING));
             new FolderConversion(root, journalRoot.resolve("journal"), root.resolve("snapshots"), server)
                     .run(lines.get(1), conversion);
         }
@@ -320,6 +360,8 @@ public final class DataFolder implements AutoCloseable {
 
     /** Renames the folders of the journal and of the snapshots, and creates empty ones durably. */
     public void setAside() throws IOException {
+        Files.deleteIfExists(root.resolve(FileDisk.BINDING));
+        Files.deleteIfExists(root.resolve("members"));
         String suffix = ".old-" + System.currentTimeMillis();
 
         for (Path folder : List.of(snapshots, journal)) {

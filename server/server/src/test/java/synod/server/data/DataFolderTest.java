@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import synod.journal.Journal;
+import synod.journal.JournalSettings;
 import synod.kernel.NodeId;
+import synod.server.disk.FileDisk;
 
 final class DataFolderTest {
     @TempDir
@@ -121,15 +124,19 @@ final class DataFolderTest {
         Files.writeString(snapshots.resolve("image"), "x");
         DataFolder.open(data, log, server(1)).close();
         // After its first start, the folder may have a journal.
-        Files.writeString(log.resolve("synod/journal/segment"), "x");
+        try (FileDisk disk = FileDisk.open(log.resolve("synod/journal"))) {
+            Journal.open(disk, JournalSettings.tiny(), (position, entry) -> {})
+                    .journal()
+                    .close();
+        }
         DataFolder.open(data, log, server(1)).close();
 
         Path fresh = folder.resolve("fresh");
         assertThatThrownBy(() -> DataFolder.forSeed(fresh, log)).hasMessageContaining("exists already");
-        Files.writeString(DataFolder.forSeed(fresh, fresh).resolve("image"), "x");
+        Files.writeString(DataFolder.forSeed(fresh, fresh).resolve("snapshot-0000000000000001-0000000000000001"), "x");
         assertThatThrownBy(() -> DataFolder.open(fresh, log, server(1)))
                 .isInstanceOf(DataFolderException.class)
-                .hasMessageContaining("set dataLogDir to an empty folder");
+                .hasMessageContaining("Set dataLogDir to an empty folder");
         DataFolder.open(fresh, fresh, server(1)).close();
     }
 }

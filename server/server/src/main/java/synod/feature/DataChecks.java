@@ -1,0 +1,40 @@
+package synod.feature;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import synod.journal.DiskFailureException;
+import synod.journal.UnusableFormatException;
+import synod.server.config.Ensemble;
+import synod.server.config.ServerConfiguration;
+import synod.server.data.DataCheck;
+import synod.server.data.DataFolder;
+import synod.server.data.DataPaths;
+import synod.server.data.DataProblem;
+
+/** The checks of the data that the start of a server and {@code synod doctor} share. */
+public final class DataChecks {
+    private DataChecks() {}
+
+    /** Returns the reason why a server would refuse its data, or null. It only reads, and the server may be running. */
+    public static @Nullable DataProblem firstProblem(ServerConfiguration configuration, List<Feature> features) {
+        DataPaths paths = DataPaths.of(configuration);
+        Ensemble ensemble = configuration.ensemble();
+        try {
+            DataProblem problem = DataCheck.of(paths);
+            if (problem == null && ensemble != null) {
+                problem = DataFolder.checkNumber(paths, ensemble.self());
+            }
+            for (Feature feature : features) {
+                problem = problem == null ? feature.checkData(configuration) : problem;
+            }
+            return problem;
+        } catch (AccessDeniedException e) {
+            return new DataProblem("no permission to read " + e.getFile(), "Grant it to the user of the server");
+        } catch (IOException | DiskFailureException | UnusableFormatException e) {
+            return new DataProblem(
+                    "the data in " + paths.dataDirectory() + " cannot be read", String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package synod.server.data;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import synod.journal.JournalScan;
+import synod.server.config.ServerConfiguration;
+import synod.server.disk.FileDisk;
+import synod.server.files.Directories;
+import synod.server.files.ShellWord;
+
+/**
+ * The places of the parts of a server's data.
+ *
+ * @param dataDirectory the {@code dataDir}
+ * @param journalDirectory the {@code dataLogDir}, or {@code dataDir} if there is none
+ */
+public record DataPaths(Path dataDirectory, Path journalDirectory) {
+    /** Makes the paths absolute, because files and messages name them. */
+    public DataPaths {
+        dataDirectory = dataDirectory.toAbsolutePath();
+        journalDirectory = journalDirectory.toAbsolutePath();
+    }
+
+    public static DataPaths of(ServerConfiguration configuration) {
+        return new DataPaths(configuration.dataDirectory(), configuration.journalDirectory());
+    }
+
+    public Path root() {
+        return dataDirectory.resolve("synod");
+    }
+
+    public Path snapshots() {
+        return root().resolve("snapshots");
+    }
+
+    public Path journalRoot() {
+        return journalDirectory.resolve("synod");
+    }
+
+    public Path journal() {
+        return journalRoot().resolve("journal");
+    }
+
+    /** Returns the file that a server leaves when its data disappears while it runs. */
+    Path lossMark() {
+        return dataDirectory.resolve("synod-lost");
+    }
+
+    /** Returns true if a server has bound its data here. */
+    public boolean isBound() {
+        return Files.exists(root().resolve(FileDisk.BINDING));
+    }
+
+    /** Returns true if the journal has a segment. */
+    boolean hasJournal() throws IOException {
+        return Directories.names(journal()).stream().anyMatch(JournalScan::isSegment);
+    }
+
+    /** Returns the shell command after which a server finds no data of Synod here. */
+    public String setAsideCommand() {
+        return Stream.of(root(), journalRoot())
+                .distinct()
+                .filter(Files::exists)
+                .map(DataPaths::renaming)
+                .collect(Collectors.joining(" && "));
+    }
+
+    /** Returns the shell command that gives a directory a name that is free. */
+    public static String renaming(Path directory) {
+        Path free = Path.of(directory + ".old");
+        for (int number = 2; Files.exists(free); number++) {
+            free = Path.of(directory + ".old" + number);
+        }
+        return "mv " + ShellWord.of(directory) + " " + ShellWord.of(free);
+    }
+}

@@ -1,0 +1,23 @@
+package synod.server.data;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reason why a server must not start on its data.
+ *
+ * @param cause the part that does not fit, without a full stop
+ * @param advice the probable place of the data and the next steps, without a last full stop
+ */
+public record DataProblem(String cause, String advice) {
+    /** Returns the text for the log. */
+    public String text() {
+        return cause + ". " + advice;
+    }
+
+    /** @throws DataFolderException if there is a problem */
+    public static void refuse(@Nullable DataProblem problem) {
+        if (problem != null) {
+            throw new DataFolderException(problem.text());
+        }
+    }
+}
