@@ -16,6 +16,9 @@ public interface DiskReader {
      */
     void snapshot(SnapshotInfo info);
 
+    /** Takes the slot at which the state of this disk was wrong, or 0. Only Multi-Paxos compares states. */
+    default void wrongState(long slot) {}
+
     /** Forgets a snapshot that turned out to be damaged. {@link #snapshot} may be called again. */
     void abandonSnapshot();
 

@@ -88,6 +88,7 @@ public final class LogReplay {
     private final Folder snapshots;
     private final Base base;
     private final End end;
+    private final Bytes serverLines;
     private final LongPredicate memory;
 
     /** True if the replay has left something out for lack of memory. */
@@ -104,8 +105,12 @@ public final class LogReplay {
     /** The lowest slot with a value in the segment that is being read. */
     private long lowestSlot;
 
-    /** @param memory receives the bytes that the replay uses at present, and returns false if they are too many */
-    public LogReplay(Folder journal, Folder snapshots, Base base, End end, LongPredicate memory) {
+    /**
+     * @param serverLines the lines that the server shows in {@code /zookeeper/config}. Requests below the third feature level read them
+     * @param memory receives the bytes that the replay uses at present, and returns false if they are too many
+     */
+    public LogReplay(Folder journal, Folder snapshots, Base base, End end, Bytes serverLines, LongPredicate memory) {
+        this.serverLines = serverLines;
         this.journal = journal;
         this.snapshots = snapshots;
         this.base = base;
@@ -175,7 +180,8 @@ public final class LogReplay {
         Record decoded = decode(entry);
         if (decoded instanceof Record.Identified identified
                 && identified.identity().firstVoters() != null) {
-            firstVoters = identified.identity().firstVoters();
+            // Later records have other voters after bin/synod detach.
+            firstVoters = firstVoters == null ? identified.identity().firstVoters() : firstVoters;
         } else if (decoded instanceof Record.Accepted value) {
             lowestSlot = Math.min(lowestSlot, value.slot());
             int at = (int) (value.slot() - base.slot);
@@ -278,7 +284,7 @@ public final class LogReplay {
         if (members != null) {
             applier.restoreMembership(members, false);
         } else if (firstVoters != null) {
-            applier.restoreMembership(firstVoters.membership(List.of(), Bytes.EMPTY), true);
+            applier.beginMembership(firstVoters.membership(List.of(), serverLines));
         }
         return applier;
     }

@@ -39,6 +39,7 @@ public record NodeStorage(OpenedJournal opened, SnapshotTransfers snapshots, Lis
     public static NodeStorage open(
             Disk journalDisk, Disk snapshotDisk, JournalSettings journalSettings, DiskReader start) {
         SnapshotStore store = SnapshotStore.openUnread(snapshotDisk);
+        start.wrongState(store.wrongSlot());
         Optional<SnapshotInfo> newest = store.newest();
         while (newest.isPresent()) {
             start.snapshot(newest.get());

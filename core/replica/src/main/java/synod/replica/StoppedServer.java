@@ -1,8 +1,10 @@
 package synod.replica;
 
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import synod.journal.Disk;
 import synod.journal.JournalRecord;
@@ -13,6 +15,7 @@ import synod.kernel.FeatureLevel;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.ChosenMembership;
 import synod.multipaxos.Entry;
 import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
@@ -21,6 +24,7 @@ import synod.multipaxos.VoterList;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OutgoingBatches;
 import synod.replica.log.UnusableStateException;
+import synod.replica.paxos.PaxosLogLoader;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.wire.peer.RecordCodec;
 import synod.service.zookeeper.ZooKeeperSettings;
@@ -46,6 +50,7 @@ public final class StoppedServer implements DiskReader {
     private final Services services = Services.all(ZooKeeperSettings.defaults(TICK_MILLIS));
     private final StateLoader state = new StateLoader(FeatureLevel.SUPPORTED, services.hosted());
     private final TreeMap<Long, Entry> accepted = new TreeMap<>();
+    private final Set<Long> ensembles = new TreeSet<>();
     private ReplicaIdentity identity = ReplicaIdentity.UNKNOWN;
     private long hint;
     private boolean isDamaged;
@@ -56,32 +61,37 @@ public final class StoppedServer implements DiskReader {
     /**
      * Reads the disks of a stopped server.
      *
+     * @param serverLines the lines that the server has shown in {@code /zookeeper/config}. Requests below the third feature level read them
      * @throws synod.journal.UnusableFormatException if the files have a newer format
      * @throws synod.journal.DiskFailureException if a disk fails
      * @throws UnusableStateException if another version wrote the data
      */
-    public static StoppedServer read(Disk journal, Disk snapshots, JournalSettings settings) {
+    public static StoppedServer read(Disk journal, Disk snapshots, JournalSettings settings, Bytes serverLines) {
         StoppedServer server = new StoppedServer();
         NodeStorage storage = NodeStorage.open(journal, snapshots, settings, server);
         server.isDamaged = !storage.opened().damage().isEmpty();
         storage.journal().close();
-        server.applier = server.load();
+        server.applier = server.load(serverLines);
         server.accepted.headMap(server.state.slot(), true).clear();
         return server;
     }
 
     /** Returns the state from which the server itself would replay. In an ensemble, each later leadership begins an epoch. */
-    private LogApplier load() {
+    private LogApplier load(Bytes serverLines) {
         LogApplier loaded = state.finish();
         if (state.isSeed()) {
             zookeeper().shipping().onRestored(zookeeper().zxid());
         }
-        Membership members = state.membership();
+        // The header of a snapshot has the newest known members, which can be ahead of its state.
+        ChosenMembership chosen = PaxosLogLoader.chosenMembership(state.logState());
+        Membership known = state.membership();
         VoterList first = identity.firstVoters();
-        if (members != null) {
-            loaded.restoreMembership(members, false);
+        if (chosen != null) {
+            loaded.restoreMembership(chosen.membership(), false);
+        } else if (known != null) {
+            loaded.restoreMembership(first == null ? known : first.membership(List.of(), known.addresses()), false);
         } else if (first != null) {
-            loaded.restoreMembership(first.membership(List.of(), Bytes.EMPTY), true);
+            loaded.beginMembership(first.membership(List.of(), serverLines));
         }
         return loaded;
     }
@@ -119,14 +129,17 @@ public final class StoppedServer implements DiskReader {
                 }
             }
             case CHOSEN_UP_TO -> hint = ((Record.ChosenUpTo) decoded).extend(Math.max(hint, state.slot()));
-            case IDENTIFIED -> identity = ((Record.Identified) decoded).identity();
+            case IDENTIFIED -> {
+                identity = ((Record.Identified) decoded).identity();
+                ensembles.add(identity.ensembleId());
+            }
             case PROMISED -> {}
         }
     }
 
     @Override
     public void checkMembers() {
-        // Every disk can be read.
+        state.refuseOtherEnsemble(ensembles);
     }
 
     /** Returns the random number of the ensemble; 0 if it was never formed. */
@@ -159,6 +172,15 @@ public final class StoppedServer implements DiskReader {
     /** Returns the accepted values that are not known to be chosen, by slot. */
     public SortedMap<Long, Entry> undecided() {
         return accepted.tailMap(chosenUpTo(), false);
+    }
+
+    /** Returns the values of {@link #undecided} up to the first gap. Without other voters, they are the rest of the log. */
+    public SortedMap<Long, Entry> undecidedWithoutGap() {
+        long gap = chosenUpTo() + 1;
+        while (accepted.containsKey(gap)) {
+            gap++;
+        }
+        return undecided().headMap(gap);
     }
 
     /** Returns the time of the last write that the server has accepted, in milliseconds since 1970; 0 if it has none. */

@@ -475,6 +475,11 @@ final class Ensemble {
         }
 
         @Override
+        public void markWrongState(long slot) {
+            storage().snapshots().markWrongState(slot);
+        }
+
+        @Override
         public void reopen(boolean discardSnapshots) {
             storage().journal().fsync();
             if (discardSnapshots) {

@@ -49,6 +49,7 @@ final class LogReplayTest {
                 journal,
                 new LogReplay.Base(0, null),
                 new LogReplay.End(slots, 0),
+                Bytes.EMPTY,
                 bytes -> journal.opened.isEmpty() || bytes <= 4_000 + 12L * slots);
         ChangeTracer.Receiver none = new ChangeTracer.Receiver() {
             @Override

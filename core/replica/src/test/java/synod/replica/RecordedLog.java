@@ -26,12 +26,10 @@ import synod.service.zookeeper.ZooKeeperSettings;
 import synod.tree.Acl;
 import synod.tree.CreateMode;
 import synod.tree.ErrorCode;
+import synod.tree.Paths;
 import synod.tree.Request;
 import synod.tree.Stat;
-import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.OpCode;
-import synod.wire.zookeeper.RequestEncoder;
-import synod.wire.zookeeper.RequestHeader;
 
 /** Runs an ensemble with all kinds of commands, and writes the journal of one server for {@link ReplayTest}. */
 final class RecordedLog {
@@ -162,6 +160,9 @@ final class RecordedLog {
         Stat oneChild = new Stat(-1, -1, -1, -1, -1, -1, -1, -1, -1, 1, -1);
         Request all = new Request.DeleteRecursive(root, -1);
         List<Request> requests = List.of(
+                new Request.Multi(List.of(new Request.Check(Paths.CONFIG, 0))),
+                new Request.Multi(List.of(
+                        new Request.CheckStat(Paths.CONFIG, -1, new Stat(-1, 0, -1, -1, -1, -1, -1, -1, 7, -1, -1)))),
                 family,
                 family,
                 ifMissing("/k", CreateMode.PERSISTENT),
@@ -183,12 +184,7 @@ final class RecordedLog {
                 ifMissing("/r/k", CreateMode.PERSISTENT),
                 new Request.DeleteRecursive(utf8("/r"), -1));
         for (Request request : requests) {
-            ByteWriter frame = new ByteWriter(256);
-            RequestEncoder.encode(frame, 1, new ClientRequest.Write(request));
-            int bodyAt = Integer.BYTES + RequestHeader.LENGTH;
-            ByteWriter body = new ByteWriter(256);
-            body.write(frame.array(), bodyAt, frame.length() - bodyAt);
-            assertThat(client.call(RequestEncoder.typeOf(request), body).error())
+            assertThat(client.write(request).error())
                     .isNotIn(ErrorCode.UNIMPLEMENTED.code(), ErrorCode.MARSHALLING_ERROR.code());
         }
         assertThat(client.get("/k", false).error()).isZero();

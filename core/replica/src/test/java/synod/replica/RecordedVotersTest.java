@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import synod.journal.Disk;
 import synod.journal.JournalSettings;
 import synod.journal.MemoryDisk;
+import synod.kernel.Bytes;
 import synod.kernel.HierarchicalQuorums;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
@@ -83,17 +84,20 @@ class RecordedVotersTest {
 
     @Test
     void aDetachedVoterGoesOnAloneWithEverythingItAccepted() {
+        node.isSnapshotDiskFull = true;
         TestClient writer = TestClient.connect(ensemble, ensemble.leader(), 4_000);
         for (int i = 0; i < 50; i++) {
             assertThat(writer.create("/n" + i, "", 0).error()).isZero();
         }
         ensemble.run(500);
         int znodes = node.status().znodes();
+        Bytes withStat = writer.get("/n49", false).body();
         node.crash();
+        StoppedServer before = StoppedServer.read(node.disk, node.disk, JournalSettings.tiny(), Bytes.EMPTY);
         try (Detachment detachment = Detachment.open(node.disk, JournalSettings.tiny(), SELF)) {
             assertThat(detachment.voters()).hasToString("1, 2, 3");
             assertThat(detachment.lastAccepted()).isPositive();
-            detachment.detach();
+            detachment.detach(before, node.disk);
         }
         Ensemble alone = Ensemble.of(3);
         alone.node(3).crash();
@@ -104,6 +108,7 @@ class RecordedVotersTest {
         alone.runUntilServing();
         assertThat(alone.node(3).status().znodes()).isEqualTo(znodes);
         TestClient next = TestClient.connect(alone, alone.node(3), 4_000);
+        assertThat(next.get("/n49", false).body()).isEqualTo(withStat);
         assertThat(next.create("/next", "", 0).error()).isZero();
     }
 

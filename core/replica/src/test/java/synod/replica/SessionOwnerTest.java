@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import synod.journal.DiskFile;
 import synod.journal.MemoryDisk;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.LevelRange;
 import synod.kernel.Membership;
 import synod.replica.log.CloseReason;
@@ -142,7 +143,7 @@ final class SessionOwnerTest {
                 assertThat(new String(content.array(), StandardCharsets.ISO_8859_1))
                         .doesNotContain(new String(client.password.toArray(), StandardCharsets.ISO_8859_1));
             }
-            restart(node, 2);
+            restart(node, FeatureLevel.SUPPORTED.highest());
             ensemble.runUntilServing();
             assertThat(opens(node.id.value(), client.session, client.password)).isTrue();
         }

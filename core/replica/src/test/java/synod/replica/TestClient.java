@@ -11,9 +11,12 @@ import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.replica.log.CloseReason;
 import synod.tree.Identity;
+import synod.tree.Request;
+import synod.wire.zookeeper.ClientRequest;
 import synod.wire.zookeeper.ConnectRequest;
 import synod.wire.zookeeper.OpCode;
 import synod.wire.zookeeper.RequestEncoder;
+import synod.wire.zookeeper.RequestHeader;
 
 /** A client that uses the bytes of the client protocol. It runs the ensemble while it waits for an answer. */
 final class TestClient {
@@ -160,6 +163,15 @@ final class TestClient {
             throw new AssertionError("answer to " + answer.xid + " instead of " + xid);
         }
         return answer;
+    }
+
+    Answer write(Request request) {
+        ByteWriter frame = new ByteWriter(256);
+        RequestEncoder.encode(frame, 1, new ClientRequest.Write(request));
+        int bodyAt = Integer.BYTES + RequestHeader.LENGTH;
+        ByteWriter body = new ByteWriter(256);
+        body.write(frame.array(), bodyAt, frame.length() - bodyAt);
+        return call(RequestEncoder.typeOf(request), body);
     }
 
     Answer create(String path, String data, int flags) {

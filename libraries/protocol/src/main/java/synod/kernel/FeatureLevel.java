@@ -25,8 +25,14 @@ public final class FeatureLevel {
      */
     public static final int SECOND = 2;
 
+    /**
+     * No result depends on the text that a configuration file gives to {@code /zookeeper/config}. Every session can own ephemeral
+     * znodes, also one whose id looks like a time to live. A snapshot names its ensemble.
+     */
+    public static final int THIRD = 3;
+
     /** The levels that this release supports. */
-    public static final LevelRange SUPPORTED = new LevelRange(FIRST, SECOND);
+    public static final LevelRange SUPPORTED = new LevelRange(FIRST, THIRD);
 
     private FeatureLevel() {}
 }

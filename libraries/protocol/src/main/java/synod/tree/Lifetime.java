@@ -9,12 +9,13 @@ package synod.tree;
  * 0                   stays
  * 0x8000000000000000  container
  * 0xff0000tttttttttt  goes after t milliseconds, 40 bits
+ * 0xffffffssssssssss  ends with the session 0xff0000ssssssssss
  * any other           the id of the owning session
  * </pre>
  *
- * <p>The sessions of ZooKeeper's server 255 also begin with 0xff. Their next two bytes come from the time of its start, so they
- * differ from a time to live. ZooKeeper needs {@code extendedTypesEnabled} to tell them apart, but a setting of one server must
- * not decide the meaning of replicated data.
+ * <p>The sessions of ZooKeeper's server 255 also begin with 0xff. Their next bytes come from the uptime of its machine, so for some
+ * hours after a boot they look like a time to live. ZooKeeper tells them apart by {@code extendedTypesEnabled}, but a setting of one
+ * server must not decide the meaning of replicated data. So these sessions take the numbers of an uptime of 34 years.
  */
 public final class Lifetime {
     public static final long STAYS = 0;
@@ -29,12 +30,22 @@ public final class Lifetime {
     /** Returns the number for a znode of this mode. */
     public static long of(CreateMode mode, long session, long ttlMillis) {
         if (mode.isEphemeral()) {
-            return session;
+            return ofSession(session);
         }
         if (mode == CreateMode.CONTAINER) {
             return CONTAINER;
         }
         return mode.hasTtl() ? TTL_MARK | (ttlMillis & TTL_BITS) : STAYS;
+    }
+
+    /** Returns the number for an ephemeral znode of a session; {@link #STAYS} for the session 0. */
+    public static long ofSession(long session) {
+        return hasTtl(session) ? session | TTL_MASK : session;
+    }
+
+    /** Returns the number that a snapshot of ZooKeeper has for a znode. */
+    public static long inZooKeeper(long lifetime) {
+        return (lifetime & TTL_MASK) == TTL_MASK ? TTL_MARK | (lifetime & TTL_BITS) : lifetime;
     }
 
     /** Returns true if the znode is a container. */
@@ -47,7 +58,7 @@ public final class Lifetime {
         return lifetime != CONTAINER && isLapsing(lifetime);
     }
 
-    /** Returns true if the znode ends with a session. The number is then the id of the session. */
+    /** Returns true if the znode ends with a session. {@link #owner} returns its id. */
     public static boolean isSession(long lifetime) {
         return lifetime != STAYS && !isLapsing(lifetime);
     }
@@ -59,7 +70,7 @@ public final class Lifetime {
 
     /** Returns the owner that clients see: a session or 0. */
     public static long owner(long lifetime) {
-        return isSession(lifetime) ? lifetime : 0;
+        return isSession(lifetime) ? inZooKeeper(lifetime) : 0;
     }
 
     /** Returns the time to live in milliseconds, counted from the last write. Only for znodes that have one. */

@@ -161,8 +161,8 @@ final class HistoryApiTest extends ApiTestCase {
         LogReplay.Base base = new LogReplay.Base(SnapshotFile.slotOf(name), name);
         ListedFolder files = new ListedFolder(snapshot.resolveSibling(""), new AtomicInteger());
         long size = Files.size(snapshot);
-        LogReplay replay =
-                new LogReplay(files, files, base, new LogReplay.End(base.slot(), 0), bytes -> bytes <= 2 * size);
+        LogReplay replay = new LogReplay(
+                files, files, base, new LogReplay.End(base.slot(), 0), Bytes.EMPTY, bytes -> bytes <= 2 * size);
         ChangeTracer.Receiver none = new ChangeTracer.Receiver() {
             @Override
             public void onChange(ZnodeChange change) {

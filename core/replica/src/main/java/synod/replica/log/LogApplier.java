@@ -147,9 +147,19 @@ public final class LogApplier implements Turn {
         appliedSlot = first;
     }
 
-    /** Tells the state machine the members after a restart. */
+    /**
+     * Tells the state machine the members after a restart. From the third feature level on, a restart replaces nothing that the log has
+     * written, because the servers restart at different slots.
+     *
+     * @param isFirst true if the log has not changed the members
+     */
     public void restoreMembership(Membership membership, boolean isFirst) {
-        machine.restoreMembership(membership, isFirst);
+        machine.restoreMembership(membership, isFirst && featureLevel < FeatureLevel.THIRD);
+    }
+
+    /** Tells the state machine the first members of an ensemble. They replace those in a seed. */
+    public void beginMembership(Membership membership) {
+        machine.restoreMembership(membership, true);
     }
 
     /** Begins a command of request batches, which must follow. */

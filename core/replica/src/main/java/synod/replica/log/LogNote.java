@@ -13,6 +13,7 @@ public sealed interface LogNote extends Note {
         RENUMBERED,
         LEVEL_RAISED,
         DIVERGED,
+        REPAIR,
         DIGESTS_DIFFER,
         WRITES_WAIT
     }
@@ -111,6 +112,34 @@ public sealed interface LogNote extends Note {
                     Long.toHexString(digest),
                     Long.toHexString(majorityDigest),
                     from.value());
+        }
+    }
+
+    /** The steps after {@link Diverged}. */
+    enum RepairStep {
+        COPYING,
+        COMPARING,
+        DONE
+    }
+
+    /** A server whose state was wrong has reached a step. */
+    record Repair(RepairStep step) implements LogNote {
+        @Override
+        public Kind kind() {
+            return Kind.REPAIR;
+        }
+
+        @Override
+        public LogLine logLine() {
+            return switch (step) {
+                case COPYING ->
+                    LogLine.warn(
+                            "this server had wrong data: it serves no clients until it has copied the data of another voter");
+                case COMPARING ->
+                    LogLine.warn(
+                            "this server had wrong data: it serves no clients until a majority of the voters has its digest");
+                case DONE -> LogLine.info("the data of this server agrees with a majority of the voters again");
+            };
         }
     }
 

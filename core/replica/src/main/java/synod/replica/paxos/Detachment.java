@@ -7,16 +7,22 @@ import synod.journal.Journal;
 import synod.journal.JournalRecord;
 import synod.journal.JournalSettings;
 import synod.journal.OpenedJournal;
+import synod.kernel.FeatureLevel;
 import synod.kernel.MajorityQuorums;
 import synod.kernel.MalformedBytesException;
+import synod.kernel.Membership;
 import synod.kernel.NodeId;
 import synod.multipaxos.NodeNumbers;
 import synod.multipaxos.Record;
 import synod.multipaxos.ReplicaIdentity;
 import synod.multipaxos.Value;
 import synod.multipaxos.VoterList;
+import synod.replica.StoppedServer;
+import synod.replica.log.LogApplier;
 import synod.replica.log.UnusableStateException;
+import synod.replica.snapshot.NewState;
 import synod.replica.wire.peer.RecordCodec;
+import synod.snapshot.SnapshotStore;
 
 /**
  * Makes a stopped voter the only voter of an ensemble of its own, with the data on its disk. This is the way back after
@@ -92,12 +98,21 @@ public final class Detachment implements AutoCloseable {
         return Integer.toHexString((int) identity.diskId());
     }
 
-    /** Records that this server is the only voter. The record is durable when the method returns. */
-    public void detach() {
+    /**
+     * Records durably that this server is the only voter, and saves its state. Only an ensemble begins an epoch with each leadership. So
+     * a replay of the same slots would give other zxids from now on, and other results for the requests that check them.
+     *
+     * @param before the content of the disk before this call
+     */
+    public void detach(StoppedServer before, Disk snapshots) {
+        LogApplier state = before.apply(before.undecidedWithoutGap());
         NodeNumbers diskIds = NodeNumbers.NONE.with(self, identity.diskId());
         journal.append(JournalEntries.of(new Record.Identified(new ReplicaIdentity(
                 identity.diskId(), List.of(), diskIds, new MajorityQuorums(1), NodeNumbers.NONE, true))));
         journal.fsync();
+        if (state.featureLevel() != FeatureLevel.NONE) {
+            NewState.write(state, Membership.ofVoters(self.value()), SnapshotStore.open(snapshots));
+        }
     }
 
     @Override

@@ -1,45 +1,121 @@
 package synod.replica.paxos;
 
+import org.jspecify.annotations.Nullable;
 import synod.kernel.NodeId;
 import synod.replica.ReplicaSettings;
 import synod.replica.log.LogApplier;
+import synod.replica.log.LogNote;
 import synod.replica.log.OrderedLog;
 import synod.replica.wire.peer.PeerMessage;
 
-/** Compares the state with those of the other servers. If it is wrong, this server sends its clients away and copies the state. */
+/**
+ * Compares the state with those of the other servers. If it is wrong, this server sends its clients away, and serves none until a
+ * {@link StateRepair} has succeeded.
+ */
 final class Divergence {
     private final DigestComparison digests;
     private final Ports ports;
     private final OrderedLog log;
     private final LogApplier applier;
     private final ServingState serving;
+    private final LeaderContact contact;
     private boolean isFound;
+    private @Nullable StateRepair repair;
 
-    Divergence(ReplicaSettings settings, Ports ports, OrderedLog log, LogApplier applier, ServingState serving) {
+    Divergence(
+            ReplicaSettings settings,
+            Ports ports,
+            OrderedLog log,
+            LogApplier applier,
+            ServingState serving,
+            LeaderContact contact) {
         this.digests = new DigestComparison(settings.self(), settings.log(), ports, ports::note);
         this.ports = ports;
         this.log = log;
         this.applier = applier;
         this.serving = serving;
+        this.contact = contact;
+    }
+
+    /** An earlier replica of this disk had a wrong state. */
+    void repairWith(StateRepair begun) {
+        repair = begun;
+        serving.distrust(true);
+        ports.note(new LogNote.Repair(begun.isCopying() ? LogNote.RepairStep.COPYING : LogNote.RepairStep.COMPARING));
     }
 
     boolean isFound() {
         return isFound;
     }
 
+    /** Returns true if other servers may copy this state, and compare theirs with it. */
+    boolean isTrusted() {
+        return repair == null && !isFound;
+    }
+
+    /** Returns true if a snapshot of this state could take the place of the copy. */
+    boolean awaitsCopy() {
+        return repair != null && repair.isCopying();
+    }
+
     void onApplied(long slot) {
-        if (digests.isDue(slot) && !digests.onApplied(slot, applier.digest(), log.membership())) {
+        if (repair != null) {
+            repair.onApplied(slot, applier.digest());
+        } else if (digests.isDue(slot) && !digests.onApplied(slot, applier.digest(), log.membership())) {
             onWrongState();
         }
     }
 
     void onReported(NodeId from, PeerMessage.StateDigest reported) {
-        if (!digests.onReported(from, reported.slot(), reported.digest(), log.membership())) {
+        if (repair != null) {
+            repair.onReply(from, new PeerMessage.DigestReply(reported.slot(), reported.digest()));
+        } else if (!digests.onReported(from, reported.slot(), reported.digest(), log.membership())) {
             onWrongState();
         }
     }
 
-    void onWrongState() {
+    void onRequest(NodeId from) {
+        if (isTrusted()) {
+            ports.send(from, new PeerMessage.DigestReply(applier.appliedSlot(), applier.digest()));
+        }
+    }
+
+    void onReply(NodeId from, PeerMessage.DigestReply reply) {
+        if (repair != null) {
+            repair.onReply(from, reply);
+        }
+    }
+
+    long deadline() {
+        return repair == null || isFound ? Long.MAX_VALUE : repair.deadline();
+    }
+
+    void onTick(long now) {
+        if (repair == null || isFound) {
+            return;
+        }
+        switch (repair.verdict()) {
+            case OPEN -> repair.onTick(now);
+            case WRONG -> onWrongState();
+            case RIGHT -> {
+                repair = null;
+                ports.markWrongState(0);
+                ports.note(new LogNote.Repair(LogNote.RepairStep.DONE));
+                serving.distrust(false);
+                contact.onLeaderReachable(now);
+            }
+        }
+    }
+
+    private void onWrongState() {
+        if (!isFound) {
+            ports.markWrongState(applier.appliedSlot());
+            discardState();
+        }
+    }
+
+    /** Starts again without the snapshots. */
+    void discardState() {
         if (!isFound) {
             isFound = true;
             serving.end();

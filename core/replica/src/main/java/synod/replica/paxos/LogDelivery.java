@@ -142,6 +142,6 @@ final class LogDelivery implements OrderedLog.Listener {
 
     @Override
     public void onWrongState() {
-        divergence.onWrongState();
+        divergence.discardState();
     }
 }

@@ -3,6 +3,8 @@ package synod.replica.paxos;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
@@ -141,12 +143,24 @@ public final class PaxosLogLoader {
         return recorded;
     }
 
+    /** Returns the ids of the ensembles that the journal names. It has two after {@link Detachment}. */
+    Set<Long> ensembles() {
+        Set<Long> ids = new TreeSet<>();
+        for (Placed placed : records) {
+            if (placed.entry instanceof Record.Identified identified) {
+                ids.add(identified.identity().ensembleId());
+            }
+        }
+        return ids;
+    }
+
     /** Returns the last slot of the journal, or the slot of the snapshot if the journal has no newer one. */
     public long lastSlot() {
         return lastSlot;
     }
 
-    private static @Nullable ChosenMembership chosenMembership(Bytes snapshotState) {
+    /** Returns the membership in the state that the log has stored in a snapshot; null for the first one. */
+    public static @Nullable ChosenMembership chosenMembership(Bytes snapshotState) {
         try {
             return snapshotState.length() == 0 ? null : ValueCodec.decodeChosen(new ByteReader(snapshotState));
         } catch (MalformedBytesException e) {
@@ -185,6 +199,9 @@ public final class PaxosLogLoader {
             throw new UnusableStateException("the journal begins at record " + firstPosition
                     + " and there is no good snapshot of what came before; restore the data folder from a backup");
         }
+        if (isAlone() && configured.indexOf(self) >= 0) {
+            refuseLoss(damage, snapshotSlot);
+        }
         records.sort((a, b) -> Long.compare(a.position, b.position));
         AcceptedPositions accepted = new AcceptedPositions();
         List<Record> kept = new ArrayList<>(records.size());
@@ -206,6 +223,25 @@ public final class PaxosLogLoader {
         LogJournal written =
                 new LogJournal(journal, accepted, opened.journal().lastPosition(), settings.unsavedBytes());
         return new PaxosLog(self, first, core, settings, written, isLeaseEnough, peers, notes);
+    }
+
+    /** Stops the only voter before it records a loss. No other server can repair it, but the operator may still have the files. */
+    private void refuseLoss(Damage damage, long snapshotSlot) {
+        String advice =
+                ". This server has no others to copy from. If a file was moved or replaced, put it back. Otherwise restore a backup with synod seed";
+        if (damage == Damage.RECORDS) {
+            throw new UnusableStateException("the journal has lost records" + advice);
+        }
+        long next = records.stream()
+                .filter(placed -> placed.entry instanceof Record.Accepted || placed.entry instanceof Record.ChosenUpTo)
+                .mapToLong(placed -> RecordCodec.slot(placed.entry))
+                .filter(slot -> slot > snapshotSlot)
+                .min()
+                .orElse(snapshotSlot + 1);
+        if (next > snapshotSlot + 1) {
+            throw new UnusableStateException("the snapshots end at slot " + snapshotSlot
+                    + ", and the journal continues at slot " + next + advice);
+        }
     }
 
     /**

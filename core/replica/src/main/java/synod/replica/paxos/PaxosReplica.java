@@ -124,6 +124,7 @@ public final class PaxosReplica implements Node {
         contact.onTick(now);
         fetch.onTick(now);
         members.onTick(now);
+        divergence.onTick(now);
         if (serving.check(log, members.isRemoved(), now)) {
             contact.onLeaderReachable(now);
         }
@@ -193,7 +194,9 @@ public final class PaxosReplica implements Node {
         contact.releaseReads();
         proposer.endOfBatch(now, wallMillis, snapshots.isFull());
         batches.endOfBatch(now);
-        snapshots.advance(now, admission.delaysSnapshots());
+        if (!divergence.awaitsCopy()) {
+            snapshots.advance(now, admission.delaysSnapshots());
+        }
         sides.endOfBatch();
     }
 
@@ -202,6 +205,7 @@ public final class PaxosReplica implements Node {
         long due = Math.min(Math.min(sides.deadline(), fetch.deadline()), members.deadline());
         due = Math.min(due, Math.min(snapshots.deadline(now), serving.deadline(log)));
         due = Math.min(due, Math.min(batches.deadline(), contact.deadline()));
+        due = Math.min(due, divergence.deadline());
         return Math.min(due, Math.min(log.deadline(), proposer.deadline()));
     }
 

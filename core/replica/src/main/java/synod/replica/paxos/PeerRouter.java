@@ -73,13 +73,17 @@ final class PeerRouter {
             case TRANSFER -> log.transfer(now, ((PeerMessage.Transfer) message).to());
             case LIMITS -> front.admission().onLimits(from, (PeerMessage.Limits) message);
             case STATE_DIGEST -> divergence.onReported(from, (PeerMessage.StateDigest) message);
+            case DIGEST_REQUEST -> divergence.onRequest(from);
+            case DIGEST_REPLY -> divergence.onReply(from, (PeerMessage.DigestReply) message);
             case SNAPSHOT_REQUEST -> {
                 PeerMessage.SnapshotRequest request = (PeerMessage.SnapshotRequest) message;
                 if (request.slot() != 0 && request.offset() == 0) {
                     // The peer has dropped its pieces, as it does after a damaged one.
                     snapshots.onSuspected(request.slot());
                 }
-                ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
+                if (divergence.isTrusted()) {
+                    ports.readSnapshotChunk(from, request.slot(), request.offset(), request.max());
+                }
             }
             case SNAPSHOT_CHUNK -> fetch.onChunk(from, (PeerMessage.SnapshotChunk) message);
         }

@@ -47,6 +47,7 @@ public final class ReplicaStart implements DiskReader {
     private final PaxosLogLoader log;
     private @Nullable WayBack wayBack;
     private long waitedNanos;
+    private long wrongSlot;
 
     /** Creates a start without data. */
     public ReplicaStart(ReplicaSettings settings) {
@@ -88,6 +89,11 @@ public final class ReplicaStart implements DiskReader {
     }
 
     @Override
+    public void wrongState(long slot) {
+        wrongSlot = slot;
+    }
+
+    @Override
     public void abandonSnapshot() {
         state.clear();
     }
@@ -104,6 +110,7 @@ public final class ReplicaStart implements DiskReader {
 
     @Override
     public void checkMembers() {
+        state.refuseOtherEnsemble(log.ensembles());
         // With server lines, a server has a port for other members, whichever servers they list. ZAB needs them too.
         if (wayBack == null
                 && settings.members().listed().length() == 0
@@ -197,6 +204,13 @@ public final class ReplicaStart implements DiskReader {
                     services::obstaclesToZab,
                     () -> serving.isServing() && !members.isBusy());
             LogSwitcher switcher = new LogSwitcher(self, diskId, wayBack, ports, log, applier, host);
+            SnapshotFetch fetch = new SnapshotFetch(settings.snapshots(), ports, ports, ports::note);
+            Divergence divergence = new Divergence(settings, ports, log, applier, serving, contact);
+            if (wrongSlot > 0) {
+                fetch.refuseBefore(wrongSlot);
+                divergence.repairWith(new StateRepair(
+                        settings, ports, log, applier, levels.linked(), state.hasSnapshot() ? null : fetch));
+            }
             return new ReplicaParts(
                     self,
                     ports,
@@ -212,10 +226,10 @@ public final class ReplicaStart implements DiskReader {
                     serving,
                     new SnapshotSchedule(
                             settings.snapshots(), ports, ports::note, log, applier, front.state()::zxid, start.coin()),
-                    new SnapshotFetch(settings.snapshots(), ports, ports, ports::note),
+                    fetch,
                     members,
                     new ServerReports(self, ports, ports::note, log, clients),
-                    new Divergence(settings, ports, log, applier, serving));
+                    divergence);
         }
 
         /** Fills {@link #sides}, and returns the first of them. */
@@ -254,7 +268,11 @@ public final class ReplicaStart implements DiskReader {
                     ports::note,
                     settings.log().retransmitNanos(),
                     start.now());
-            applier.restoreMembership(log.deliveredMembership(), members.version() == 0);
+            if (state.isSeed()) {
+                applier.beginMembership(log.deliveredMembership());
+            } else {
+                applier.restoreMembership(log.deliveredMembership(), members.version() == 0);
+            }
             return members;
         }
 

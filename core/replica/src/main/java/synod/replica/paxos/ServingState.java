@@ -208,4 +208,9 @@ final class ServingState {
         isOver = true;
         stop();
     }
+
+    /** Keeps this server from beginning to serve while its state may be wrong. */
+    void distrust(boolean mayBeWrong) {
+        isOver = mayBeWrong;
+    }
 }

@@ -52,6 +52,11 @@ public final class NewState {
         return begin(applier, null, to).commit();
     }
 
+    /** Writes a snapshot of all services for a server that continues with other voters. */
+    public static void write(LogApplier applier, Membership members, SnapshotStore to) {
+        begin(applier, members, to).commit();
+    }
+
     private static Writer begin(LogApplier applier, @Nullable Membership members, SnapshotStore to) {
         Writer writer =
                 to.begin(SnapshotInfo.of(applier.appliedSlot(), 1, new SnapshotHeader(members, Bytes.EMPTY).encode()));

@@ -39,12 +39,18 @@ public final class SnapshotFetch {
 
     private int retries;
     private int drops;
+    private long lowestSlot;
 
     public SnapshotFetch(SnapshotSettings settings, PeerPort peers, SnapshotPort disk, Consumer<Note> notes) {
         this.retransmitNanos = settings.retransmitNanos();
         this.peers = peers;
         this.disk = disk;
         this.notes = notes;
+    }
+
+    /** Takes no snapshot of an earlier slot, because the journal has led from there to a wrong state. */
+    public void refuseBefore(long wrongSlot) {
+        lowestSlot = wrongSlot;
     }
 
     /** Returns when {@link #onTick} is due. */
@@ -79,6 +85,12 @@ public final class SnapshotFetch {
     public void onChunk(NodeId peer, PeerMessage.SnapshotChunk chunk) {
         if (!peer.equals(from) || (slot != 0 && chunk.slot() != slot)) {
             notes.accept(new LogNote.PeerIgnored(peer, "a piece of a snapshot that is not being fetched"));
+            return;
+        }
+        if (chunk.slot() < lowestSlot) {
+            // A peer takes a new snapshot when it is asked for the beginning of a certain slot.
+            peers.send(peer, new PeerMessage.SnapshotRequest(chunk.slot() == 0 ? lowestSlot : chunk.slot(), 0, 1));
+            from = null;
             return;
         }
         if (chunk.bytes().length() == 0) {

@@ -48,4 +48,12 @@ public interface SnapshotPort {
      * @param discardSnapshots true if the snapshots on this disk may be wrong, too
      */
     void reopen(boolean discardSnapshots);
+
+    /**
+     * Records that the state was wrong at a slot. Each later replica of this disk copies the state and compares it before it serves. The
+     * record is durable before {@link #reopen} discards anything.
+     *
+     * @param slot 0 if the state is right again
+     */
+    void markWrongState(long slot);
 }

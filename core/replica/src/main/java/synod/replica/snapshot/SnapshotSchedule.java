@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.kernel.Note;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OrderedLog;
@@ -168,8 +169,11 @@ public final class SnapshotSchedule {
         snapshotSlot = applier.appliedSlot();
         long neededPosition = log.beginSnapshot();
         notes.accept(new SnapshotNote.SnapshotBegun(snapshotSlot, zxid.getAsLong()));
+        long ensembleId = applier.featureLevel() >= FeatureLevel.THIRD ? log.ensembleId() : 0;
         disk.beginSnapshot(SnapshotInfo.of(
-                snapshotSlot, neededPosition, new SnapshotHeader(log.membership(), log.snapshotState()).encode()));
+                snapshotSlot,
+                neededPosition,
+                new SnapshotHeader(log.membership(), log.snapshotState(), ensembleId).encode()));
         snapshot = new StateSnapshot(applier);
         earlierBlocks = pendingBlocks.size();
     }

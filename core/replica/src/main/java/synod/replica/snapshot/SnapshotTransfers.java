@@ -35,6 +35,7 @@ public final class SnapshotTransfers {
     private final SnapshotStore store;
     private @Nullable Writer writer;
     private @Nullable Receiver receiver;
+    private boolean isWrongAgain;
 
     public SnapshotTransfers(SnapshotStore store) {
         this.store = store;
@@ -108,6 +109,17 @@ public final class SnapshotTransfers {
      */
     public long hold(long slot) {
         return store.hold(slot).map(SnapshotInfo::length).orElse(0L);
+    }
+
+    /** See {@link SnapshotPort#markWrongState}. */
+    public void markWrongState(long slot) {
+        isWrongAgain = slot > 0 && store.wrongSlot() > 0;
+        store.markWrongState(slot);
+    }
+
+    /** Returns true if the state was found wrong before an earlier repair had succeeded. */
+    public boolean isWrongAgain() {
+        return isWrongAgain;
     }
 
     /** Ends one {@link #hold}. */

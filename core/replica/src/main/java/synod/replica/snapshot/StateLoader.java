@@ -2,6 +2,7 @@ package synod.replica.snapshot;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
@@ -27,6 +28,7 @@ public final class StateLoader {
     private boolean hasHead;
     private int featureLevel = FeatureLevel.NONE;
     private long leaderships;
+    private long ensembleId;
 
     /**
      * @param levels the feature levels that this release supports
@@ -52,6 +54,7 @@ public final class StateLoader {
             SnapshotHeader header = SnapshotHeader.decode(info.header());
             membership = header.membership();
             logState = header.logState();
+            ensembleId = header.ensembleId();
         } catch (MalformedBytesException e) {
             throw unreadable(e);
         }
@@ -67,6 +70,7 @@ public final class StateLoader {
         services.clear();
         featureLevel = FeatureLevel.NONE;
         leaderships = 0;
+        ensembleId = 0;
     }
 
     /**
@@ -116,6 +120,22 @@ public final class StateLoader {
             services.expect(ids);
         }
         in.end();
+    }
+
+    /**
+     * Refuses a snapshot that does not belong to the journal.
+     *
+     * @param ofJournal the ids of the ensembles that the journal names; 0 stands for the time before one was formed
+     * @throws UnusableStateException if another ensemble wrote the snapshot
+     */
+    public void refuseOtherEnsemble(Set<Long> ofJournal) {
+        if (ensembleId != 0
+                && !ofJournal.contains(ensembleId)
+                && ofJournal.stream().anyMatch(id -> id != 0)) {
+            throw new UnusableStateException(
+                    "the newest snapshot, of slot " + slot()
+                            + ", belongs to another ensemble than the journal. Take it out of synod/snapshots. To start from a snapshot, use synod seed");
+        }
     }
 
     /** Returns true if the next blocks belong to the services. */

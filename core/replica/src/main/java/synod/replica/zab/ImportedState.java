@@ -29,7 +29,7 @@ final class ImportedState implements SnapshotStreamReader.Sink {
 
     @Override
     public void onZnode(StoredZnode node) throws MalformedBytesException {
-        tree.add(node);
+        tree.add(node.withOwnerAmong(sessions::contains));
     }
 
     ZooKeeperCommands finish() throws MalformedBytesException {

@@ -308,6 +308,11 @@ abstract class SimProcess implements JournalPort, SnapshotPort, ClientPort, Swit
     }
 
     @Override
+    public final void markWrongState(long slot) {
+        throw new ViolationException(server + " has a different state than the majority at slot " + slot);
+    }
+
+    @Override
     public final void reopen(boolean discardSnapshots) {
         server.effect();
         if (discardSnapshots) {

@@ -10,7 +10,9 @@ import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.Detachment;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
 import synod.server.disk.FileDisk;
+import synod.server.files.TransferException;
 
 /** Command that turns a stopped voter into a server alone, after the disks of a majority of its ensemble were lost. */
 public final class DetachCommand {
@@ -51,14 +53,22 @@ public final class DetachCommand {
                 defaults.segmentBytes(), defaults.bufferBytes(), MAX_BODY_BYTES, defaults.identity());
         try (DataFolder folder = DataFolder.open(dataDirectory, journalDirectory, null);
                 FileDisk disk = FileDisk.open(folder.journal());
+                FileDisk snapshots = FileDisk.open(folder.snapshots());
                 Detachment detachment = Detachment.open(disk, settings, folder.server())) {
             int server = folder.server().value();
             if (!detachment.code().equals(code)) {
                 throw new DetachmentException(cost(server, detachment));
             }
-            detachment.detach();
+            detachment.detach(
+                    StoppedFolder.readLocked(new DataPaths(dataDirectory, journalDirectory))
+                            .content(),
+                    snapshots);
             return "server " + server + " now runs alone, with its data up to slot " + detachment.lastAccepted();
-        } catch (DataFolderException | UnusableFormatException | UnusableStateException | DiskFailureException e) {
+        } catch (TransferException
+                | DataFolderException
+                | UnusableFormatException
+                | UnusableStateException
+                | DiskFailureException e) {
             throw new DetachmentException(String.valueOf(e.getMessage()));
         }
     }

@@ -3,10 +3,12 @@ package synod.feature.migration;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +21,13 @@ import synod.multipaxos.VoterList;
 import synod.replica.StoppedServer;
 import synod.replica.log.UnusableStateException;
 import synod.replica.paxos.RecoveryPlan;
+import synod.server.data.DataCheck;
 import synod.server.data.DataFolder;
+import synod.server.data.DataPaths;
+import synod.server.data.DataProblem;
 import synod.server.disk.UnchangedDisk;
 import synod.server.files.TransferException;
+import synod.server.loop.MemberFiles;
 
 /**
  * Data folder of a stopped Synod server. Not a byte of it is changed.
@@ -49,16 +55,33 @@ public record StoppedFolder(int server, StoppedServer content) {
                     "there is no folder " + journal + ": name the dataLogDir of the server with --data-log-dir");
         }
         refuseRunning(root.resolve("lock"));
+        return readLocked(new DataPaths(dataDirectory, journalDirectory == null ? dataDirectory : journalDirectory));
+    }
+
+    /** Reads a folder that no server uses. */
+    static StoppedFolder readLocked(DataPaths paths) throws TransferException {
+        Path root = paths.root();
         int server = number(root.resolve("format"));
         JournalSettings defaults = JournalSettings.defaults();
         JournalSettings settings = new JournalSettings(
                 defaults.segmentBytes(), defaults.bufferBytes(), MAX_BODY_BYTES, defaults.identity());
         try {
+
+            DataProblem problem = paths.isBound() ? DataCheck.of(paths) : null;
+            if (problem != null) {
+                throw new TransferException(
+                        problem.cause()
+                                + ". Name the directories of the last run. To read what is left instead, delete the files named binding in synod, synod/snapshots and synod/journal");
+            }
+            String lines = Objects.requireNonNullElse(MemberFiles.recordedIn(root), "");
             StoppedServer content = StoppedServer.read(
-                    new UnchangedDisk(journal), new UnchangedDisk(root.resolve("snapshots")), settings);
+                    new UnchangedDisk(paths.journal()),
+                    new UnchangedDisk(root.resolve("snapshots")),
+                    settings,
+                    Bytes.wrap(lines.getBytes(StandardCharsets.UTF_8)));
             return new StoppedFolder(server, content);
-        } catch (UnusableFormatException | UnusableStateException | DiskFailureException e) {
-            throw new TransferException(dataDirectory + " cannot be read: " + e.getMessage());
+        } catch (IOException | UnusableFormatException | UnusableStateException | DiskFailureException e) {
+            throw new TransferException(paths.dataDirectory() + " cannot be read: " + e.getMessage());
         }
     }
 

@@ -87,6 +87,7 @@ final class History {
                 .filter(id -> !id.equals(self))
                 .map(NodeId::value)
                 .toList();
+        Bytes serverLines = node.membership().addresses();
         SpareMemory.Loan loan = spare.lend();
         ApiCall call = new ApiCall(original.request(), original.caller(), answer -> {
             loan.close();
@@ -95,7 +96,7 @@ final class History {
             original.then().accept(new AdminAnswer(answer.status(), fields, answer.error()));
         });
         Supplier<Runnable> replays = () -> {
-            Walk walk = new Walk(scope, reader, loan);
+            Walk walk = new Walk(scope, reader, serverLines, loan);
             for (int attempt = 1; !walk.run(new LogReplay.End(status.appliedSlot(), status.digest())); attempt++) {
                 if (attempt == ATTEMPTS) {
                     throw ApiException.unavailable(
@@ -142,11 +143,13 @@ final class History {
     private final class Walk {
         private final ChangeTracer.Scope scope;
         private final Reader reader;
+        private final Bytes serverLines;
         private final SpareMemory.Loan loan;
         private long sinceMillis = Long.MAX_VALUE;
         private boolean isTooLarge;
 
-        Walk(ChangeTracer.Scope scope, Reader reader, SpareMemory.Loan loan) {
+        Walk(ChangeTracer.Scope scope, Reader reader, Bytes serverLines, SpareMemory.Loan loan) {
+            this.serverLines = serverLines;
             this.scope = scope;
             this.reader = reader;
             this.loan = loan;
@@ -160,7 +163,8 @@ final class History {
             for (LogReplay.Base base : bases) {
                 long baseMillis = millisOf(base);
                 reader.onPeriod(baseMillis);
-                LogReplay replay = new LogReplay(files.journal(), files.snapshots(), base, end, loan::covers);
+                LogReplay replay =
+                        new LogReplay(files.journal(), files.snapshots(), base, end, serverLines, loan::covers);
                 LogReplay.Result period;
                 try {
                     period = replay.run(scope, reader);

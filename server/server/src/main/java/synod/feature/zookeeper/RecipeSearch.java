@@ -18,6 +18,7 @@ import synod.server.api.VisibleWalk;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.ZnodeRow;
 import synod.tree.Acl;
+import synod.tree.Lifetime;
 import synod.tree.Paths;
 
 /**
@@ -138,7 +139,7 @@ final class RecipeSearch {
                 new Contender(
                         name.group(),
                         name.group(1) == null ? name.group(2) : name.group(1),
-                        row.lifetime(),
+                        Lifetime.owner(row.lifetime()),
                         row.ctime(),
                         Paths.text(data.slice(0, Math.min(LABEL_BYTES, data.length()))),
                         call.caller().may(Acl.READ, row.acl())));

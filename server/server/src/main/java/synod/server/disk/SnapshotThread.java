@@ -133,6 +133,10 @@ public final class SnapshotThread implements AutoCloseable {
         queue.add(() -> transfers.release(slot));
     }
 
+    public void markWrongState(long slot) {
+        queue.add(() -> transfers.markWrongState(slot));
+    }
+
     public void storeChunk(long slot, long offset, Bytes bytes) {
         queue.add(() -> {
             SnapshotTransfers.Stored stored = transfers.store(slot, offset, bytes);

@@ -92,7 +92,7 @@ public final class NodeLifecycle {
         ZabNodeSettings zab = settings.zab();
         if (last == null ? zab == null : last.to() == ServerProtocol.PAXOS) {
             NodeSettings after = last == null ? settings : settings.withReplica(replica.after(last));
-            return new PaxosProtocol(sockets, after, process, names, last);
+            return new PaxosProtocol(sockets, after, process, names, this::currentServerLines, last);
         }
         if (zab == null) {
             throw UnusableStateException.ofZab();
@@ -100,6 +100,10 @@ public final class NodeLifecycle {
         NodeSettings after =
                 settings.withReplica(replica.withMembership(zab.replica().membership()));
         return new ZabProtocol(sockets, after, zab, process, names, last);
+    }
+
+    private @Nullable String currentServerLines() {
+        return members.currentLines();
     }
 
     /** Returns the way to the node. It stays valid when the node is replaced. */
@@ -134,6 +138,11 @@ public final class NodeLifecycle {
      */
     public void readServerLinesFrom(Supplier<@Nullable String> source) {
         members.readLinesFrom(source);
+    }
+
+    /** The server has written its server lines itself, so they are no edit. Any thread may call it. */
+    public void onServerLinesWritten() {
+        members.onLinesWritten();
     }
 
     /**

@@ -178,6 +178,13 @@ final class NodeOrders implements Ports, ZabPorts {
     }
 
     @Override
+    public void markWrongState(long slot) {
+        if (snapshots != null) {
+            snapshots.markWrongState(slot);
+        }
+    }
+
+    @Override
     public void reopen(boolean discardSnapshots) {
         ring.record(now, "reopen", null, discardSnapshots ? 1 : 0, 0);
         isReopening = !isRetired;

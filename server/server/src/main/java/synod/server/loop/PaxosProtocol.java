@@ -5,6 +5,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import synod.journal.JournalSettings;
 import synod.kernel.Bytes;
@@ -47,6 +48,7 @@ final class PaxosProtocol implements NodeProtocol {
             NodeSettings settings,
             NodeLoop.Context process,
             Background names,
+            Supplier<@Nullable String> serverLines,
             @Nullable ProtocolSwitch since) {
         this.settings = settings;
         this.loop = new ReplicaLoop(process);
@@ -67,6 +69,7 @@ final class PaxosProtocol implements NodeProtocol {
                         settings.journalFolder().toAbsolutePath().resolveSibling("starts"),
                         names,
                         process.fatalExit()));
+        peers.readServerLinesFrom(serverLines);
         loop.connect(peers);
         ZabNodeSettings zab = settings.zab();
         if (zab != null && since != null) {

@@ -19,6 +19,8 @@ import synod.replica.snapshot.SnapshotTransfers;
 import synod.replica.wire.quorum.ProtocolSwitch;
 import synod.server.disk.FileDisk;
 import synod.server.disk.HistoryFiles;
+import synod.server.disk.WrongData;
+import synod.snapshot.WrongStateMark;
 
 /** Open files of one node. Reading them can take long, so it must not happen on the event loop. */
 final class ReplicaFiles implements AutoCloseable {
@@ -28,10 +30,13 @@ final class ReplicaFiles implements AutoCloseable {
     private final FileDisk snapshotDisk;
     private final NodeStorage storage;
 
-    private ReplicaFiles(FileDisk journalDisk, FileDisk snapshotDisk, NodeStorage storage) {
+    private final NodeSettings settings;
+
+    private ReplicaFiles(NodeSettings settings, FileDisk journalDisk, FileDisk snapshotDisk, NodeStorage storage) {
         this.journalDisk = journalDisk;
         this.snapshotDisk = snapshotDisk;
         this.storage = storage;
+        this.settings = settings;
     }
 
     /**
@@ -47,6 +52,7 @@ final class ReplicaFiles implements AutoCloseable {
         try {
             FileDisk snapshotDisk = FileDisk.open(settings.snapshotFolder());
             try {
+                journalDisk.failOnceRemoved();
                 UnaryOperator<Disk> disks = settings.environment().disks();
                 NodeStorage storage =
                         NodeStorage.open(disks.apply(journalDisk), disks.apply(snapshotDisk), journal, loader);
@@ -56,7 +62,7 @@ final class ReplicaFiles implements AutoCloseable {
                 for (Finding finding : storage.opened().findings()) {
                     logFinding(finding);
                 }
-                return new ReplicaFiles(journalDisk, snapshotDisk, storage);
+                return new ReplicaFiles(settings, journalDisk, snapshotDisk, storage);
             } catch (RuntimeException e) {
                 snapshotDisk.close();
                 throw e;
@@ -131,11 +137,14 @@ final class ReplicaFiles implements AutoCloseable {
         snapshotDisk.retireTo(history);
     }
 
-    /** Deletes every snapshot, because the state in them is wrong. */
+    /** Takes every snapshot away, because the state in them is wrong. If a repair has to begin again, the first evidence stays. */
     void discardSnapshots() {
-        for (String name : snapshotDisk.list()) {
-            snapshotDisk.delete(name);
+        if (!snapshots().isWrongAgain()) {
+            new WrongData(settings.eventsFolder()).keep(settings.snapshotFolder(), settings.journalFolder());
         }
+        snapshotDisk.list().stream()
+                .filter(name -> !WrongStateMark.isMark(name))
+                .forEach(snapshotDisk::delete);
         snapshotDisk.fsyncDirectory();
     }
 

@@ -8,6 +8,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
         return peer;
     }
 
+    InetAddress remoteHost() {
+        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    }
+
+    InetAddress localHost() {
+        return ((InetSocketAddress) channel.localAddress()).getAddress();
+    }
+
     boolean isDialled() {
         return isDialled;
     }
@@ -121,7 +131,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
     public void channelActive(ChannelHandlerContext context) {
         NodeId dialled = peer;
         if (dialled != null) {
-            sayHello(dialled);
+            sayHello(dialled, false);
         }
         context.executor()
                 .schedule(
@@ -134,9 +144,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
                         TimeUnit.MILLISECONDS);
     }
 
-    private void sayHello(NodeId to) {
+    private void sayHello(NodeId to, boolean isDoubted) {
         ByteWriter out = new ByteWriter(PeerHello.LENGTH);
-        links.hello(to, isMuted).encode(out);
+        links.hello(to, isMuted, isDoubted).encode(out);
         channel.writeAndFlush(Unpooled.wrappedBuffer(out.array(), 0, out.length()));
     }
 
@@ -211,12 +221,19 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements Frame
             channel.close();
             return;
         }
+        boolean isDoubted = links.doubts(said, this) || said.place().doubtsReceiver();
         String objection = links.objection(said, this);
+        if (objection == null && !isDoubted && !isMuted) {
+            objection = links.objectionToStart(said);
+        }
         if (!isDialled) {
             // Answer a refused peer too, so that it can log the reason.
-            sayHello(said.from());
+            sayHello(said.from(), isDoubted);
         }
-        if (objection == null && links.isSurplus(said.from(), this)) {
+        if (objection == null && isDoubted) {
+            links.onDoubted(said, this);
+        }
+        if (objection == null && (isDoubted || links.isSurplus(said.from(), this))) {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
             return;
         }

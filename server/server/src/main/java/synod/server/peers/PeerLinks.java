@@ -5,10 +5,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -17,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,8 @@ import synod.kernel.LevelRange;
 import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerHello;
 import synod.replica.wire.peer.PeerMessage;
 import synod.server.net.Sockets;
@@ -38,6 +44,8 @@ import synod.server.process.RateLimitedLog;
  * Connections of this server to the other servers, one for each pair. The server with the higher number dials. The other one
  * accepts, and dials only if there is no connection for some seconds. A new connection replaces the old one of the pair,
  * which is then broken. But a second process with the number of a running one is refused.
+ *
+ * <p>A process counts as a member only at the address of that member, see {@link MemberPlace}.
  *
  * <p>A server that is no member can connect too: it waits to be added, or has to learn that it was removed.
  *
@@ -58,6 +66,9 @@ public final class PeerLinks implements ServerLinks {
     private static final int MAX_GUESTS = 64;
     private static final int LOWER_DIALS_MILLIS = 1_000;
 
+    /** Behind NAT, the first connections of a process are refused until it has answered. That is no mistake. */
+    private static final int QUIET_DOUBTS = 5;
+
     /** A connected process keeps its server number until it is silent for this time. */
     private static final long SILENT_NANOS = 3_000_000_000L;
 
@@ -74,6 +85,11 @@ public final class PeerLinks implements ServerLinks {
         LevelRange supported = FeatureLevel.SUPPORTED;
 
         final RedialDelay delay = new RedialDelay();
+        final MemberPlace place = new MemberPlace();
+
+        /** The last pause before an attempt to connect. */
+        @Nullable
+        ScheduledFuture<?> pause;
 
         /** True during an attempt to connect, and during the pause before it. */
         boolean isDialling;
@@ -105,7 +121,8 @@ public final class PeerLinks implements ServerLinks {
     private List<PeerConnection> flushing = new ArrayList<>();
     private int unidentified;
     private boolean isStopped;
-    private @Nullable Channel listener;
+    private volatile @Nullable Channel listener;
+    private Supplier<@Nullable String> serverLines = () -> null;
 
     /**
      * @param configured the members of the configuration; until an ensemble is formed, a peer with other voters is refused
@@ -137,12 +154,23 @@ public final class PeerLinks implements ServerLinks {
     }
 
     /**
+     * Sets the source of the present server lines, so that a member is accepted at a new address without a restart. Call it before {@link
+     * #start}.
+     *
+     * @param source runs in the background; returns null if the file cannot be read
+     */
+    public void readServerLinesFrom(Supplier<@Nullable String> source) {
+        serverLines = source;
+    }
+
+    /**
      * Starts to listen and to dial. Not for the event loop.
      *
      * @return the port on which this server listens
      * @throws IOException if the address is in use or does not belong to this machine
      */
     public int start() throws IOException {
+        sockets.loop().execute(() -> links.forEach((peer, link) -> lookUp(peer, link, () -> null, () -> {})));
         var bound = sockets.listen(settings.listen(), -1, new Acceptor()).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
@@ -218,7 +246,7 @@ public final class PeerLinks implements ServerLinks {
     private void dialAfter(long millis, NodeId peer, Link link) {
         if (!isStopped && !link.isDialling) {
             link.isDialling = true;
-            sockets.loop().schedule(() -> dial(peer, link), millis, TimeUnit.MILLISECONDS);
+            link.pause = sockets.loop().schedule(() -> dial(peer, link), millis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -361,6 +389,77 @@ public final class PeerLinks implements ServerLinks {
         dialAfter(link.delay.nextMillis(ThreadLocalRandom.current()), peer, link);
     }
 
+    /** Returns true if a process names the number of a member, and has not shown that it is at the address of that member. */
+    boolean doubts(PeerHello said, PeerConnection connection) {
+        NodeId peer = said.from();
+        Link link = links.get(peer);
+        if (link == null || link.address == null) {
+            return false;
+        }
+        if (connection.isDialled()) {
+            if (peer.equals(connection.peer())) {
+                link.place.onProved(said.incarnation());
+            }
+            return false;
+        }
+        return !link.place.isMember(said, connection.remoteHost(), connection.localHost());
+    }
+
+    /** Looks for a member after its connection was refused: first by its names, then by dialling it. */
+    void onDoubted(PeerHello said, PeerConnection connection) {
+        NodeId peer = said.from();
+        Link link = links.get(peer);
+        if (link == null) {
+            return;
+        }
+        int doubts = link.place.onDoubted(said.incarnation());
+        if (doubts > QUIET_DOUBTS) {
+            onRefused(
+                    connection,
+                    said,
+                    connection.isDialled()
+                            ? "does not find this server at its address for server."
+                                    + settings.self().value() + ". If it belongs to another ensemble, correct server."
+                                    + peer.value() + " here. If this server has moved, correct that line there"
+                            : "names itself server " + peer.value() + ", but does not answer at " + link.address
+                                    + ". If it belongs to another ensemble, correct its server lines. If it has moved, correct server."
+                                    + peer.value() + " here");
+        }
+        if (!connection.isDialled()) {
+            InetAddress from = connection.remoteHost();
+            InetAddress to = connection.localHost();
+            lookUp(peer, link, serverLines, () -> {
+                if (doubts <= QUIET_DOUBTS
+                        && !link.place.isMember(said, from, to)
+                        && link.pause != null
+                        && link.pause.cancel(false)) {
+                    dial(peer, link);
+                }
+            });
+        }
+    }
+
+    /** Finds the addresses that the members and the configuration have for a peer. */
+    private void lookUp(NodeId peer, Link link, Supplier<@Nullable String> lines, Runnable then) {
+        HostPort ofMembers = link.address;
+        if (isStopped || !link.place.beginLookup()) {
+            return;
+        }
+        background.execute(() -> {
+            ServerLine edited = ServerList.parse(Objects.requireNonNullElse(lines.get(), ""))
+                    .find(peer);
+            HostPort configured = edited == null ? settings.peers().get(peer) : edited.peerAddress();
+            List<InetSocketAddress> found = Stream.concat(Stream.ofNullable(ofMembers), Stream.ofNullable(configured))
+                    .distinct()
+                    .flatMap(named -> AllAddresses.of(named).stream())
+                    .toList();
+            sockets.loop().execute(() -> {
+                link.place.onLookedUp(found);
+                then.run();
+            });
+        });
+    }
+
     /** Returns true if a certificate or principal is of another host, such as a client's. A joining server has no line yet. */
     boolean isStranger(PeerHello said, PeerConnection connection) {
         String objection = connection.isDialled() ? null : guard.objectionToHost(connection.channel());
@@ -419,13 +518,24 @@ public final class PeerLinks implements ServerLinks {
             return "belongs to another ensemble (" + Long.toHexString(said.ensembleId()) + ", not "
                     + Long.toHexString(own) + "): correct the dataDir of one of the two";
         }
-        if (!connection.isMuted() && !starts.check(said.from(), said.known())) {
-            return "knows a start that is missing in the data folder of this server";
-        }
+
         if (!links.containsKey(said.from()) && guests() >= MAX_GUESTS) {
             return "is no member, and " + MAX_GUESTS + " other servers without membership are connected";
         }
         return null;
+    }
+
+    /**
+     * Returns a reason if a peer has met another copy of this server's data. Only the word of a member stops this server: any other
+     * process may belong to a copy of the whole ensemble.
+     */
+    @Nullable
+    String objectionToStart(PeerHello said) {
+        Link link = links.get(said.from());
+        boolean agrees = link != null && link.address != null
+                ? starts.check(said.from(), said.known())
+                : starts.contains(said.known());
+        return agrees ? null : "knows a start that is missing in the data folder of this server";
     }
 
     /** Two servers form an ensemble only with the same voters and quorums. */
@@ -450,7 +560,10 @@ public final class PeerLinks implements ServerLinks {
     }
 
     /** Returns the greeting of this server to a peer. */
-    PeerHello hello(NodeId to, boolean isMuted) {
+    PeerHello hello(NodeId to, boolean isMuted, boolean isDoubted) {
+        Channel open = listener;
+        int address =
+                open != null && open.localAddress() instanceof InetSocketAddress own ? MemberPlace.checksum(own) : 0;
         return new PeerHello(
                 FeatureLevel.SUPPORTED,
                 featureLevel.getAsInt(),
@@ -462,7 +575,8 @@ public final class PeerLinks implements ServerLinks {
                 incarnation,
                 linkedIncarnation(to),
                 isMuted ? PeerHello.Start.NONE : starts.own(),
-                starts.of(to));
+                isDoubted ? PeerHello.Start.NONE : starts.of(to),
+                new PeerHello.Place(address, isDoubted));
     }
 
     void onRefused(PeerConnection connection, PeerHello said, String objection) {
@@ -488,6 +602,7 @@ public final class PeerLinks implements ServerLinks {
         link.connection = connection;
         link.supported = said.supported();
         link.incarnation = said.incarnation();
+        link.place.onProved(said.incarnation());
         link.openSince = System.nanoTime();
         log.debug("connected to server {} at {}", peer.value(), connection);
         events.onLinkUp(peer, said.supported());

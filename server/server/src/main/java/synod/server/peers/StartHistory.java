@@ -113,13 +113,18 @@ public final class StartHistory {
         background.execute(() -> write(peersFile, numbers));
     }
 
-    /** Returns true if the folder agrees with the start that a peer knows. Otherwise it ends the process. */
-    boolean check(NodeId peer, Start known) {
+    /** Returns true if the folder agrees with the start that a peer knows. */
+    boolean contains(Start known) {
         // A new folder has another number, and recovers its promises before it votes.
-        if (own.isEmpty()
+        return own.isEmpty()
                 || known.folder() != own.get(0)
                 || known.number() < own.get(1)
-                || own.subList(1, own.size()).contains(known.number())) {
+                || own.subList(1, own.size()).contains(known.number());
+    }
+
+    /** Returns true if the folder {@link #contains} the start that a member knows. Otherwise it ends the process. */
+    boolean check(NodeId peer, Start known) {
+        if (contains(known)) {
             return true;
         }
         try {

@@ -20,6 +20,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.feature.backup.TreeDifference;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
@@ -175,9 +177,9 @@ final class SavedStateTest {
     }
 
     /** The ids of its sessions begin with the same byte as the owner of a znode with a time to live. */
-    @Test
-    void ephemeralOfServer255EndsWithItsSession() throws Exception {
-        long session = 0xff01_9b76_da88_0001L;
+    @ParameterizedTest
+    @ValueSource(longs = {0xff01_9b76_da88_0001L, 0xff00_003b_d744_0000L})
+    void ephemeralOfServer255EndsWithItsSession(long session) throws Exception {
         long minute = 0xff00_0000_0000_ea60L;
         Txn withTtl = new Txn.Create(3, 1_003, Paths.of("/ttl"), null, Acl.OPEN, minute, -1, true);
         List<Bytes> transactions = List.of(
@@ -193,6 +195,8 @@ final class SavedStateTest {
             Znode found = new Znode();
             assertThat(tree.ephemerals(session, Bytes.EMPTY)).containsExactly(Paths.of("/live"));
             assertThat(tree.find(Paths.of("/dead"), found)).isFalse();
+            assertThat(tree.find(Paths.of("/live"), found)).isTrue();
+            assertThat(found.ephemeralOwner()).isEqualTo(session);
             assertThat(tree.find(Paths.of("/ttl"), found)).isTrue();
             assertThat(found.isLapsed(1_003 + 60_001, 0)).isTrue();
         }
@@ -291,5 +295,19 @@ final class SavedStateTest {
         List<StoredZnode> ofDamaged = new ArrayList<>();
         assertThatThrownBy(() -> SavedZnodes.visit(snapshot, ofDamaged::add)).hasMessageContaining("it ends at byte");
         assertThat(ofDamaged).isEmpty();
+    }
+
+    @Test
+    void logNamesTheOwnerOfAnEphemeralWhoseSessionTheSnapshotLacks() throws Exception {
+        long session = 0xff00_003b_d744_0000L;
+        Bytes create = create(3, "/live", null, session);
+        ZooKeeperImport.Log fuzzy = ZooKeeperImport.empty().log();
+        fuzzy.apply(create);
+        Path version = Files.createDirectories(folder.resolve("version-2"));
+        ZooKeeperFiles.writeSnapshot(version, fuzzy.state());
+        Files.move(version.resolve("snapshot.3"), version.resolve("snapshot.1"));
+        writeLog(version.resolve("log.2"), List.of(open(2, session), create), 0);
+        assertThat(SavedState.read(folder, null).state().tree().ephemerals(session, Bytes.EMPTY))
+                .containsExactly(Paths.of("/live"));
     }
 }

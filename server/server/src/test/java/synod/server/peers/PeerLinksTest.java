@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
@@ -50,6 +51,7 @@ import synod.server.net.Sockets;
 import synod.server.process.Background;
 import synod.server.process.ExitCode;
 import synod.testkit.Await;
+import synod.testkit.Link;
 import synod.testkit.Ports;
 
 @Timeout(120)
@@ -96,6 +98,15 @@ final class PeerLinksTest {
                     this,
                     background,
                     new StartHistory(starts, Runnable::run, (code, line, cause) -> events.add(code)));
+        }
+
+        /** Starts, and waits for the addresses of the peers. A real peer would dial again instead. */
+        void start() throws IOException {
+            links.start();
+            CompletableFuture.runAsync(() -> {}, sockets.loop())
+                    .thenRunAsync(() -> {}, background)
+                    .thenRunAsync(() -> {}, sockets.loop())
+                    .join();
         }
 
         void send(NodeId to, PeerMessage message) {
@@ -183,7 +194,7 @@ final class PeerLinksTest {
     private Side side(NodeId self, int port, long ensemble, NodeId peer, int peerPort) throws IOException {
         Side side = new Side(starts(self), self, port, ensemble, peers(peer, peerPort), 64 << 20);
         sides.add(side);
-        side.links.start();
+        side.start();
         return side;
     }
 
@@ -245,7 +256,7 @@ final class PeerLinksTest {
         int second = Ports.free();
         Side one = new Side(starts(ONE), ONE, first, 0, peers(TWO, second), 2 << 20);
         sides.add(one);
-        one.links.start();
+        one.start();
         try (Socket peer = hello(first, said(0, TWO, ONE))) {
             assertThat(one.next()).isEqualTo("up n2");
             PeerMessage message = submit(500_000, 1);
@@ -263,7 +274,7 @@ final class PeerLinksTest {
         int port = Ports.free();
         Side one = new Side(starts(ONE), ONE, port, ENSEMBLE, peers(TWO, Ports.free()), MAX_FRAME_BYTES);
         sides.add(one);
-        one.links.start();
+        one.start();
         try (Socket two = hello(port, said(ENSEMBLE, TWO, ONE));
                 Socket three = hello(port, said(ENSEMBLE, THREE, ONE))) {
             assertThat(List.of(one.next(), one.next())).containsExactlyInAnyOrder("up n2", "up n3");
@@ -277,7 +288,16 @@ final class PeerLinksTest {
         }
     }
 
-    private static PeerHello said(long ensembleId, NodeId from, NodeId to) {
+    /** Returns the place of a server that listens at the address that the first side has for it. */
+    private PeerHello.Place placeOf(NodeId server) {
+        HostPort address =
+                sides.isEmpty() ? null : sides.get(0).links.settings().peers().get(server);
+        return address == null
+                ? PeerHello.Place.UNKNOWN
+                : new PeerHello.Place(MemberPlace.checksum(Sockets.resolve(address)), false);
+    }
+
+    private PeerHello said(long ensembleId, NodeId from, NodeId to) {
         return new PeerHello(
                 FeatureLevel.SUPPORTED,
                 LEVEL,
@@ -289,7 +309,8 @@ final class PeerLinksTest {
                 1,
                 0,
                 NONE,
-                NONE);
+                NONE,
+                placeOf(from));
     }
 
     private static Socket hello(int port, PeerHello hello) throws IOException {
@@ -323,7 +344,7 @@ final class PeerLinksTest {
         awaitLogLine(part);
     }
 
-    private static PeerHello ofRelease(LevelRange supported, int level) {
+    private PeerHello ofRelease(LevelRange supported, int level) {
         return new PeerHello(
                 supported,
                 level,
@@ -335,7 +356,8 @@ final class PeerLinksTest {
                 1,
                 0,
                 NONE,
-                NONE);
+                NONE,
+                placeOf(TWO));
     }
 
     @Test
@@ -349,7 +371,7 @@ final class PeerLinksTest {
     void refusesEnsembleWithUnsupportedLevel() throws Exception {
         assertRefused(
                 ofRelease(new LevelRange(1, 9), 9),
-                "has feature level 9, and this server supports 1 to 2: install the release of that server here");
+                "has feature level 9, and this server supports 1 to 3: install the release of that server here");
     }
 
     @Test
@@ -386,7 +408,7 @@ final class PeerLinksTest {
         int second = Ports.free();
         Side two = new Side(starts(TWO), TWO, second, ENSEMBLE, new TreeMap<>(), 64 << 20);
         sides.add(two);
-        two.links.start();
+        two.start();
         Side one = side(ONE, first, 0, TWO, second);
         assertThat(two.next()).isEqualTo("up n1");
         assertThat(one.next()).isEqualTo("up n2");
@@ -426,7 +448,7 @@ final class PeerLinksTest {
         Side two = side(TWO, second, ENSEMBLE, ONE, first);
         Side three = new Side(starts(THREE), THREE, third, ENSEMBLE, new TreeMap<>(), 64 << 20);
         sides.add(three);
-        three.links.start();
+        three.start();
         assertThat(one.next()).isEqualTo("up n2");
         assertThat(two.next()).isEqualTo("up n1");
         three.setMembers(peers(ONE, first));
@@ -462,7 +484,8 @@ final class PeerLinksTest {
                     1,
                     0,
                     NONE,
-                    NONE);
+                    NONE,
+                    placeOf(TWO));
             try (Socket peer = hello(port, hello)) {
                 assertThat(isClosed(peer)).isTrue();
             }
@@ -497,7 +520,9 @@ final class PeerLinksTest {
         assertThat(one.next()).isEqualTo("up n2");
         assertThat(two.next()).isEqualTo("up n1");
 
-        Side duplicate = side(TWO, Ports.free(), 0, ONE, port);
+        int moved = Ports.free();
+        one.setMembers(peers(TWO, moved));
+        Side duplicate = side(TWO, moved, 0, ONE, port);
         while (logged().size() < 2) {
             two.send(ONE, new PeerMessage.Barrier(1));
             assertThat(one.next()).isEqualTo(new PeerMessage.Barrier(1));
@@ -594,5 +619,59 @@ final class PeerLinksTest {
 
         assertThat(old.next()).isEqualTo(ExitCode.DATA_FOLDER);
         assertThat(old.next()).as("the witness keeps the later start").isEqualTo(ExitCode.DATA_FOLDER);
+    }
+
+    @Test
+    void acceptsMembersBehindProxiesOnceTheyHaveAnswered() throws Exception {
+        int first = Ports.free();
+        int second = Ports.free();
+        try (Link toFirst = new Link(first);
+                Link toSecond = new Link(second)) {
+            Side one = side(ONE, first, ENSEMBLE, TWO, toSecond.port());
+            Side two = side(TWO, second, ENSEMBLE, ONE, toFirst.port());
+            assertThat(one.next()).isEqualTo("up n2");
+            assertThat(two.next()).isEqualTo("up n1");
+        }
+    }
+
+    @Test
+    void acceptsAMemberAtANewAddressAsSoonAsTheFileNamesIt() throws Exception {
+        int first = Ports.free();
+        int moved = Ports.free();
+        Side one = side(ONE, first, ENSEMBLE, TWO, Ports.free());
+        Side two = side(TWO, moved, ENSEMBLE, ONE, first);
+        awaitLogLine("names itself server 2, but does not answer at");
+        awaitLogLine("does not find this server at its address for server.2");
+        assertThat(one.events).isEmpty();
+        assertThat(two.events).isEmpty();
+
+        one.sockets.loop().execute(() -> one.links.readServerLinesFrom(() -> "server.2=127.0.0.1:" + moved + ":1"));
+        assertThat(one.next()).isEqualTo("up n2");
+    }
+
+    @Test
+    void serverWithoutMembershipCannotCallThisOneAnOldCopy() throws Exception {
+        int port = Ports.free();
+        Side one = side(ONE, port, ENSEMBLE, TWO, Ports.free());
+        PeerHello.Start own = one.links.starts().own();
+        PeerHello.Start later = new PeerHello.Start(own.folder(), own.number() + 1);
+        try (Socket guest = hello(
+                port,
+                new PeerHello(
+                        FeatureLevel.SUPPORTED,
+                        LEVEL,
+                        ENSEMBLE,
+                        THREE,
+                        ONE,
+                        VOTERS.voters(),
+                        0,
+                        1,
+                        0,
+                        NONE,
+                        later,
+                        PeerHello.Place.UNKNOWN))) {
+            assertThat(isClosed(guest)).isTrue();
+        }
+        assertThat(one.events).isEmpty();
     }
 }

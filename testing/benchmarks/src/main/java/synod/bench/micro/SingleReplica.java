@@ -173,6 +173,11 @@ final class SingleReplica implements Ports {
     }
 
     @Override
+    public void markWrongState(long slot) {
+        throw new IllegalStateException("a single replica compares no states");
+    }
+
+    @Override
     public void reopen(boolean discardSnapshots) {
         throw new IllegalStateException("the replica restarted");
     }

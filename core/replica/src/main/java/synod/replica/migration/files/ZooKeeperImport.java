@@ -61,7 +61,7 @@ public final class ZooKeeperImport implements SnapshotStreamReader.Sink {
             hasConfig = true;
             tree.add(reserved(Paths.CONFIG, node.acl(), node.aversion()));
         } else {
-            tree.add(node);
+            tree.add(node.withOwnerAmong(sessions::contains));
         }
     }
 

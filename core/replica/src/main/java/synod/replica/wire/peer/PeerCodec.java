@@ -30,6 +30,8 @@ public final class PeerCodec {
     private static final int LIMITS = 115;
     private static final int PROGRESS = 116;
     private static final int SWITCH_REPORT = 117;
+    private static final int DIGEST_REQUEST = 118;
+    private static final int DIGEST_REPLY = 119;
 
     /** The position is the code. */
     private static final List<ChangeMode> CHANGE_MODES =
@@ -67,6 +69,8 @@ public final class PeerCodec {
             case LIMITS -> write((PeerMessage.Limits) message, out);
             case SEND_AGAIN -> out.writeByte(SEND_AGAIN);
             case FINISH_UPGRADE -> out.writeByte(FINISH_UPGRADE);
+            case DIGEST_REQUEST -> out.writeByte(DIGEST_REQUEST);
+            case DIGEST_REPLY -> write((PeerMessage.DigestReply) message, out);
             case CHANGE_MEMBERS -> write((PeerMessage.ChangeMembers) message, out);
             case MEMBERS_ANSWER -> {
                 PeerMessage.MembersAnswer answer = (PeerMessage.MembersAnswer) message;
@@ -91,6 +95,12 @@ public final class PeerCodec {
                 }
             }
         }
+    }
+
+    private static void write(PeerMessage.DigestReply reply, ByteWriter out) {
+        out.writeByte(DIGEST_REPLY);
+        out.writeLong(reply.slot());
+        out.writeLong(reply.digest());
     }
 
     private static void write(PeerMessage.ChangeMembers change, ByteWriter out) {
@@ -195,6 +205,8 @@ public final class PeerCodec {
             case LIMITS -> decodeLimits(in);
             case SEND_AGAIN -> new PeerMessage.SendAgain();
             case FINISH_UPGRADE -> new PeerMessage.FinishUpgrade();
+            case DIGEST_REQUEST -> new PeerMessage.DigestRequest();
+            case DIGEST_REPLY -> new PeerMessage.DigestReply(in.readLong(), in.readLong());
             case CHANGE_MEMBERS ->
                 new PeerMessage.ChangeMembers(
                         in.readLong(), readChangeMode(in), Fields.readNatural(in), ValueCodec.decodeConfiguration(in));

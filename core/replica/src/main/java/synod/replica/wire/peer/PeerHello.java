@@ -25,6 +25,9 @@ import synod.kernel.Quorums;
  *  +-------+-------+
  * </pre>
  *
+ * <p>With up to 60 voters, the last 8 bytes of the voters have the {@link Place}: listener:4 doubts:4. Earlier releases
+ * send zeros there, and ignore them.
+ *
  * <p>Every release understands the first 14 bytes. The rest may depend on the feature level.
  *
  * @param supported the feature levels that the sender's release supports; {@code lowest} and {@code highest} above
@@ -39,6 +42,7 @@ import synod.kernel.Quorums;
  * @param linked the incarnation of the process with the receiver's number from which the sender gets messages; 0 for none
  * @param start the present start of the sender
  * @param known the last start of the receiver that the sender knows
+ * @param place the evidence of the addresses
  */
 public record PeerHello(
         LevelRange supported,
@@ -51,7 +55,22 @@ public record PeerHello(
         long incarnation,
         long linked,
         Start start,
-        Start known) {
+        Start known,
+        Place place) {
+
+    /**
+     * What a hello says about the addresses of the two servers.
+     *
+     * @param listener a checksum of the address on which the sender listens; 0 if it is unknown
+     * @param doubtsReceiver true if the sender closes the connection, because it has not found the receiver at its address
+     */
+    public record Place(int listener, boolean doubtsReceiver) {
+        /** The place in the hello of an earlier release. */
+        public static final Place UNKNOWN = new Place(0, false);
+    }
+
+    private static final int VOTERS_BEFORE_PLACE = Quorums.MAX_VOTERS - Long.BYTES / Short.BYTES;
+
     /**
      * One start of a server.
      *
@@ -96,8 +115,13 @@ public record PeerHello(
         writeShort(from.value(), out);
         writeShort(to.value(), out);
         out.writeByte(voters.size());
-        for (int i = 0; i < Quorums.MAX_VOTERS; i++) {
+        boolean hasPlace = voters.size() <= VOTERS_BEFORE_PLACE;
+        for (int i = 0; i < (hasPlace ? VOTERS_BEFORE_PLACE : Quorums.MAX_VOTERS); i++) {
             writeShort(i < voters.size() ? voters.get(i).value() : 0, out);
+        }
+        if (hasPlace) {
+            out.writeInt(place.listener());
+            out.writeInt(place.doubtsReceiver() ? 1 : 0);
         }
         out.writeInt(quorums);
         out.writeLong(incarnation);
@@ -139,12 +163,14 @@ public record PeerHello(
         NodeId to = NodeId.of(readShort(in));
         int count = in.readByte();
         List<NodeId> voters = new ArrayList<>();
-        for (int i = 0; i < Quorums.MAX_VOTERS; i++) {
+        boolean hasPlace = count <= VOTERS_BEFORE_PLACE;
+        for (int i = 0; i < (hasPlace ? VOTERS_BEFORE_PLACE : Quorums.MAX_VOTERS); i++) {
             NodeId voter = NodeId.of(readShort(in));
             if (i < count) {
                 voters.add(voter);
             }
         }
+        Place place = hasPlace ? new Place(in.readInt(), in.readInt() != 0) : Place.UNKNOWN;
         return new PeerHello(
                 new LevelRange(lowest, highest),
                 level,
@@ -156,7 +182,8 @@ public record PeerHello(
                 in.readLong(),
                 in.readLong(),
                 new Start(in.readLong(), in.readLong()),
-                new Start(in.readLong(), in.readLong()));
+                new Start(in.readLong(), in.readLong()),
+                place);
     }
 
     private static void writeShort(int value, ByteWriter out) {

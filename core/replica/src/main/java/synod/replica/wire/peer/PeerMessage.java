@@ -28,6 +28,8 @@ public sealed interface PeerMessage {
         SNAPSHOT_REQUEST,
         SNAPSHOT_CHUNK,
         STATE_DIGEST,
+        DIGEST_REQUEST,
+        DIGEST_REPLY,
         LIMITS,
         CHANGE_MEMBERS,
         MEMBERS_ANSWER,
@@ -325,6 +327,22 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.SWITCH_REPORT;
+        }
+    }
+
+    /** Asks for the digest of the receiver's present state. Only for a peer that supports the third feature level. */
+    record DigestRequest() implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.DIGEST_REQUEST;
+        }
+    }
+
+    /** Answers a {@link DigestRequest} with the digest after the last applied slot. */
+    record DigestReply(long slot, long digest) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.DIGEST_REPLY;
         }
     }
 }

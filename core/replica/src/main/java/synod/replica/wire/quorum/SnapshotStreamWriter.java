@@ -10,6 +10,7 @@ import synod.service.zookeeper.tree.FrozenTree;
 import synod.service.zookeeper.tree.Tree;
 import synod.service.zookeeper.tree.TreeExport;
 import synod.tree.Acl;
+import synod.tree.Lifetime;
 import synod.tree.Stat;
 
 /** Writes the state that a leader sends after a SNAP packet, or that a snapshot file contains. {@link SnapshotStreamReader} has the format. */
@@ -108,7 +109,7 @@ public final class SnapshotStreamWriter implements TreeExport.Sink {
         out.writeInt(stat.version());
         out.writeInt(creates);
         out.writeInt(stat.aversion());
-        out.writeLong(lifetime);
+        out.writeLong(Lifetime.inZooKeeper(lifetime));
         out.writeLong(stat.pzxid());
     }
 

@@ -13,14 +13,22 @@ import synod.tree.Identity;
  * @param identities the identities of the connection when the request arrived
  * @param isBounded true if hard quota limits apply
  * @param featureLevel selects the rules for the request
+ * @param ownsWithEveryId false if an ephemeral becomes a znode with a time to live when the id of the session looks like one. The logs of
+ *     the first two feature levels have that result
  */
-public record Caller(long session, List<Identity> identities, boolean isBounded, int featureLevel) {
+public record Caller(
+        long session, List<Identity> identities, boolean isBounded, int featureLevel, boolean ownsWithEveryId) {
     /** The id for callers without a replicated session. */
     public static final long NO_SESSION = 0;
 
-    /** Creates a caller with the rules of the first feature level. */
+    /** Creates the caller of a request in the log. */
+    public Caller(long session, List<Identity> identities, boolean isBounded, int featureLevel) {
+        this(session, identities, isBounded, featureLevel, featureLevel >= FeatureLevel.THIRD);
+    }
+
+    /** Creates a caller with the rules of ZooKeeper, for a request that only one server resolves. */
     public Caller(long session, List<Identity> identities, boolean isBounded) {
-        this(session, identities, isBounded, FeatureLevel.FIRST);
+        this(session, identities, isBounded, FeatureLevel.FIRST, true);
     }
 
     /** Creates a caller without quota limits. */

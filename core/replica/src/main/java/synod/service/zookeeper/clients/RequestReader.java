@@ -18,6 +18,7 @@ import synod.wire.zookeeper.RequestHeader;
 final class RequestReader {
     private static final ClientRequest UNREADABLE =
             new ClientRequest.Refused(Reply.Failed.of(ErrorCode.MARSHALLING_ERROR));
+    private static final ClientRequest READS_FILE = new ClientRequest.Refused(Reply.Failed.of(ErrorCode.BAD_ARGUMENTS));
     private static final ClientRequest THROTTLED = new ClientRequest.Refused(Reply.Failed.of(ErrorCode.THROTTLED_OP));
     private static final ClientRequest NOT_READ_ONLY =
             new ClientRequest.Refused(Reply.Failed.of(ErrorCode.NOT_READ_ONLY));
@@ -54,7 +55,9 @@ final class RequestReader {
             if (request instanceof ClientRequest.GetData read && KeeperZnodes.isDiscovery(read.path())) {
                 connection.isKeeperClient = true;
             }
-            return request;
+            return request instanceof ClientRequest.Write write && keeper.couldDiverge(write.request())
+                    ? READS_FILE
+                    : request;
         } catch (MalformedBytesException e) {
             if (type == OpCode.AUTH || type == OpCode.SASL) {
                 throw e;

@@ -71,12 +71,14 @@ public final class ZooKeeperCommands implements StateMachine, WriteModeSource {
     @Override
     public void onMembership(Turn turn, Membership membership) {
         isEnsemble = membership.voters().size() > 1;
+        state.tree().config().onMembers(isEnsemble);
         members.apply(turn, membership);
     }
 
     @Override
     public void restoreMembership(Membership membership, boolean isFirst) {
         isEnsemble = membership.voters().size() > 1;
+        state.tree().config().onMembers(isEnsemble);
         members.restore(membership, isFirst);
     }
 

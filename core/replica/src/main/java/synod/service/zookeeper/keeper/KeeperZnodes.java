@@ -6,7 +6,9 @@ import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.replica.log.CommandLog;
 import synod.service.zookeeper.ZooKeeperSettings;
+import synod.service.zookeeper.tree.ConfigZnode;
 import synod.tree.Paths;
+import synod.tree.Request;
 import synod.wire.zookeeper.KeeperFlag;
 
 /**
@@ -36,6 +38,11 @@ public final class KeeperZnodes {
     /** Returns true if all servers can apply Keeper's writes. The log of ZAB always has the first level. */
     public boolean hasWrites() {
         return log.turn().featureLevel() >= FeatureLevel.SECOND;
+    }
+
+    /** Returns true if the servers could compute different results for a write, because an upgrade is not finished. */
+    public boolean couldDiverge(Request write) {
+        return log.turn().featureLevel() < FeatureLevel.THIRD && ConfigZnode.readsLength(write);
     }
 
     /** Returns the features that work now. */

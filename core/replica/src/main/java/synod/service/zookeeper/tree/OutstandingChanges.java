@@ -10,6 +10,7 @@ import synod.kernel.Bytes;
 import synod.kernel.InvariantViolationException;
 import synod.service.zookeeper.access.BytesComparator;
 import synod.tree.Acl;
+import synod.tree.Lifetime;
 import synod.tree.Paths;
 import synod.tree.Request;
 import synod.tree.Txn;
@@ -156,7 +157,7 @@ public final class OutstandingChanges {
             base.collectEphemerals(session, paths);
         }
         for (Map.Entry<Bytes, Node> entry : nodes.entrySet()) {
-            if (entry.getValue().exists && entry.getValue().owner == session) {
+            if (entry.getValue().exists && Lifetime.owner(entry.getValue().owner) == session) {
                 paths.put(entry.getKey(), true);
             } else {
                 paths.remove(entry.getKey());

@@ -99,6 +99,13 @@ final class RequestValidator {
         return ErrorCode.OK;
     }
 
+    /** Returns the lifetime of a new znode. */
+    static long lifetime(Request.Create request, Caller caller) {
+        return request.mode().isEphemeral() && !caller.ownsWithEveryId()
+                ? caller.session()
+                : Lifetime.of(request.mode(), caller.session(), request.ttlMillis());
+    }
+
     /** Returns the parent's counter after a create. A {@link SequenceMark} can raise it, but never lowers it. */
     private int createsAfter(Bytes child, Caller caller) {
         int marked = SequenceMark.numberIn(child);
@@ -119,6 +126,9 @@ final class RequestValidator {
         }
         if (request.mode().isEphemeral() && full.equals(Paths.SYNOD)) {
             // It could not have the fences as children.
+            return ErrorCode.BAD_ARGUMENTS;
+        }
+        if (caller.featureLevel() >= FeatureLevel.THIRD && full.equals(ConfigZnode.USAGE)) {
             return ErrorCode.BAD_ARGUMENTS;
         }
         if (LimitPaths.contains(full)) {
@@ -262,7 +272,8 @@ final class RequestValidator {
                 ? ZnodeRecord.stat(walk.record(), walk.childCount())
                 : new Stat(zxid, zxid, nowMillis, nowMillis, 0, 0, 0, 0, 0, 0, zxid);
         int cversion = 2 * creates - children;
-        boolean isWritten = version != before.version();
+        boolean showsFile = tree.config().showsFile(request.path(), caller);
+        boolean isWritten = !showsFile && version != before.version();
         Stat wanted = request.expected();
         boolean differs = isOther(request.version(), version)
                 || isOther(wanted.czxid(), before.czxid())
@@ -273,7 +284,7 @@ final class RequestValidator {
                 || isOther(wanted.cversion(), cversion)
                 || isOther(wanted.aversion(), aversion)
                 || isOther(wanted.ephemeralOwner(), Lifetime.owner(owner))
-                || isOther(wanted.dataLength(), dataLength)
+                || (!showsFile && isOther(wanted.dataLength(), dataLength))
                 || isOther(wanted.numChildren(), children)
                 || isOther(wanted.pzxid(), cversion != before.cversion() ? zxid : before.pzxid());
         return differs ? ErrorCode.BAD_VERSION : ErrorCode.OK;
@@ -293,6 +304,10 @@ final class RequestValidator {
         }
         if (!look(wanted, pending)) {
             return ErrorCode.NO_NODE;
+        }
+        if (tree.config().showsFile(wanted, caller)) {
+            version = tree.config().firstVersion();
+            dataLength = 0;
         }
         return AccessControl.allows(acl, permission, caller.identities()) ? ErrorCode.OK : ErrorCode.NO_AUTH;
     }

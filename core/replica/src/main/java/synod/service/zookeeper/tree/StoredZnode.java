@@ -1,9 +1,11 @@
 package synod.service.zookeeper.tree;
 
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import synod.kernel.Bytes;
 import synod.tree.Acl;
+import synod.tree.Lifetime;
 
 /**
  * Znode with everything that ZooKeeper stores about it.
@@ -29,5 +31,24 @@ public record StoredZnode(
     /** Copies the list. */
     public StoredZnode {
         acl = List.copyOf(acl);
+    }
+
+    /** Returns this znode of a ZooKeeper snapshot as an ephemeral, if its owner is one of the sessions in that snapshot. */
+    public StoredZnode withOwnerAmong(LongPredicate sessions) {
+        return Lifetime.hasTtl(lifetime) && sessions.test(lifetime)
+                ? new StoredZnode(
+                        path,
+                        data,
+                        acl,
+                        czxid,
+                        mzxid,
+                        ctime,
+                        mtime,
+                        version,
+                        creates,
+                        aversion,
+                        Lifetime.ofSession(lifetime),
+                        pzxid)
+                : this;
     }
 }

@@ -7,6 +7,7 @@ import synod.kernel.Bytes;
 import synod.service.zookeeper.tree.storage.PathCursor;
 import synod.service.zookeeper.tree.storage.ZnodeRecord;
 import synod.tree.ErrorCode;
+import synod.tree.Lifetime;
 import synod.tree.Reply;
 import synod.tree.Txn;
 
@@ -68,6 +69,7 @@ public final class TransactionReplay {
         int creates = create.parentCreates() < 0 ? known + 1 : Math.max(known, create.parentCreates());
         if (walk.toChild(create.path())) {
             touchParent(create.zxid(), creates);
+            correctOwner(create);
             return misfit();
         }
         Txn.Create fitting = new Txn.Create(
@@ -80,6 +82,15 @@ public final class TransactionReplay {
                 creates,
                 create.withStat());
         return tree.applyPart(fitting, changes);
+    }
+
+    /** A snapshot can contain an ephemeral without its session. If the owner looks like a time to live, only the create tells. */
+    private void correctOwner(Txn.Create create) {
+        long stored = Lifetime.inZooKeeper(create.lifetime());
+        ZnodeRow row = stored == create.lifetime() ? null : tree.rows().find(create.path());
+        if (row != null && row.lifetime() == stored && row.czxid() == create.zxid()) {
+            tree.rows().put(row.withCounters(row.version(), row.creates(), create.lifetime()), new Changes());
+        }
     }
 
     private Reply delete(Txn.Delete delete, Changes changes) {

@@ -46,6 +46,7 @@ public final class Tree {
     private final TreeMemory memory = new TreeMemory();
     final Quotas quotas;
     final Guards guards;
+    private final ConfigZnode config;
     final PathCursor walk;
     private final RequestValidator rules;
     private final TxnBuilder transactions;
@@ -80,6 +81,7 @@ public final class Tree {
         walk = new PathCursor(root);
         quotas = new Quotas(this, root);
         guards = new Guards(root);
+        config = new ConfigZnode(root);
         rules = new RequestValidator(this, walk, quotas);
         transactions = new TxnBuilder(this, rules);
         rows = new TreeRows(this, root);
@@ -211,7 +213,7 @@ public final class Tree {
                                 rules.path,
                                 create.data(),
                                 rules.fixedAcl,
-                                Lifetime.of(create.mode(), caller.session(), create.ttlMillis()),
+                                RequestValidator.lifetime(create, caller),
                                 rules.newCreates,
                                 create.withStat(),
                                 changes)
@@ -421,7 +423,7 @@ public final class Tree {
         if (Lifetime.isLapsing(lifetime)) {
             lapsing.add(path);
         } else if (lifetime != Lifetime.STAYS) {
-            ephemerals.add(lifetime, path);
+            ephemerals.add(Lifetime.owner(lifetime), path);
         }
     }
 
@@ -489,6 +491,11 @@ public final class Tree {
     /** Returns true if a test accepts the access lists of all existing znodes from the root of a subtree down to a path in it. */
     public boolean allAclsMatch(Bytes subtree, Bytes path, Predicate<List<Acl>> test) {
         return walk.allMatch(path, subtree.length(), record -> test.test(acl(record)));
+    }
+
+    /** Returns the rules for {@code /zookeeper/config}. */
+    public ConfigZnode config() {
+        return config;
     }
 
     /** Returns the znodes as rows, for mirrors. */
@@ -634,7 +641,7 @@ public final class Tree {
         if (Lifetime.isLapsing(lifetime)) {
             lapsing.remove(path);
         } else if (lifetime != Lifetime.STAYS) {
-            ephemerals.remove(lifetime, path);
+            ephemerals.remove(Lifetime.owner(lifetime), path);
         }
         if (path.length() > 1) {
             nodes--;

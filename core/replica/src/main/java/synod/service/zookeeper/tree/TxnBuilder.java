@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import synod.service.zookeeper.access.Caller;
 import synod.tree.ErrorCode;
-import synod.tree.Lifetime;
 import synod.tree.Reply;
 import synod.tree.Request;
 import synod.tree.Txn;
@@ -42,7 +41,7 @@ final class TxnBuilder {
                                 rules.path,
                                 create.data(),
                                 rules.fixedAcl,
-                                Lifetime.of(create.mode(), caller.session(), create.ttlMillis()),
+                                RequestValidator.lifetime(create, caller),
                                 rules.newCreates,
                                 create.withStat())
                         : new Txn.Failed(zxid, nowMillis, code);

@@ -175,6 +175,8 @@ class PeerCodecTest {
                 random.nextBoolean(), List.of(new PeerMessage.Limits.Entry(bytes(), random.nextInt(1_000)))));
         all.add(new PeerMessage.SendAgain());
         all.add(new PeerMessage.FinishUpgrade());
+        all.add(new PeerMessage.DigestRequest());
+        all.add(new PeerMessage.DigestReply(slot(), random.nextLong()));
         all.add(new PeerMessage.ChangeMembers(
                 random.nextLong(), List.of(ChangeMode.values()).get(random.nextInt(3)), slot(), configuration()));
         PeerMessage.MembersAnswer.Verdict[] verdicts = PeerMessage.MembersAnswer.Verdict.values();
@@ -400,7 +402,8 @@ class PeerCodecTest {
                 5,
                 -6,
                 new PeerHello.Start(1, 2),
-                new PeerHello.Start(3, 4));
+                new PeerHello.Start(3, 4),
+                new PeerHello.Place(5, true));
         ByteWriter out = new ByteWriter(1);
         hello.encode(out);
         assertThat(out.length()).isEqualTo(PeerHello.LENGTH);

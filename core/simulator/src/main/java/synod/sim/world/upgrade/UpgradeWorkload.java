@@ -28,10 +28,12 @@ public final class UpgradeWorkload implements Workload {
     /** So long after its start, every leader knows the release of a node. */
     private static final long KNOWN_NANOS = 10 * SECOND;
 
-    private static final LevelRange OLDER = new LevelRange(FeatureLevel.FIRST, FeatureLevel.FIRST);
-    private static final LevelRange NEWER = new LevelRange(FeatureLevel.FIRST, FeatureLevel.SECOND);
+    private static final int NEWEST = FeatureLevel.SUPPORTED.highest();
 
     private final SplittableRandom random;
+
+    /** The levels of the release that is replaced. */
+    private final LevelRange older;
 
     /** The nodes that refused to work with their release. Their operator installs the newer one. */
     private final TreeSet<NodeId> refused = new TreeSet<>();
@@ -44,6 +46,7 @@ public final class UpgradeWorkload implements Workload {
     /** Creates an operator who takes these random decisions. */
     public UpgradeWorkload(SplittableRandom random) {
         this.random = random;
+        this.older = new LevelRange(FeatureLevel.FIRST, random.nextInt(FeatureLevel.FIRST, NEWEST));
     }
 
     @Override
@@ -61,8 +64,8 @@ public final class UpgradeWorkload implements Workload {
         boolean isReplaced = startedAt.put(node.id, world().now()) != null
                 && node.disk().list().isEmpty();
         boolean isNewer = isLastPhase || refused.remove(node.id) || (random.nextInt(4) > 0 && !isReplaced);
-        return settings.withUpgrade(
-                new UpgradeSettings(isNewer ? NEWER : OLDER, 5 * SECOND + random.nextLong(20 * SECOND)));
+        return settings.withUpgrade(new UpgradeSettings(
+                isNewer ? FeatureLevel.SUPPORTED : older, 5 * SECOND + random.nextLong(20 * SECOND)));
     }
 
     /** The leader need not know the release of a node that has left the ensemble. */
@@ -75,7 +78,7 @@ public final class UpgradeWorkload implements Workload {
 
     @Override
     public boolean expectsRefusal(SimServer node) {
-        if (node.levels().supports(FeatureLevel.SECOND)) {
+        if (node.levels().supports(NEWEST)) {
             return false;
         }
         long age = world().now() - startedAt.getOrDefault(node.id, 0L);
@@ -113,7 +116,7 @@ public final class UpgradeWorkload implements Workload {
     @Override
     public void onHealed(World world) {
         world.await(
-                "all nodes support level 2, so it must be in force",
+                "all nodes support the newest level, so it must be in force",
                 UPGRADE_NANOS,
                 () -> world.nodes().stream().allMatch(UpgradeWorkload::isUpgraded));
         world.count("upgraded");
@@ -121,6 +124,6 @@ public final class UpgradeWorkload implements Workload {
 
     private static boolean isUpgraded(SimServer node) {
         PaxosReplica replica = node.replica();
-        return replica != null && replica.featureLevel() == FeatureLevel.SECOND;
+        return replica != null && replica.featureLevel() == NEWEST;
     }
 }

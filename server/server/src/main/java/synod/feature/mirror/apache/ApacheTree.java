@@ -342,12 +342,7 @@ final class ApacheTree {
             return null;
         }
         long owner = stat.ephemeralOwner();
-        if (owner != 0 && !Lifetime.isSession(owner)) {
-            throw new UnreadableZnodeException(
-                    "/",
-                    "the owner of " + Paths.text(path) + " has an id that Synod uses for znodes with a time to live."
-                            + " Restart the ZooKeeper server with myid 255, and its clients");
-        }
+
         if (owner != 0 && ephemerals.merge(owner, 1, Integer::sum) == 1 && !isIndexing) {
             differences.onOwner(owner, true);
         }
@@ -385,7 +380,7 @@ final class ApacheTree {
                 stat.pzxid(),
                 stat.ctime(),
                 stat.mtime(),
-                stat.ephemeralOwner(),
+                Lifetime.ofSession(stat.ephemeralOwner()),
                 stat.version(),
                 aversion,
                 ChildCounter.of(stat, known.hasNegativeCounter),
@@ -431,8 +426,8 @@ final class ApacheTree {
                 differences.onOwner(owner, false);
             }
             if (known.isRead) {
-                differences.add(
-                        ZnodeRow.of(ZnodeRow.Kind.DELETE, paths.get(i)).withCounters(known.stat.version(), 0, owner));
+                differences.add(ZnodeRow.of(ZnodeRow.Kind.DELETE, paths.get(i))
+                        .withCounters(known.stat.version(), 0, Lifetime.ofSession(owner)));
             }
         }
     }

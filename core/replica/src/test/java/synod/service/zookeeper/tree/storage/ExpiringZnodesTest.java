@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import synod.kernel.Bytes;
+import synod.kernel.FeatureLevel;
 import synod.service.zookeeper.access.Caller;
 import synod.service.zookeeper.tree.Changes;
 import synod.service.zookeeper.tree.SnapshotCursor;
@@ -128,5 +131,15 @@ final class ExpiringZnodesTest {
         now += 8;
         assertThat(isLapsed("/b/x", 0)).isTrue();
         assertThat(isLapsed("/a0000000001", 0)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.SECOND, FeatureLevel.THIRD})
+    void sessionWhoseIdLooksLikeATimeToLiveOwnsItsEphemeralsFromTheThirdLevelOn(int level) {
+        long session = 0xff00_003b_d744_0000L;
+        Request create = new Request.Create(Paths.of("/own"), null, Acl.OPEN, CreateMode.EPHEMERAL, false);
+        tree.execute(create, new Caller(session, List.of(), false, level), ++zxid, 0, changes);
+        tree.closeSession(session, ++zxid, 0, changes);
+        assertThat(tree.find(Paths.of("/own"), new Znode())).isEqualTo(level == FeatureLevel.SECOND);
     }
 }

@@ -1,0 +1,82 @@
+package synod.server.peers;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.zip.CRC32C;
+import synod.replica.wire.peer.PeerHello;
+
+/**
+ * Decides whether a process is the member whose number it names. A copy of a disk has everything that the member has, except its address.
+ * So the member is the process at the address that this server has for it. There are two proofs:
+ *
+ * <ul>
+ *   <li>The connection comes from that host, and the process listens at that address. This needs no path back to it.
+ *   <li>The process has answered a connection to that address. This works through NAT and proxies, and with earlier releases.
+ * </ul>
+ *
+ * <p>This guards against mistakes. Against attackers, servers need TLS or SASL. For the event loop only.
+ */
+final class MemberPlace {
+    private List<InetSocketAddress> addresses = List.of();
+    private long provedIncarnation;
+    private long doubtedIncarnation;
+    private int doubts;
+    private boolean isLookingUp;
+
+    /** Returns the value of {@link PeerHello.Place#listener} for an address. */
+    static int checksum(InetSocketAddress listener) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(listener.getPort() >> Byte.SIZE);
+        checksum.update(listener.getPort());
+        if (!listener.getAddress().isAnyLocalAddress()) {
+            checksum.update(listener.getAddress().getAddress());
+        }
+        return (int) checksum.getValue() | 1;
+    }
+
+    /** Returns false if the names of the member are being looked up already. */
+    boolean beginLookup() {
+        boolean wasIdle = !isLookingUp;
+        isLookingUp = true;
+        return wasIdle;
+    }
+
+    void onLookedUp(List<InetSocketAddress> found) {
+        isLookingUp = false;
+        addresses = found.isEmpty() ? addresses : found;
+    }
+
+    /** Trusts a process from now on, also if the address of the member changes while it runs. */
+    void onProved(long incarnation) {
+        provedIncarnation = incarnation;
+    }
+
+    /**
+     * Returns true if the sender of a hello is the member.
+     *
+     * @param from the source of its connection
+     * @param to the address of this server in that connection
+     */
+    boolean isMember(PeerHello said, InetAddress from, InetAddress to) {
+        int listener = said.place().listener();
+        boolean isLocal = from.isLoopbackAddress() || from.equals(to);
+        return said.incarnation() == provedIncarnation
+                || addresses.stream()
+                        .filter(address -> address.getAddress().equals(from)
+                                || (from.isLoopbackAddress()
+                                        && address.getAddress().isLoopbackAddress()))
+                        // An earlier release names no port. On this machine, it can always be dialled instead.
+                        .anyMatch(address -> listener == 0
+                                ? !isLocal
+                                : listener == checksum(address)
+                                        || listener == checksum(new InetSocketAddress(address.getPort())));
+    }
+
+    /** Counts a refusal of a process, and returns the number of its refusals in a row. */
+    int onDoubted(long incarnation) {
+        doubts = incarnation == doubtedIncarnation ? doubts + 1 : 1;
+        doubtedIncarnation = incarnation;
+        return doubts;
+    }
+}
