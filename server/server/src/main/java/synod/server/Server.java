@@ -31,6 +31,8 @@ import synod.server.config.Ensemble;
 import synod.server.config.MemoryKeys;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
+import synod.server.data.DataPaths;
+import synod.server.data.DataWatch;
 import synod.server.data.Upkeep;
 import synod.server.gateway.ClientGateway;
 import synod.server.gateway.FourLetterData;
@@ -67,6 +69,7 @@ public final class Server implements AutoCloseable {
 
     private final ServerConfiguration configuration;
     private final DataFolder folder;
+    private final DataWatch watch;
     private final Sockets sockets;
     private final Background background;
     private final NodeLifecycle lifecycle;
@@ -95,12 +98,13 @@ public final class Server implements AutoCloseable {
         this.tls = tls;
         this.logins = logins == null ? null : new SaslPort(logins, new Background("synod-sasl"));
         this.folder = folder;
+        this.watch = new DataWatch(DataPaths.of(configuration), folder.server(), fatalExit);
         ConnectionBudget connections = connections(configuration, list, tls);
         this.sockets = Sockets.open(configuration.transport());
         this.background = new Background();
         NodeSettings settings = NodeConfiguration.of(
                 configuration, folder, choices(configuration, mode(logins)), tls.peers(), environment);
-        this.lifecycle = new NodeLifecycle(sockets, settings, fatalExit);
+        this.lifecycle = new NodeLifecycle(sockets, settings, watch);
         this.node = lifecycle.view();
         Overview overview = new Overview();
         ServerFourLetterData data = new ServerFourLetterData(configuration, folder, node, background, overview);
@@ -132,6 +136,7 @@ public final class Server implements AutoCloseable {
             upkeep.start();
             isStarted = true;
             features.forEach(OpenFeature::onStarted);
+            watch.start(() -> sockets.loop().execute(node::requestSnapshot));
         } finally {
             if (!isStarted) {
                 close();
@@ -179,12 +184,18 @@ public final class Server implements AutoCloseable {
     public static Server start(
             ServerConfiguration configuration, Features features, FatalExit fatalExit, HostEnvironment environment)
             throws IOException {
-        // Check the configuration first, so that a wrong one does not leave a data folder behind.
+        // All checks come first: opening the folder can import, convert or take over data.
         checkSettings(configuration);
+        StartChecks.run(configuration, features, environment);
         TlsContexts tls = TlsContexts.open(configuration);
         SaslLogins logins = logins(configuration.sasl());
         DataFolder folder = MigrationFeature.openFolder(configuration);
-        return new Server(configuration, features, tls, logins, folder, fatalExit, environment);
+        try {
+            return new Server(configuration, features, tls, logins, folder, fatalExit, environment);
+        } catch (IOException | RuntimeException e) {
+            folder.close();
+            throw e;
+        }
     }
 
     /**
@@ -304,7 +315,11 @@ public final class Server implements AutoCloseable {
                         () -> {
                             String members = reliableMembers();
                             if (!files.isCurrent(members)) {
-                                background.execute(() -> files.write(members));
+                                background.execute(() -> {
+                                    if (files.write(members)) {
+                                        lifecycle.onServerLinesWritten();
+                                    }
+                                });
                             }
                         },
                         intervalMillis,
@@ -314,6 +329,13 @@ public final class Server implements AutoCloseable {
 
     /** Returns the content of {@code /zookeeper/config}; empty if it must not be written now. For the event loop only. */
     private String reliableMembers() {
+        Node replica = node.replica();
+        if (replica != null
+                && replica.supports(Capability.MEMBER_REQUESTS)
+                && replica.members().hasEditedAddresses()) {
+            // The members are about to follow the file.
+            return "";
+        }
         boolean isMember = node.membership().contains(node.self());
         return DynamicConfigFiles.isReliable(node.can(Capability.STORED_MEMBERS), node.isServing(), isMember)
                 ? node.membershipText()
@@ -362,11 +384,12 @@ public final class Server implements AutoCloseable {
         new PoliteStop(configuration, lifecycle, sockets).run();
         // A script may stop this server right after a change of the members, and read the files before the next start.
         DynamicConfigFiles files = memberFiles;
-        if (files != null) {
-            files.writeLast(sockets.loop()
-                    .submit(this::reliableMembers)
-                    .syncUninterruptibly()
-                    .getNow());
+        if (files != null
+                && files.writeLast(sockets.loop()
+                        .submit(this::reliableMembers)
+                        .syncUninterruptibly()
+                        .getNow())) {
+            lifecycle.onServerLinesWritten();
         }
         close();
     }
@@ -379,6 +402,7 @@ public final class Server implements AutoCloseable {
         gateway.stopAccepting();
         // Disconnect clients only now: they stay connected until another server leads.
         lifecycle.stop();
+        watch.close();
         if (http != null) {
             http.close();
         }

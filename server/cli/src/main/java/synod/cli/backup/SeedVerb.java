@@ -2,6 +2,7 @@ package synod.cli.backup;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import synod.feature.migration.SeedCommand;
+import synod.feature.migration.StoppedFolder;
 import synod.replica.EnsembleSeed;
 import synod.server.files.FolderOwner;
 import synod.server.files.TransferException;
@@ -35,6 +37,7 @@ import synod.server.files.TransferException;
             "  curl -fH 'Authorization: Bearer TOKEN' -o backup \\",
             "      http://a:8080/commands/snapshot",
             "  synod seed --from backup --data-dir /var/lib/synod",
+            "  synod seed --from /mnt/copy-of-db1 --data-dir /var/lib/synod",
             "  synod seed --from backup --data-dir /data/synod --data-log-dir /log/synod"
         })
 public final class SeedVerb implements Callable<Integer> {
@@ -47,9 +50,15 @@ public final class SeedVerb implements Callable<Integer> {
             names = "--from",
             required = true,
             paramLabel = "FILE",
-            description = "File with the snapshot, or a folder for its newest backup.")
+            description = "File with the snapshot, a folder for its newest backup, or a copy of a dataDir.")
     @SuppressWarnings("NullAway.Init")
     private Path from;
+
+    @Option(
+            names = "--from-log-dir",
+            paramLabel = "DIR",
+            description = "Copy of the dataLogDir that belongs to a copy of a dataDir.")
+    private @Nullable Path fromJournal;
 
     @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "dataDir of the new server.")
     @SuppressWarnings("NullAway.Init")
@@ -70,12 +79,14 @@ public final class SeedVerb implements Callable<Integer> {
         Path journal = journalDirectory == null ? dataDirectory : journalDirectory;
         try {
             PrintWriter err = spec.commandLine().getErr();
-            EnsembleSeed seed =
-                    SeedCommand.seed(BackupFiles.choose(from, err::println), dataDirectory, journal, isWritable);
+            EnsembleSeed seed = isCopy()
+                    ? SeedCommand.seed(StoppedFolder.read(from, fromJournal), dataDirectory, journal, isWritable)
+                    : SeedCommand.seed(BackupFiles.choose(from, err::println), dataDirectory, journal, isWritable);
             out.printf(
                     "%s now contains %d znodes and %d sessions at zxid 0x%x (seed %016x)%n",
                     dataDirectory, seed.znodes(), seed.sessions(), seed.zxid(), seed.identity());
-            out.println("Seed every other voter with the same file before you start any.");
+            out.println(
+                    "Seed every other voter with the same " + (isCopy() ? "copy" : "file") + " before you start any.");
             seed.readOnly().forEach(reason -> err.println("synod: warning: " + reason));
             if (!seed.readOnly().isEmpty()) {
                 err.println("synod: for an ensemble that takes all writes, delete " + dataDirectory.resolve("synod")
@@ -91,5 +102,9 @@ public final class SeedVerb implements Callable<Integer> {
             spec.commandLine().getErr().println("synod: " + e.getMessage());
             return ExitCode.SOFTWARE;
         }
+    }
+
+    private boolean isCopy() {
+        return fromJournal != null || Files.isRegularFile(from.resolve("synod/format"));
     }
 }

@@ -17,10 +17,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import synod.cli.output.JsonText;
 import synod.feature.backup.TreeDifference;
+import synod.feature.migration.RunningZooKeeper;
 import synod.feature.migration.SavedState;
 import synod.feature.migration.SavedZnodes;
 import synod.kernel.Bytes;
 import synod.kernel.Json;
+import synod.server.data.DataPaths;
 import synod.server.files.TransferException;
 import synod.service.zookeeper.commands.ZooKeeperState;
 import synod.service.zookeeper.tree.StoredZnode;
@@ -91,6 +93,7 @@ public final class SnapshotVerb {
             @Option(names = "-o", required = true, paramLabel = "FILE", description = "Name of the backup.")
                     Path target) {
         return run(out -> {
+            RunningZooKeeper.refuse(new DataPaths(from, logDirectory == null ? from : logDirectory));
             SavedState saved = SavedState.read(from, logDirectory);
             if (logDirectory == null && Files.isDirectory(from) && !SavedState.hasLog(from)) {
                 throw new TransferException(from + " has no transaction log, so all changes after its last snapshot"

@@ -11,6 +11,7 @@ import synod.server.gateway.ServiceGateway;
 import synod.server.loop.NodeView;
 import synod.server.net.ConnectionBudget;
 import synod.server.net.ConnectionBudget.Port;
+import synod.server.net.PortProbe;
 import synod.server.process.Background;
 import synod.service.locks.master.LockService;
 
@@ -34,17 +35,33 @@ final class LockPort implements AutoCloseable {
      * @throws ConfigurationException if the library with the gateway is missing
      */
     static LockPort open(LockSettings settings, FeatureContext context) throws IOException {
+        ServiceGateway gateway = gateway();
+        context.host().connect(LockService.ID, gateway);
+        LockPort port = new LockPort(gateway);
+        try {
+            port.start(settings, context);
+        } catch (IOException e) {
+            port.close();
+            throw e;
+        }
+        return port;
+    }
+
+    /** Fails as {@link #open} would, and leaves nothing open. */
+    static void rehearse(LockSettings settings) throws IOException {
+        gateway().close();
+        try (PortProbe probe = new PortProbe()) {
+            probe.bind(settings.address(), "on " + settings.address() + ", the address of synod.locks.port");
+            if (settings.dns() != null) {
+                probe.bindWithUdp(settings.dns(), "on " + settings.dns() + ", the address of synod.locks.dnsPort");
+            }
+        }
+    }
+
+    private static ServiceGateway gateway() {
         for (ServiceGateway gateway : ServiceLoader.load(ServiceGateway.class)) {
             if (gateway.service() == LockService.ID) {
-                context.host().connect(LockService.ID, gateway);
-                LockPort port = new LockPort(gateway);
-                try {
-                    port.start(settings, context);
-                } catch (IOException e) {
-                    port.close();
-                    throw e;
-                }
-                return port;
+                return gateway;
             }
         }
         throw new ConfigurationException(

@@ -54,6 +54,14 @@ public final class LocksFeature implements Feature {
     }
 
     @Override
+    public void rehearse(ServerConfiguration configuration) throws IOException {
+        LockSettings settings = configuration.find(LockKeys.GROUP);
+        if (settings != null) {
+            LockPort.rehearse(settings);
+        }
+    }
+
+    @Override
     public List<Metric> metrics() {
         return LockMetrics.ALL;
     }

@@ -8,6 +8,8 @@ import org.slf4j.LoggerFactory;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
+import synod.server.data.DataProblem;
 import synod.server.files.TransferException;
 
 /**
@@ -22,6 +24,13 @@ final class FirstImport {
 
     private FirstImport() {}
 
+    /** Returns true if the next start would import the data. */
+    static boolean isDue(ServerConfiguration configuration) throws IOException {
+        return configuration.get(MigrationKeys.GROUP)
+                && configuration.ensemble() == null
+                && DataFolder.isOfZooKeeperAlone(configuration.dataDirectory());
+    }
+
     /**
      * Imports the data if the configuration allows it and the server was never started.
      *
@@ -30,10 +39,10 @@ final class FirstImport {
     static void run(ServerConfiguration configuration) {
         Path data = configuration.dataDirectory();
         Path journal = configuration.journalDirectory();
-        boolean isWanted = configuration.get(MigrationKeys.GROUP) && configuration.ensemble() == null;
+
         Path backup = data.resolve("synod-import.backup");
         try {
-            if (!isWanted || !DataFolder.isOfZooKeeperAlone(data)) {
+            if (!isDue(configuration)) {
                 return;
             }
             Files.deleteIfExists(backup);
@@ -42,6 +51,8 @@ final class FirstImport {
             DataFolder.deleteUnfinishedSeed(data);
             SeedCommand.seed(backup, data, journal);
             Files.delete(backup);
+            // A server on another machine or in another container shows only by its writes.
+            DataProblem.refuse(new ImportSource(DataPaths.of(configuration)).beforeServing());
             log.info(
                     "imported the data of ZooKeeper: {} znodes from {}. Its files are not used any more",
                     saved.state().tree().nodeCount(),

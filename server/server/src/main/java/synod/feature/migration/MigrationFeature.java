@@ -1,6 +1,8 @@
 package synod.feature.migration;
 
+import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import synod.feature.AdminPort;
 import synod.feature.Feature;
 import synod.feature.FeatureContext;
@@ -11,11 +13,30 @@ import synod.server.config.Ensemble;
 import synod.server.config.KeyGroup;
 import synod.server.config.ServerConfiguration;
 import synod.server.data.DataFolder;
+import synod.server.data.DataPaths;
+import synod.server.data.DataProblem;
+import synod.server.files.TransferException;
 import synod.server.http.Route;
 import synod.server.loop.settings.NodeConfiguration;
 
 /** The move from Apache ZooKeeper and back: its data folders, and the switch of the protocol. */
 public final class MigrationFeature implements Feature {
+    @Override
+    public @Nullable DataProblem checkData(ServerConfiguration configuration) throws IOException {
+        ImportSource source = new ImportSource(DataPaths.of(configuration));
+        try {
+            if (FirstImport.isDue(configuration)) {
+                return source.beforeImport();
+            }
+            // A takeover has its own checks, and without one the server refuses these files.
+            boolean isOfZooKeeper = configuration.protocol() == ServerProtocol.ZAB
+                    || DataFolder.isOfZooKeeperAlone(configuration.dataDirectory());
+            return isOfZooKeeper ? null : source.beforeServing();
+        } catch (TransferException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     /**
      * Opens the data folder of a server. If the configuration asks for it, this first takes over the data of Apache ZooKeeper.
      * It converts a folder of format 1.
@@ -52,6 +73,7 @@ public final class MigrationFeature implements Feature {
         return new OpenFeature() {
             @Override
             public void onStarted() {
+                new ImportSource(DataPaths.of(context.configuration())).onServed();
                 if (context.configuration().protocol() == ServerProtocol.ZAB) {
                     new MigrationFolder(context, commands).start();
                 }

@@ -8,8 +8,10 @@ import synod.journal.DiskFile;
 import synod.journal.UnusableFormatException;
 import synod.replica.EnsembleSeed;
 import synod.replica.log.UnusableStateException;
+import synod.replica.snapshot.NewState;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
 import synod.server.disk.FileDisk;
 import synod.server.files.TransferException;
 import synod.snapshot.DamagedSnapshotException;
@@ -47,14 +49,43 @@ public final class SeedCommand {
         refuseOtherFiles(file);
         try (DiskFile source = FileDisk.readOnly(file)) {
             // Check the file before the folder is created.
-            boolean opens =
-                    !EnsembleSeed.check(source, file.toString()).readOnly().isEmpty() && isWritable;
-            return plant(source, file, DataFolder.forSeed(dataDirectory, journalDirectory), dataDirectory, opens);
+            EnsembleSeed seed = EnsembleSeed.check(source, file.toString());
+            Path snapshots = DataFolder.forSeed(dataDirectory, journalDirectory);
+            // The zxids of a backup of Synod say nothing about the files of ZooKeeper.
+            new ImportSource(new DataPaths(dataDirectory, journalDirectory))
+                    .onSeeded(seed.slot() == NewState.SLOT ? seed.zxid() : Long.MAX_VALUE);
+            return plant(
+                    source,
+                    file,
+                    snapshots,
+                    dataDirectory,
+                    isWritable && !seed.readOnly().isEmpty());
         } catch (DamagedSnapshotException | UnusableFormatException | UnusableStateException e) {
             throw new SeedException(
                     e.getMessage() + ". Nothing was changed. Use another copy of the file, or another snapshot");
         } catch (DataFolderException | DiskFailureException e) {
             throw new SeedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Prepares the folder with the data in a copy of another server's folder. The same copy always gives the same seed.
+     *
+     * @param copy stays as it is
+     */
+    public static EnsembleSeed seed(StoppedFolder copy, Path dataDirectory, Path journalDirectory, boolean isWritable)
+            throws SeedException, TransferException {
+        Path backup = dataDirectory.resolve("synod-seed.backup");
+        try {
+            Files.deleteIfExists(backup);
+            SavedState.writeRecovered(copy, copy.content().undecidedWithoutGap(), backup);
+            try {
+                return seed(backup, dataDirectory, journalDirectory, isWritable);
+            } finally {
+                Files.delete(backup);
+            }
+        } catch (IOException e) {
+            throw new SeedException("cannot delete " + backup + ": " + e);
         }
     }
 

@@ -30,6 +30,7 @@ import synod.server.config.ServerConfiguration;
 import synod.server.config.ZooConfig;
 import synod.server.data.DataFolder;
 import synod.server.data.DataFolderException;
+import synod.server.data.DataPaths;
 import synod.server.disk.FileDisk;
 import synod.server.files.MigrationMark;
 import synod.server.files.TransferException;
@@ -146,6 +147,7 @@ public final class ServerReplacement {
                 throw new TransferException(
                         "the election port is not free (" + e.getMessage() + "). Stop that server first");
             }
+            RunningZooKeeper.refuse(DataPaths.of(configuration));
             // Read first, so that a refusal leaves no folder of Synod behind.
             ZabData data = apache.read();
             return open(configuration, ensemble, folder -> {

@@ -112,6 +112,25 @@ final class ZooKeeperFolder {
                 : List.of();
     }
 
+    /** Returns the zxid of the last write in some folders {@code version-2}; 0 if there is none. */
+    static long lastZxid(List<Path> folders) throws TransferException {
+        long[] last = {0};
+        for (Path folder : folders) {
+            // The start of an epoch is no write.
+            snapshots(folder).stream()
+                    .filter(zxid -> Zxid.counter(zxid) != 0)
+                    .forEach(zxid -> last[0] = Math.max(last[0], zxid));
+        }
+        for (Path folder : folders) {
+            readLogs(
+                    folder,
+                    last[0],
+                    data -> last[0] =
+                            Math.max(last[0], TransactionCodec.decode(data).zxid()));
+        }
+        return last[0];
+    }
+
     /** Reads one snapshot file without a log. */
     static SavedState readSnapshot(Path file) throws TransferException {
         Long zxid = zxid(file.getFileName().toString(), SNAPSHOT);
