@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rules for class files. Each module runs this test on its own classes, in the profile {@code lint}. */
 public class ArchitectureTest {
-    private static final JavaClasses MODULE = new ClassFileImporter().importPath(Path.of("target", "lint", "classes", "synod"));
+    private static final JavaClasses MODULE =
+            new ClassFileImporter().importPath(Path.of("target", "lint", "classes", "synod"));
 
     private static final DescribedPredicate<JavaClass> DETERMINISTIC =
             DescribedPredicate.describe("are deterministic", ArchitectureTest::isDeterministic);

@@ -22,7 +22,6 @@ import synod.testkit.Await;
 
 /** A tab of Chromium with the web console. It finds elements by their text, and uses them with the mouse and the keyboard. */
 final class ConsoleTab implements AutoCloseable {
-    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
     private static final String AXE = "/META-INF/resources/webjars/axe-core/4.6.3/axe.min.js";
     private static final String SCOPE = "(document.querySelector('dialog[open]') ?? document.body)";
     private static final int CONTROL = 2;
