@@ -91,7 +91,7 @@
     <snakeyaml.version>2.3</snakeyaml.version>
     <uplot.version>1.6.30</uplot.version>
     <teavm.version>0.16.0</teavm.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
     <zstd.version>1.5.7-28</zstd.version>
 
     <!-- The transaction manager, and the resources and frameworks of its tests. -->

@@ -18,7 +18,7 @@ import synod.testkit.Cluster;
  */
 final class Recording {
     /** The folder names the version of Apache ZooKeeper in the root {@code pom.xml}. */
-    static final Path FILE = Path.of("src", "test", "resources", "apache-3.9.5", "answers.txt");
+    static final Path FILE = Path.of("src", "test", "resources", "apache-3.9.6", "answers.txt");
 
     private static final String SCENE = "== ";
     private static final String ANSWER = "    ";

@@ -80,7 +80,7 @@ class SecurityDefaultsIT {
         defaults.put(
                 prefix + "clientAuth",
                 X509Util.ClientAuth.fromPropertyValue(null).name().toLowerCase(Locale.ROOT));
-        defaults.put(prefix + "protocol", X509Util.DEFAULT_PROTOCOL);
+        defaults.put(prefix + "protocol", X509Util.defaultTlsProtocol(none));
         defaults.put(prefix + "enabledProtocols", X509Util.TLS_1_3 + "," + X509Util.TLS_1_2);
         defaults.put(prefix + "handshakeDetectionTimeoutMillis", X509Util.DEFAULT_HANDSHAKE_DETECTION_TIMEOUT_MILLIS);
         // In both products, no value means the suites with forward secrecy.
