@@ -34,6 +34,7 @@ import synod.it.Commands;
 import synod.it.audit.Load;
 import synod.it.cluster.Backup;
 import synod.it.cluster.Clients;
+import synod.kernel.FeatureLevel;
 import synod.registry.BranchRecord;
 import synod.registry.BranchState;
 import synod.registry.EpochId;
@@ -71,6 +72,14 @@ class LevelOneIT {
     /** The data that the old release has written, and the holder of its lock. */
     private record Written(Map<String, String> znodes, List<OutcomeEntry> outcomes, LockClient holder, HeldLock lock) {}
 
+    Release release() {
+        return Release.LEVEL_ONE;
+    }
+
+    int level() {
+        return FeatureLevel.FIRST;
+    }
+
     @BeforeEach
     void openSource() throws IOException {
         silentSource = Ports.listen();
@@ -82,7 +91,7 @@ class LevelOneIT {
     }
 
     private Cluster startOld(int size) throws IOException, InterruptedException {
-        String classpath = Release.LEVEL_ONE.classpath();
+        String classpath = release().classpath();
         Cluster cluster =
                 Cluster.prepare(new Shape(Product.SYNOD, size), List.of("maxSessionTimeout=600000", "snapCount=500"));
         for (ServerProcess server : cluster.servers()) {
@@ -197,7 +206,7 @@ class LevelOneIT {
 
     @Test
     void upgradesUnderLoadAndGoesBackUntilTheFinish() throws Exception {
-        String old = Release.LEVEL_ONE.classpath();
+        String old = release().classpath();
         try (Cluster cluster = startOld(3)) {
             ZooKeeper zk = Znodes.connect(cluster.connectString());
             Written written = write(cluster, zk);
@@ -208,7 +217,7 @@ class LevelOneIT {
                 installAll(cluster, load, old);
                 assertHas(cluster, written);
                 installAll(cluster, load, null);
-                awaitLevel(cluster, 1);
+                awaitLevel(cluster, level());
 
                 Path authFile = Files.writeString(folder.resolve("auth"), "digest:super:test");
                 Commands.Outcome finish = new Commands(folder, cluster.connectString())
@@ -221,7 +230,7 @@ class LevelOneIT {
                                 "--auth-file",
                                 authFile.toString());
                 assertThat(finish.code()).as(finish.err()).isZero();
-                awaitLevel(cluster, 2);
+                awaitLevel(cluster, FeatureLevel.SUPPORTED.highest());
                 load.awaitAcknowledged(WRITES);
                 load.audit();
             }

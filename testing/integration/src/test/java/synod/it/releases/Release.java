@@ -22,10 +22,13 @@ enum Release {
     /** Its data folders have format 1. */
     FORMAT_ONE("2c2361142cd4993a165ee81c36b0c13b11b332e4"),
     /** It supports only feature level 1. */
-    LEVEL_ONE("ac03590dd2c11fb077092d2e8451aa9b3cadcdbd");
+    LEVEL_ONE("ac03590dd2c11fb077092d2e8451aa9b3cadcdbd"),
+    /** It supports the feature levels 1 and 2, and binds no data. */
+    LEVEL_TWO("3cfc6202164e6e2ed827c0c618cd5be7c6ab9017");
 
     private static final Path ROOT = Path.of("../..");
     private static final List<String> MODULES = List.of(
+            "protocol",
             "consensus",
             "coordination",
             "storage",
@@ -95,7 +98,9 @@ enum Release {
         try (ZipFile zip = new ZipFile(archive.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 String[] parts = entry.getName().split("/src/main/", 2);
-                if (parts.length == 2 && MODULES.contains(parts[0]) && !entry.isDirectory()) {
+                if (parts.length == 2
+                        && MODULES.contains(parts[0].substring(parts[0].lastIndexOf('/') + 1))
+                        && !entry.isDirectory()) {
                     Path file = home.resolve(parts[1]);
                     Files.createDirectories(file.getParent());
                     try (InputStream in = zip.getInputStream(entry)) {
