@@ -9,7 +9,7 @@ import synod.cli.Verb.Group;
 import synod.cli.admin.LoginVerb;
 import synod.cli.admin.TokenVerb;
 import synod.cli.backup.BackupVerb;
-import synod.cli.backup.MoveJournalVerb;
+import synod.cli.backup.JournalVerb;
 import synod.cli.backup.RecoverVerb;
 import synod.cli.backup.SeedVerb;
 import synod.cli.backup.SnapshotVerb;
@@ -83,7 +83,7 @@ public final class Verbs {
             Verb.inSession("status", Group.SERVERS, StatusVerb::new),
             Verb.of("doctor", Group.SERVERS, DoctorVerb.class),
             Verb.of("seed", Group.SERVERS, SeedVerb.class),
-            Verb.of("move-journal", Group.SERVERS, MoveJournalVerb.class),
+            Verb.of("journal", Group.SERVERS, JournalVerb.class),
             Verb.of("backup", Group.SERVERS, BackupVerb.class),
             Verb.of("snapshot", Group.SERVERS, SnapshotVerb.class),
             Verb.of("recover", Group.SERVERS, RecoverVerb.class),

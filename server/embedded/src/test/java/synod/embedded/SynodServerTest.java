@@ -124,8 +124,12 @@ class SynodServerTest extends ClientsTestCase {
         Files.move(folder.resolve("synod/snapshots"), folder.resolve("moved"));
         assertThatThrownBy(() -> until(() -> client.setData("/", new byte[1], -1) == null))
                 .isInstanceOf(KeeperException.ConnectionLossException.class);
-        assertThatIllegalStateException().isThrownBy(server::restart).withMessageContaining("snapshot disk failed");
-        assertThatIllegalStateException().isThrownBy(server::close).withMessageContaining("snapshot disk failed");
+        assertThatIllegalStateException()
+                .isThrownBy(server::restart)
+                .withMessageContaining("snapshots was deleted, moved");
+        assertThatIllegalStateException()
+                .isThrownBy(server::close)
+                .withMessageContaining("snapshots was deleted, moved");
         server.close();
     }
 

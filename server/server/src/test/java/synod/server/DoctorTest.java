@@ -25,6 +25,7 @@ import synod.feature.doctor.CheckedMachine.Reach;
 import synod.feature.doctor.DoctorFinding;
 import synod.feature.doctor.DoctorReport;
 import synod.feature.doctor.FindingKind;
+import synod.server.data.DataFolder;
 import synod.server.security.SelfMade;
 
 /** Items 127 and 128: each mistake is found, and the proposed steps end the finding. */
@@ -114,6 +115,13 @@ final class DoctorTest {
         local(FindingKind.VOLATILE_FOLDER, "tmpfs", site -> {
             disk(site, true, "synod", "tmpfs", enough);
             site.first.machine.fsyncs.put(site.first.data, 1_000L);
+        });
+        local(FindingKind.VOLATILE_FOLDER, "temporary", site -> site.first.machine.temporary.add(site.first.data));
+        local(FindingKind.PRIVATE_TMP, "PrivateTmp", site -> {
+            site.first.machine.temporary.add(site.first.data);
+            site.first.machine.files.put(
+                    "/lib/systemd/system/synod.service",
+                    Files.readString(Path.of("../../deploy/systemd/synod.service")));
         });
         local(FindingKind.LOW_SPACE, "should have 10240 MiB", site -> disk(site, true, "synod", "xfs", 9 * GIBIBYTE));
         local(FindingKind.NO_SPACE, "100 MiB free", site -> disk(site, true, "synod", "xfs", 100 << 20));
@@ -334,6 +342,7 @@ final class DoctorTest {
         // DoctorRouteTest, OpenRootTest, DoctorVerbTest, MigrationIT and the tests below have these.
         Set<FindingKind> tested = EnumSet.of(
                 FindingKind.DOUBTFUL_SETTING,
+                FindingKind.DATA_NOT_WHOLE,
                 FindingKind.UNUSABLE_STORE,
                 FindingKind.REFUSED_WORD,
                 FindingKind.OPEN_ROOT,
@@ -423,5 +432,17 @@ final class DoctorTest {
         assertThat(site.local().fields().toString())
                 .contains("ssl.keyStore.password=SECRET")
                 .doesNotContain(SelfMade.SECRET);
+    }
+
+    @Test
+    void findsAJournalThatAnEditWouldLeaveBehind() throws Exception {
+        DoctorSite site = new DoctorSite(folder);
+        DataFolder.open(site.first.data, site.first.data, null).close();
+        assertThat(site.local().findings()).isEmpty();
+        site.first.lines.put("dataLogDir", folder.resolve("fast").toString());
+        assertThat(site.local().findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.kind()).isEqualTo(FindingKind.DATA_NOT_WHOLE);
+            assertThat(finding.problem()).startsWith("The journal is missing");
+        });
     }
 }

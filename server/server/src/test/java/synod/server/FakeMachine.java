@@ -30,6 +30,8 @@ final class FakeMachine implements CheckedMachine {
 
     private final String address;
 
+    final List<Path> temporary = new ArrayList<>();
+
     FakeMachine(int number) {
         address = "10.0.0." + number;
         for (int other = 1; other <= 9; other++) {
@@ -46,6 +48,11 @@ final class FakeMachine implements CheckedMachine {
     @Override
     public String user() {
         return user;
+    }
+
+    @Override
+    public boolean isTemporary(Path directory) {
+        return temporary.contains(directory);
     }
 
     @Override

@@ -23,6 +23,7 @@ import synod.server.data.DataFolder;
 import synod.server.data.DataPaths;
 import synod.server.gateway.Wire;
 import synod.server.process.HostEnvironment;
+import synod.testkit.Await;
 import synod.testkit.Ports;
 import synod.wire.zookeeper.OpCode;
 
@@ -105,7 +106,7 @@ final class Machine implements AutoCloseable {
 
     /** Waits until the server serves clients or has ended. Returns true in the first case. */
     boolean serves() {
-        ServersTestCase.await(() -> refusal != null || server().isServing());
+        Await.until(() -> refusal != null || server().isServing());
         return refusal == null;
     }
 

@@ -29,6 +29,7 @@ import synod.server.config.ConfigurationException;
 import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.files.Directories;
+import synod.testkit.Await;
 
 /**
  * An operator errs between restarts, on one server or on all. Each server then has every acknowledged write, or refuses and names the
@@ -130,7 +131,7 @@ final class OperatorMistakesTest {
                 .write("/n" + written.size() + "-", 1 + random.nextInt(25), random.nextInt(5) == 0 ? 100_000 : 10));
         for (Machine machine : machines) {
             assertThat(machine.find(written)).isEqualTo(written);
-            ServersTestCase.await(machine::votes);
+            Await.until(machine::votes);
         }
         stop();
     }
@@ -153,7 +154,7 @@ final class OperatorMistakesTest {
         }
         List<Machine> served = new ArrayList<>();
         for (Machine machine : machines) {
-            ServersTestCase.await(() ->
+            Await.until(() ->
                     machine.refusal != null || !hasQuorum() || (machine.server().isServing() && machine.votes()));
             if (machine.refusal != null) {
                 story.add("  " + machine.refusal);

@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +32,8 @@ import synod.server.data.DataPaths;
 import synod.server.data.JournalMove;
 import synod.server.files.Directories;
 import synod.server.gateway.Wire;
+import synod.testkit.Await;
+import synod.testkit.Ports;
 
 /** A server serves its own data, whole, or does not start. {@link OperatorMistakesTest} has the random cases. */
 @Timeout(300)
@@ -89,7 +90,7 @@ final class OwnDataTest {
         Files.createDirectories(before.root().resolve("history/1f"));
         Files.writeString(before.root().resolve(kept), "old");
         machine.keys.put("dataLogDir", machine.home.resolve("fast"));
-        assertRefuses(machine, "It is in " + before.journal(), "synod move-journal");
+        assertRefuses(machine, "It is in " + before.journal(), "synod journal move");
         assertThatThrownBy(() -> JournalMove.run(machine.paths(), null)).hasMessageContaining("mount its volume");
 
         Files.createDirectories(machine.paths().journalRoot().resolve("journal.moving/left-by-a-crash"));
@@ -111,7 +112,7 @@ final class OwnDataTest {
         Machine machine = alone("a");
         DataPaths paths = machine.paths();
         machine.start().write("/a", 1, 1);
-        ServersTestCase.await(() -> Files.exists(paths.snapshots().resolve("binding")));
+        Await.until(() -> Files.exists(paths.snapshots().resolve("binding")));
         Directories.copy(paths.journal(), folder.resolve("copy"));
         machine.write("/b", 1, 1);
         machine.close();
@@ -160,7 +161,7 @@ final class OwnDataTest {
             if (isWriting) {
                 wire.frame(ServersTestCase.create("/late", ""));
             }
-            ServersTestCase.await(() -> machine.refusal != null);
+            Await.until(() -> machine.refusal != null);
             assertThat(machine.refusal).startsWith("DATA_FOLDER").contains("while the server ran");
             machine.close();
             assertThat(wire.rest()).as("answer to the write").isEmpty();
@@ -188,7 +189,7 @@ final class OwnDataTest {
         Machine machine = alone("a");
         run(source, "/a");
         writeZooKeeper(source, machine);
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket taken = Ports.listen()) {
             machine.keys.put("clientPort", taken.getLocalPort());
             assertRefuses(machine, "cannot listen for clients");
         }
@@ -244,7 +245,7 @@ final class OwnDataTest {
         logger.addAppender(lines);
         try {
             Machine stray = staging.get(2).start();
-            ServersTestCase.await(() -> stray.server().isServing()
+            Await.until(() -> stray.server().isServing()
                     || machines.stream().anyMatch(machine -> machine.refusal != null)
                     || lines.list.toString().contains("names itself server 3"));
             assertThat(stray.server().isServing()).isFalse();

@@ -77,4 +77,7 @@ public interface CheckedMachine {
 
     /** Returns the size of a jump of the clock that this object has noticed in the last hour; 0 for none. */
     long clockJumpMillis();
+
+    /** Returns true if the system cleans this directory, and systemd can hide it from a service. */
+    boolean isTemporary(Path directory);
 }

@@ -62,9 +62,9 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
         }
     }
 
-    private static DoctorFinding finding(FindingKind kind, DataProblem problem) {
+    private static DoctorFinding finding(FindingKind kind, DataProblem problem, Fix... fix) {
         String cause = problem.cause();
-        return kind.of(Character.toUpperCase(cause.charAt(0)) + cause.substring(1) + ".", problem.advice() + ".");
+        return kind.of(Character.toUpperCase(cause.charAt(0)) + cause.substring(1) + ".", problem.advice() + ".", fix);
     }
 
     /** Returns true if the unit of the package is installed, and no edit of it has turned {@code PrivateTmp} off. */
@@ -92,8 +92,8 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
             return null;
         }
         String place = key + " " + path + " is on " + folder.type();
-        if (PrivateTmp.covers(path) && hasPrivateTmp()) {
-            findings.add(finding(FindingKind.PRIVATE_TMP, PrivateTmp.problem(path)));
+        if (machine.isTemporary(path) && hasPrivateTmp()) {
+            findings.add(finding(FindingKind.PRIVATE_TMP, PrivateTmp.problem(path), Fix.set(key, OTHER_DISK)));
         } else if (ON_NETWORK.contains(folder.type())) {
             findings.add(FindingKind.NETWORK_FOLDER.of(
                     place + ", a network file system.",
@@ -104,7 +104,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
                     place + ", which is not durable.",
                     "Mount a volume there, or use another folder." + MOVE,
                     Fix.set(key, OTHER_DISK)));
-        } else if (PrivateTmp.covers(path)) {
+        } else if (machine.isTemporary(path)) {
             findings.add(FindingKind.VOLATILE_FOLDER.of(
                     key + " " + path
                             + " is a temporary directory, which the system cleans, and which synod.service cannot see (PrivateTmp).",
@@ -161,7 +161,7 @@ record FolderChecks(ServerSetup setup, CheckedMachine machine, List<DoctorFindin
             findings.add((hasSnapshots ? FindingKind.SHARED_SLOW_DISK : FindingKind.SLOW_DISK)
                     .of(
                             problem + (hasSnapshots ? " The snapshots are on the same disk." : ""),
-                            "Give the journal its own SSD. If the server has data, stop it and run synod move-journal after the edit.",
+                            "Give the journal its own SSD. If the server has data, stop it and run synod journal move after the edit.",
                             Fix.set("dataLogDir", "/FAST-DISK/synod")));
         } else if (median < DOUBTFUL_NANOS && !IN_MEMORY.contains(journal.type())) {
             findings.add(FindingKind.DOUBTFUL_FSYNC.of(

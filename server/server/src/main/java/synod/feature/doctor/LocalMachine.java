@@ -24,6 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import synod.server.data.PrivateTmp;
 
 /** The machine of this process. For one thread. */
 public final class LocalMachine implements CheckedMachine {
@@ -234,5 +235,10 @@ public final class LocalMachine implements CheckedMachine {
         }
         clockOffsetMillis = offset;
         return System.nanoTime() - jumpNoticedNanos < TimeUnit.HOURS.toNanos(1) ? jumpMillis : 0;
+    }
+
+    @Override
+    public boolean isTemporary(Path directory) {
+        return PrivateTmp.covers(directory);
     }
 }

@@ -69,7 +69,7 @@ public final class DataCheck {
             return new DataProblem(
                     cause,
                     "It is in " + last.journal()
-                            + ". Take the change of dataLogDir back, or stop the server and run \"synod move-journal ZOO.CFG\"");
+                            + ". Take the change of dataLogDir back, or stop the server and run \"synod journal move ZOO.CFG\"");
         }
         List<String> snapshots = Inventory.snapshotsIn(paths);
         // Before its first start, a server has at most a seed.

@@ -30,9 +30,9 @@ import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
-import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
+import synod.multipaxos.VoterList;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerHello;
@@ -104,8 +104,7 @@ public final class PeerLinks implements ServerLinks {
 
     private final Sockets sockets;
     private final PeerSettings settings;
-    private final List<NodeId> voters;
-    private final int quorums;
+    private final VoterList configured;
     private final LongSupplier ensembleId;
     private final IntSupplier featureLevel;
     private final PeerEvents events;
@@ -144,8 +143,7 @@ public final class PeerLinks implements ServerLinks {
         this.settings = settings;
         this.buffers = new PeerBuffers(settings.maxQueuedBytes(), this::onBuffersFull);
         this.guard = new PeerGuard(settings.security(), this::memberHosts);
-        this.voters = configured.voters().stream().map(Member::id).toList();
-        this.quorums = PeerHello.checksum(configured.quorums());
+        this.configured = VoterList.of(configured);
         this.ensembleId = ensembleId;
         this.featureLevel = featureLevel;
         this.events = events;
@@ -544,11 +542,13 @@ public final class PeerLinks implements ServerLinks {
             return "is server " + said.from().value()
                     + ", which has no server line here: use the same server lines on all servers";
         }
-        if (!said.voters().equals(voters)) {
-            return "has the voters " + numbers(said.voters()) + ", and this server has the voters " + numbers(voters)
-                    + ": use the same server lines on both";
+        if (!said.voters().equals(configured.voters())) {
+            return "has the voters " + numbers(said.voters()) + ", and this server has the voters "
+                    + numbers(configured.voters()) + ": use the same server lines on both";
         }
-        return said.quorums() == quorums ? null : "has other group or weight lines: use the same lines on both servers";
+        return said.quorums() == PeerHello.checksum(configured.quorums())
+                ? null
+                : "has other group or weight lines: use the same lines on both servers";
     }
 
     private long guests() {
@@ -570,8 +570,8 @@ public final class PeerLinks implements ServerLinks {
                 ensembleId.getAsLong(),
                 settings.self(),
                 to,
-                voters,
-                quorums,
+                configured.voters(),
+                PeerHello.checksum(configured.quorums()),
                 incarnation,
                 linkedIncarnation(to),
                 isMuted ? PeerHello.Start.NONE : starts.own(),

@@ -59,7 +59,7 @@ public record PeerHello(
         Place place) {
 
     /**
-     * What a hello says about the addresses of the two servers.
+     * The evidence about the addresses of the two servers.
      *
      * @param listener a checksum of the address on which the sender listens; 0 if it is unknown
      * @param doubtsReceiver true if the sender closes the connection, because it has not found the receiver at its address

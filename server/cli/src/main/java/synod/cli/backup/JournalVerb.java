@@ -5,7 +5,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -24,9 +23,9 @@ import synod.server.data.DataFolderException;
 import synod.server.data.DataPaths;
 import synod.server.data.JournalMove;
 
-/** Implements {@code synod move-journal}, which brings the journal of a stopped server to its new {@code dataLogDir}. */
+/** Implements {@code synod journal move}, which brings the journal of a stopped server to its new {@code dataLogDir}. */
 @Command(
-        name = "move-journal",
+        name = "journal",
         description = "Moves the journal of a stopped server to its new dataLogDir.",
         mixinStandardHelpOptions = true,
         footer = {
@@ -37,23 +36,27 @@ import synod.server.data.JournalMove;
             "Exit codes: 0 success, 1 the journal was not moved, 2 invalid command line.",
             "",
             "Examples:",
-            "  synod move-journal /etc/synod/zoo.cfg"
+            "  synod journal move /etc/synod/zoo.cfg"
         })
-public final class MoveJournalVerb implements Callable<Integer> {
-    // Picocli sets these before call().
+public final class JournalVerb {
+    // Picocli sets this before it calls a method.
     @Spec
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "ZOO.CFG", description = "Configuration of the server, with the new dataLogDir.")
-    @SuppressWarnings("NullAway.Init")
-    private Path file;
-
-    @Option(names = "--from", paramLabel = "DIR", description = "The former dataLogDir. Default: that of the last run.")
-    private @Nullable Path former;
-
-    @Override
-    public Integer call() {
+    @Command(
+            name = "move",
+            description = "Moves the journal, the history and the logs of mirrors.",
+            mixinStandardHelpOptions = true)
+    int move(
+            @Parameters(paramLabel = "ZOO.CFG", description = "Configuration of the server, with the new dataLogDir.")
+                    Path file,
+            @Option(
+                            names = "--from",
+                            paramLabel = "DIR",
+                            description = "The former dataLogDir. Default: that of the last run.")
+                    @Nullable
+                    Path former) {
         try {
             ServerConfiguration configuration = Features.ALL
                     .parser()
