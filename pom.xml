@@ -117,6 +117,7 @@
     <synod.worlds>100</synod.worlds>
     <synod.seeds>100</synod.seeds>
     <synod.search>false</synod.search>
+    <synod.it.archive>false</synod.it.archive>
     <synod.it.kills>1</synod.it.kills>
     <synod.it.processes>1</synod.it.processes>
     <synod.it.conformance>synod</synod.it.conformance>
@@ -194,6 +195,7 @@
         <synod.worlds>1000</synod.worlds>
         <synod.seeds>1000</synod.seeds>
         <synod.search>true</synod.search>
+        <synod.it.archive>true</synod.it.archive>
         <synod.it.kills>20</synod.it.kills>
         <!-- Tests with real processes wait for timeouts much of the time. -->
         <synod.it.processes>2</synod.it.processes>
@@ -655,6 +657,7 @@
             <excludedGroups>${test.excluded}</excludedGroups>
             <systemPropertyVariables>
               <synod.times>${project.build.directory}/class-times</synod.times>
+              <synod.it.archive>${synod.it.archive}</synod.it.archive>
               <synod.it.kills>${synod.it.kills}</synod.it.kills>
               <synod.it.conformance>${synod.it.conformance}</synod.it.conformance>
             </systemPropertyVariables>

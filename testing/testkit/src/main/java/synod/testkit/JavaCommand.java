@@ -79,6 +79,10 @@ public final class JavaCommand {
     }
 
     private static String createArchive() {
+        // It takes more time than it saves for the few processes of "mvn verify".
+        if (!Boolean.getBoolean("synod.it.archive")) {
+            return "-Xshare:auto";
+        }
         try {
             Files.createDirectories(FOLDER);
             Path list = FOLDER.resolve("classes.txt");
