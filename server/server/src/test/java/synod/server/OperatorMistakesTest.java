@@ -38,7 +38,7 @@ import synod.testkit.Await;
  * <p>The seed draws the mistakes, and {@code -Dsynod.operator.seed=N} repeats them. The operator leaves out those that no server can
  * notice, which {@code docs/operate/data.md} lists.
  */
-@Tag("larger")
+@Tag("full")
 @Timeout(600)
 final class OperatorMistakesTest {
     private enum Part {

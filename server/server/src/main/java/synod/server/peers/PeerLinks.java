@@ -30,9 +30,9 @@ import synod.kernel.Bytes;
 import synod.kernel.FeatureLevel;
 import synod.kernel.HostPort;
 import synod.kernel.LevelRange;
+import synod.kernel.Member;
 import synod.kernel.Membership;
 import synod.kernel.NodeId;
-import synod.multipaxos.VoterList;
 import synod.replica.members.list.ServerLine;
 import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.PeerHello;
@@ -72,6 +72,9 @@ public final class PeerLinks implements ServerLinks {
     /** A connected process keeps its server number until it is silent for this time. */
     private static final long SILENT_NANOS = 3_000_000_000L;
 
+    private static final String TWO_PROCESSES =
+            "stop one of the two, or correct its myid. If one belongs to another ensemble, correct its server lines";
+
     /** State of the connection to one peer. */
     private static final class Link {
         /** Null for a server that is no member. */
@@ -104,7 +107,7 @@ public final class PeerLinks implements ServerLinks {
 
     private final Sockets sockets;
     private final PeerSettings settings;
-    private final VoterList configured;
+    private final Membership configured;
     private final LongSupplier ensembleId;
     private final IntSupplier featureLevel;
     private final PeerEvents events;
@@ -143,7 +146,7 @@ public final class PeerLinks implements ServerLinks {
         this.settings = settings;
         this.buffers = new PeerBuffers(settings.maxQueuedBytes(), this::onBuffersFull);
         this.guard = new PeerGuard(settings.security(), this::memberHosts);
-        this.configured = VoterList.of(configured);
+        this.configured = configured;
         this.ensembleId = ensembleId;
         this.featureLevel = featureLevel;
         this.events = events;
@@ -501,12 +504,10 @@ public final class PeerLinks implements ServerLinks {
         }
         long linked = linkedIncarnation(said.from());
         if (linked != 0 && linked != said.incarnation()) {
-            return "has the number " + said.from().value()
-                    + " of a server that is connected already: stop one of the two, or correct its myid";
+            return "has the number " + said.from().value() + " of a server that is connected already: " + TWO_PROCESSES;
         }
         if (said.linked() != 0 && said.linked() != incarnation) {
-            return "is connected to another server with the number " + self.value()
-                    + ": stop one of the two, or correct its myid";
+            return "is connected to another server with the number " + self.value() + ": " + TWO_PROCESSES;
         }
         long own = ensembleId.getAsLong();
         if (own == 0 && said.ensembleId() == 0) {
@@ -542,13 +543,17 @@ public final class PeerLinks implements ServerLinks {
             return "is server " + said.from().value()
                     + ", which has no server line here: use the same server lines on all servers";
         }
-        if (!said.voters().equals(configured.voters())) {
+        if (!said.voters().equals(configuredVoters())) {
             return "has the voters " + numbers(said.voters()) + ", and this server has the voters "
-                    + numbers(configured.voters()) + ": use the same server lines on both";
+                    + numbers(configuredVoters()) + ": use the same server lines on both";
         }
         return said.quorums() == PeerHello.checksum(configured.quorums())
                 ? null
                 : "has other group or weight lines: use the same lines on both servers";
+    }
+
+    private List<NodeId> configuredVoters() {
+        return configured.voters().stream().map(Member::id).toList();
     }
 
     private long guests() {
@@ -570,7 +575,7 @@ public final class PeerLinks implements ServerLinks {
                 ensembleId.getAsLong(),
                 settings.self(),
                 to,
-                configured.voters(),
+                configuredVoters(),
                 PeerHello.checksum(configured.quorums()),
                 incarnation,
                 linkedIncarnation(to),
