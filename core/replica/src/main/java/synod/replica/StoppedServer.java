@@ -24,7 +24,6 @@ import synod.multipaxos.VoterList;
 import synod.replica.log.LogApplier;
 import synod.replica.log.OutgoingBatches;
 import synod.replica.log.UnusableStateException;
-import synod.replica.paxos.PaxosLogLoader;
 import synod.replica.snapshot.StateLoader;
 import synod.replica.wire.peer.RecordCodec;
 import synod.service.zookeeper.ZooKeeperSettings;
@@ -83,7 +82,7 @@ public final class StoppedServer implements DiskReader {
             zookeeper().shipping().onRestored(zookeeper().zxid());
         }
         // The header of a snapshot has the newest known members, which can be ahead of its state.
-        ChosenMembership chosen = PaxosLogLoader.chosenMembership(state.logState());
+        ChosenMembership chosen = SnapshotMembers.chosenIn(state.logState());
         Membership known = state.membership();
         VoterList first = identity.firstVoters();
         if (chosen != null) {

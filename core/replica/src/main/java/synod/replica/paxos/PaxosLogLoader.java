@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import synod.journal.JournalRecord;
 import synod.journal.LostRecords;
 import synod.journal.OpenedJournal;
-import synod.kernel.ByteReader;
 import synod.kernel.Bytes;
 import synod.kernel.MalformedBytesException;
 import synod.kernel.Membership;
@@ -24,13 +23,13 @@ import synod.multipaxos.Record;
 import synod.multipaxos.Restored;
 import synod.multipaxos.VoterList;
 import synod.paxos.Ballot;
+import synod.replica.SnapshotMembers;
 import synod.replica.log.JournalPort;
 import synod.replica.log.OtherVotersException;
 import synod.replica.log.PeerPort;
 import synod.replica.log.UnusableStateException;
 import synod.replica.members.list.ServerList;
 import synod.replica.wire.peer.RecordCodec;
-import synod.replica.wire.peer.ValueCodec;
 import synod.replica.wire.quorum.ZabRecordCodec;
 
 /** Restores the log of Multi-Paxos from the records of the journal, and from what the journal has lost. */
@@ -159,16 +158,6 @@ public final class PaxosLogLoader {
         return lastSlot;
     }
 
-    /** Returns the membership in the state that the log has stored in a snapshot; null for the first one. */
-    public static @Nullable ChosenMembership chosenMembership(Bytes snapshotState) {
-        try {
-            return snapshotState.length() == 0 ? null : ValueCodec.decodeChosen(new ByteReader(snapshotState));
-        } catch (MalformedBytesException e) {
-            throw new UnusableStateException("the members in the snapshot cannot be read (" + e.getMessage()
-                    + "): another version of Synod wrote it; start that version");
-        }
-    }
-
     /**
      * Restores the log.
      *
@@ -214,7 +203,7 @@ public final class PaxosLogLoader {
             }
             kept.add(entry);
         }
-        ChosenMembership chosen = chosenMembership(snapshotState);
+        ChosenMembership chosen = SnapshotMembers.chosenIn(snapshotState);
         Membership first = firstMembers(atSnapshot, chosen);
         Restored restored = new Restored(
                 first, snapshotSlot, chosen, kept, damage, seed, opened.isBlank() && (!hasSnapshot || seed != 0), coin);

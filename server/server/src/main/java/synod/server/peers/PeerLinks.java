@@ -531,7 +531,7 @@ public final class PeerLinks implements ServerLinks {
     @Nullable
     String objectionToStart(PeerHello said) {
         Link link = links.get(said.from());
-        boolean agrees = link != null && link.address != null
+        boolean agrees = (link != null && link.address != null)
                 ? starts.check(said.from(), said.known())
                 : starts.contains(said.known());
         return agrees ? null : "knows a start that is missing in the data folder of this server";
