@@ -8,6 +8,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import synod.kernel.HostPort;
+import synod.kernel.NodeId;
+import synod.replica.members.list.ServerLine;
+import synod.replica.members.list.ServerList;
 
 /** Decides from the metrics of all servers whether they can be restarted one after the other, and in which order. */
 final class UpgradeCheck {
@@ -135,5 +139,22 @@ final class UpgradeCheck {
                     .collect(Collectors.joining(", ", "Upgrade the servers in this order: ", ".")));
         }
         return lines;
+    }
+
+    /** Notes the members whose own file has another address. Before feature level 3, such a member was accepted from anywhere. */
+    void checkAddresses(MemberStatus members) {
+        for (MemberStatus.Server server : members.servers()) {
+            NodeId id = NodeId.of((int) server.id());
+            ServerLine own = ServerList.parse(String.join("\n", server.file())).find(id);
+            String line = server.line();
+            HostPort shared = line == null ? null : ServerLine.parse(id, line).peerAddress();
+            if (own != null
+                    && shared != null
+                    && !ServerLine.isEverywhere(shared.host())
+                    && !shared.equals(own.peerAddress())) {
+                notes.add("Server " + id.value() + " listens at " + own.peerAddress() + ", and the others expect it at "
+                        + shared + ". They will refuse it unless it answers there: correct the server lines first.");
+            }
+        }
     }
 }

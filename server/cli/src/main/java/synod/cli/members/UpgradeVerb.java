@@ -18,6 +18,7 @@ import synod.cli.admin.AdminException;
 import synod.cli.admin.AdminLogin;
 import synod.cli.admin.AdminOptions;
 import synod.cli.client.Durations;
+import synod.kernel.FeatureLevel;
 
 /** Implements {@code synod upgrade}, which shows and ends a rolling upgrade. */
 @Command(
@@ -92,6 +93,13 @@ public final class UpgradeVerb {
             UpgradeCheck check = new UpgradeCheck(
                     metrics,
                     status.servers().stream().map(UpgradeStatus.Server::id).toList());
+            if (status.level() < FeatureLevel.THIRD) {
+                try {
+                    check.checkAddresses(MemberStatus.of(clients.get(0).run("members")));
+                } catch (AdminException e) {
+                    spec.commandLine().getErr().println("synod: the addresses were not compared: " + e.getMessage());
+                }
+            }
             check.lines().forEach(out()::println);
             return check.problems().isEmpty() ? 0 : AdminException.FAILED;
         });
